@@ -4,8 +4,8 @@ import type { Amount } from './rollout-settings.ts';
 import type { Taint } from './taint.ts';
 
 /** Kinds of repair, cheapest first. */
-export const RUNGS = ['restart', 'reprovision', 'breakfix'] as const;
-export type Rung = (typeof RUNGS)[number];
+export const REMEDIATION_ACTIONS = ['restart', 'reprovision', 'breakfix'] as const;
+export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 
 /**
  * Reason to repair a Machine. Either a condition of its Node ("Ready=Unknown"), a finding about the machine
@@ -17,7 +17,7 @@ export type Signal = string;
 export type RemediationRule = {
   readonly signal: Signal;
   /** The first repair for the signal. 'ignore': the signal causes no repair. */
-  readonly rung: Rung | 'ignore';
+  readonly rung: RemediationAction | 'ignore';
   readonly afterSeconds: number;
   /** Taint that the Node has while the signal lasts. */
   readonly taint?: Taint;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
-import { RUNGS } from '../remediation.ts';
+import { REMEDIATION_ACTIONS } from '../remediation.ts';
 import { checkDuration } from '../validation/durations.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkSignal, checkTaint, normalizeSignal } from '../validation/signals.ts';
@@ -20,7 +20,7 @@ const NOT_RESTARTED: Readonly<Record<string, string>> = {
   NodeGone: 'a restart alone would bring the Node back without its labels and taints',
 };
 
-const ACTIONS = z.enum([...RUNGS, 'ignore']);
+const ACTIONS = z.enum([...REMEDIATION_ACTIONS, 'ignore']);
 
 const rule = object({
   signal: text(checkSignal)

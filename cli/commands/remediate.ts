@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
-import { RUNGS, type Rung } from '../../api/remediation.ts';
+import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
 import { callerWith } from '../actor.ts';
 import { addFollowFlags, type FollowFlags } from '../flags.ts';
 import { parseNameOf } from '../resources.ts';
@@ -8,7 +8,7 @@ import { carryOut } from '../send-command.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-type RemediateFlags = FollowFlags & { readonly rung?: Rung; readonly reason?: string; readonly cluster?: string };
+type RemediateFlags = FollowFlags & { readonly rung?: RemediationAction; readonly reason?: string; readonly cluster?: string };
 
 export function registerRemediate(command: Command): void {
   addFollowFlags(command)
@@ -20,7 +20,7 @@ export function registerRemediate(command: Command): void {
         'What does not help is followed by the next. `slipway get remediations` shows what was done and why.',
     )
     .argument('<machine...>', 'machine NAME or machine/NAME')
-    .addOption(new Option('--rung <rung>', 'begin with this (default: the next that was not tried)').choices(RUNGS))
+    .addOption(new Option('--rung <rung>', 'begin with this (default: the next that was not tried)').choices(REMEDIATION_ACTIONS))
     .option('--reason <text>', 'why, for the history')
     .option('--cluster <name>', 'the cluster of the machine')
     .action(async (args: readonly string[], { rung, cluster: of, ...flags }: RemediateFlags) => {

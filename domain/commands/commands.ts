@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { annotate } from './annotate.ts';
 import { apply } from './apply.ts';
 import { approve } from './approve.ts';
-import { remediateNow } from './begin-remediations.ts';
+import { remediate } from './remediate.ts';
 import { breakfix } from './breakfix.ts';
 import { cancel } from './cancel.ts';
 import { ofExisting, type Command, type Decision } from './command.ts';
@@ -27,7 +27,7 @@ const table = {
   pauseRollout: ofExisting(pauseRollout),
   approve: ofExisting(approve),
   annotate: ofExisting(annotate),
-  remediate: ofExisting(remediateNow),
+  remediate: ofExisting(remediate),
   breakfix: ofExisting(breakfix),
   pause: ofExisting(pause),
   resume: ofExisting(resume),

@@ -6,7 +6,7 @@ import { isMade, type Machine } from '../state/machine.ts';
 import type { Observed, ObservedNode } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
-import { machinesToRepair } from '../remediation/signals.ts';
+import { machinesToRemediate } from '../remediation/signals.ts';
 import { controlPlaneRollout } from '../rollout/control-plane-rollout.ts';
 import { waysBack } from '../rollout/point-of-no-return.ts';
 import {
@@ -75,7 +75,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
   const { outdated, heldUp } = controlPlaneRollout(state);
   const kept = heldUp === undefined ? new Set<string>() : waysBack(state);
   const joining = joiningEtcd(state);
-  const sick = machinesToRepair(state);
+  const sick = machinesToRemediate(state);
   return {
     machines: machines.map((machine) =>
       viewMachine(machine, {

@@ -5,7 +5,7 @@ import type { PlanFacts } from './plan-facts.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, readyToBootstrap, runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { planPool, poolHeldUp, poolToComeLater } from '../rollout/plan-pool.ts';
-import { machinesToRepair } from '../remediation/signals.ts';
+import { machinesToRemediate } from '../remediation/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
@@ -76,7 +76,7 @@ function planRemovals(
     };
   }
   const nodes = facts.nodes.value;
-  const sick = machinesToRepair(state);
+  const sick = machinesToRemediate(state);
   const stranded = strandedWorkers(state, staying, nodes);
   if (stranded.length > 0) return { start: [...start, ...stranded], waiting };
   if (isRolling && heldUp === undefined && deployment !== undefined) {

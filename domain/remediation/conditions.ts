@@ -2,8 +2,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { Machine } from '../state/machine.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
-import { currentRung, remediationOf } from '../state/remediation.ts';
-import { decideRemediation, isRemediable, mayRepair } from './decide-remediation.ts';
+import { runningAttempt, remediationOf } from '../state/remediation.ts';
+import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
 import { isUnconfirmed } from './current-alerts.ts';
 import { signalsOf } from './signals.ts';
 
@@ -33,11 +33,11 @@ function unconfirmedAlerts(state: ClusterState, { name }: Machine): readonly Con
 
 function describeNext(state: ClusterState, machine: Machine, now: number): { readonly reason: string; readonly message: string } {
   const underWay = remediationOf(state, machine.name);
-  const rung = underWay === undefined ? undefined : currentRung(underWay);
+  const rung = underWay === undefined ? undefined : runningAttempt(underWay);
   if (underWay !== undefined && rung !== undefined) {
     return { reason: 'InProgress', message: `${rung.rung}, operation ${underWay.operation}` };
   }
-  if (!mayRepair(state)) {
+  if (!mayRemediate(state)) {
     return {
       reason: 'Waiting',
       message: state.paused === undefined ? 'another operation changes the whole cluster' : 'the cluster is paused',

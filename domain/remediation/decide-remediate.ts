@@ -1,22 +1,22 @@
-import type { Rung } from '../../api/remediation.ts';
+import type { RemediationAction } from '../../api/remediation.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import { currentRung, remediationOf } from '../state/remediation.ts';
-import { decideRemediation, isRemediable, mayRepair } from './decide-remediation.ts';
+import { runningAttempt, remediationOf } from '../state/remediation.ts';
+import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
 import { signalsOf, type SeenSignal } from './signals.ts';
 
 /**
  * A person's request to repair a Machine now, even if something holds automatic repairs. Undefined `rung`: the next
  * repair method that was not tried.
  */
-export type RemediateRequest = { readonly machine: string; readonly rung?: Rung };
+export type RemediateRequest = { readonly machine: string; readonly rung?: RemediationAction };
 
 export type RemediateDecision =
   | {
       readonly action: 'remediate';
       readonly machine: Machine;
-      readonly rung: Rung;
+      readonly rung: RemediationAction;
       readonly signal: SeenSignal;
       readonly reasons: readonly string[];
     }
@@ -35,7 +35,7 @@ export function decideRemediate(state: ClusterState, { machine: name, rung }: Re
       reasons: [`Machine ${name} is ${machine.phase}: only one that has joined and is to stay is repaired`],
     };
   }
-  if (!mayRepair(state)) {
+  if (!mayRemediate(state)) {
     return {
       action: 'refuse',
       refusal: 'Conflict',
@@ -45,7 +45,7 @@ export function decideRemediate(state: ClusterState, { machine: name, rung }: Re
     };
   }
   const underWay = remediationOf(state, name);
-  const current = underWay === undefined ? undefined : currentRung(underWay);
+  const current = underWay === undefined ? undefined : runningAttempt(underWay);
   if (current !== undefined) return { action: 'attach', reasons: [`Machine ${name} is being repaired: ${current.rung}`] };
   const signal = signalsOf(state).find((seen) => seen.machine === name) ?? {
     machine: name,

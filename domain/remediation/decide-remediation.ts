@@ -1,21 +1,21 @@
-import { RUNGS, type Rung } from '../../api/remediation.ts';
+import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
 import { isHeldBack } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf } from '../state/owner.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { currentRung, remediationOf, type Remediation } from '../state/remediation.ts';
+import { runningAttempt, remediationOf, type Remediation } from '../state/remediation.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
 import { isOfNode, rulesOf } from './rules.ts';
-import { machinesToRepair, signalsOf, type SeenSignal } from './signals.ts';
+import { machinesToRemediate, signalsOf, type SeenSignal } from './signals.ts';
 
 export type RemediationDecision =
   /** The Machine has no health signals, or none that a rule acts on. */
   | { readonly action: 'none'; readonly reasons: readonly string[] }
   | ({ readonly action: 'wait' } & Hold)
-  | { readonly action: Rung; readonly signal: SeenSignal; readonly reasons: readonly string[] };
+  | { readonly action: RemediationAction; readonly signal: SeenSignal; readonly reasons: readonly string[] };
 
 /** How long a new repair of a Machine waits after its last one has ended, because older signals may still arrive. */
 const settleMs = 45_000;
@@ -62,7 +62,9 @@ export function decideRemediation(
       until: dueAt,
     };
   }
-  const [first] = found.filter((each) => asked || each.dueAt <= now).toSorted((a, b) => RUNGS.indexOf(b.rung) - RUNGS.indexOf(a.rung));
+  const [first] = found
+    .filter((each) => asked || each.dueAt <= now)
+    .toSorted((a, b) => REMEDIATION_ACTIONS.indexOf(b.rung) - REMEDIATION_ACTIONS.indexOf(a.rung));
   if (first === undefined) return { action: 'none', reasons: ['nothing is due'] };
   const { signal, rung } = first;
   const hold = findHold(state, { machine, signal: signal.signal, rung, asked }, now);
@@ -77,7 +79,7 @@ export function decideRemediation(
  * The repair method that a signal asks for, and the time from which it may start. `restart`: the earlier restart that
  * this repair follows.
  */
-type Due = { readonly signal: SeenSignal; readonly rung: Rung; readonly dueAt: number; readonly restart?: Restart };
+type Due = { readonly signal: SeenSignal; readonly rung: RemediationAction; readonly dueAt: number; readonly restart?: Restart };
 type Restart = Remediation['tried'][number];
 
 /**
@@ -146,9 +148,9 @@ function describeRestart({ notHelped }: Restart): string {
  * has to wake up then, because no event reports it. Undefined: there is no such time.
  */
 export function nextRemediation(state: ClusterState, now: number): number | undefined {
-  const names = machinesToRepair(state);
+  const names = machinesToRemediate(state);
   const late = lateStarts(state);
-  if ((names.size === 0 && late.length === 0) || !mayRepair(state)) return undefined;
+  if ((names.size === 0 && late.length === 0) || !mayRemediate(state)) return undefined;
   const waiting = state.machines.filter((machine) => names.has(machine.name) && isStaying(machine));
   const decisions = [
     ...waiting.map((machine) => decideRemediation(state, machine, now)),
@@ -162,7 +164,7 @@ export function nextRemediation(state: ClusterState, now: number): number | unde
  * True if Slipway may repair Machines of this cluster. It may not while the cluster is created, deleted, recovered or
  * paused.
  */
-export function mayRepair(state: ClusterState): boolean {
+export function mayRemediate(state: ClusterState): boolean {
   if (state.phase !== 'Provisioned' || state.paused !== undefined || isRecovering(state)) return false;
   return !unfinishedOperations(state).some(({ phase, verb }) => phase === 'Running' && wholeCluster.includes(verb));
 }
@@ -175,7 +177,7 @@ export function needsPerson(state: ClusterState, name: string, now: number): boo
   if (state.paused !== undefined) return true;
   const machine = state.machines.find((each) => each.name === name);
   const underWay = remediationOf(state, name);
-  if (machine === undefined || (underWay !== undefined && currentRung(underWay) !== undefined)) return false;
+  if (machine === undefined || (underWay !== undefined && runningAttempt(underWay) !== undefined)) return false;
   const decision = decideRemediation(state, machine, now);
   return decision.action === 'wait' && decision.person === true;
 }

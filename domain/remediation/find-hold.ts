@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import type { Rung, Signal } from '../../api/remediation.ts';
+import type { RemediationAction, Signal } from '../../api/remediation.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { amountOf } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -10,7 +10,7 @@ import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, type UnhealthyLimit } from './pool-health.ts';
 import { calmAt } from './storms.ts';
 
-type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: Rung; readonly asked: boolean };
+type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
 /** Why an unhealthy Machine is not repaired now, and what has to happen first. */
 export type Hold = {
@@ -148,11 +148,11 @@ function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted):
  * Returns the number of Machines that is compared with the limit. A restart removes no Machine, so Machines that are
  * still joining do not count, unless the limit comes from a manifest.
  */
-function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, rung: Rung): number {
+function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, rung: RemediationAction): number {
   return rung === 'restart' && !isFromManifest ? sick : unhealthy;
 }
 
-function isOutside(limit: UnhealthyLimit, rung: Rung): boolean {
+function isOutside(limit: UnhealthyLimit, rung: RemediationAction): boolean {
   const unhealthy = countAgainst(limit, rung);
   return unhealthy < limit.allowed.min || unhealthy > limit.allowed.max;
 }

@@ -4,7 +4,7 @@ import { isHeldBack } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
-import { machinesToRepair } from './signals.ts';
+import { machinesToRemediate } from './signals.ts';
 
 /**
  * Share of a pool that may be unhealthy at once. If there are more, they have a common cause, which repairing a Machine
@@ -55,7 +55,7 @@ function countSelected(state: ClusterState, check: MachineHealthCheck): Unhealth
 
 function count(state: ClusterState, isCounted: (machine: Machine) => boolean): Pick<UnhealthyLimit, 'count' | 'sick' | 'unhealthy'> {
   const machines = state.machines.filter((machine) => isCounted(machine) && !isHeldBack(machine));
-  const signalled = machinesToRepair(state);
+  const signalled = machinesToRemediate(state);
   const isHealthy = (machine: Machine): boolean => machine.phase === 'Running' && isStaying(machine) && !signalled.has(machine.name);
   return {
     count: machines.length,

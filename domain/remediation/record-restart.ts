@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { withHealth } from '../state/forget-health.ts';
-import { currentRung } from '../state/remediation.ts';
+import { runningAttempt } from '../state/remediation.ts';
 import type { Step, StepOutcome } from '../state/step.ts';
 import { endRemediation, replaceRemediation } from './end-remediation.ts';
 
@@ -9,7 +9,7 @@ import { endRemediation, replaceRemediation } from './end-remediation.ts';
  * follows.
  */
 export function recordRestart(state: ClusterState, { machine }: Pick<Step, 'machine'>, outcome: StepOutcome, now: number): ClusterState {
-  const remediation = (state.remediations ?? []).find((each) => each.machine === machine && currentRung(each)?.rung === 'restart');
+  const remediation = (state.remediations ?? []).find((each) => each.machine === machine && runningAttempt(each)?.rung === 'restart');
   if (remediation === undefined) return state;
   if (outcome.kind === 'cancelled') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
   const notHelped = outcome.kind === 'blocked' ? outcome.evidence.message : outcome.kind === 'done' ? outcome.notHelped : undefined;

@@ -34,7 +34,7 @@ export function signalsOf(state: ClusterState): readonly SeenSignal[] {
  * Returns the names of Machines with a signal that asks for a repair. Signals with the rule `ignore` may only add a
  * taint to the Node.
  */
-export function machinesToRepair(state: ClusterState): ReadonlySet<string> {
+export function machinesToRemediate(state: ClusterState): ReadonlySet<string> {
   const signals = Map.groupBy(signalsOf(state), ({ machine }) => machine);
   if (signals.size === 0) return new Set();
   const isActedUpon = (machine: ClusterState['machines'][number]): boolean => {

@@ -1,12 +1,12 @@
-import type { Rung, Signal } from '../../api/remediation.ts';
+import type { RemediationAction, Signal } from '../../api/remediation.ts';
 import type { Owner } from './owner.ts';
 
 /** The person who asked for a repair, with the reason. */
 export type Asked = { readonly actor: string; readonly reason?: string };
 
 /** An attempt of one repair method. Times are epoch milliseconds, workflow time. */
-export type TriedRung = {
-  readonly rung: Rung;
+export type RemediationAttempt = {
+  readonly rung: RemediationAction;
   readonly at: number;
   readonly endedAt?: number;
   /** Why the Machine was still unhealthy after this attempt of a repair. */
@@ -34,7 +34,7 @@ export type Remediation = {
   readonly since: number;
   /** 1 for a first repair. If the Machine replaced one whose repair had failed, the number of that repair plus 1. */
   readonly attempt: number;
-  readonly tried: readonly TriedRung[];
+  readonly tried: readonly RemediationAttempt[];
   /** True if a person asked for the repair. It then runs even if many other Machines are unhealthy. */
   readonly asked?: true;
   /** Why the repair is waiting. Undefined while it is making progress. */
@@ -61,7 +61,7 @@ export function remediationOf(state: Remediated, machine: string): Remediation |
 /**
  * Returns the repair method that is being tried. Undefined: the last one has failed, and the next is not decided yet.
  */
-export function currentRung({ tried }: Remediation): TriedRung | undefined {
+export function runningAttempt({ tried }: Remediation): RemediationAttempt | undefined {
   const last = tried.at(-1);
   return last?.endedAt === undefined ? last : undefined;
 }

@@ -13,7 +13,7 @@ import { isRecovering } from '../state/recovery.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { heldRepairs } from './held-repairs.ts';
+import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForLost, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
 import { patienceMs, type Waiting } from './waiting.ts';
@@ -37,7 +37,7 @@ export function findWaits(seen: Seen, now: number): readonly Waiting[] {
     ...state.operations.filter(({ phase }) => phase === 'Blocked').map((operation) => blockedWait(state, operation)),
     ...pauseWaits(state),
     ...failureWaits(state),
-    ...heldRepairs(state, now),
+    ...heldRemediations(state, now),
     ...driftWaits(state),
     ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp)),
     ...breakfixWaits(state),

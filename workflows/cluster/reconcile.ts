@@ -8,7 +8,8 @@ import { joinPlans, type ClusterStepPlan, planSteps } from '../../domain/plan/pl
 import type { StepPlan } from '../../domain/plan/step-plan.ts';
 import { unfinishedOperations } from '../../domain/state/operations-of.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
-import { beginRepairs } from '../../domain/commands/begin-repairs.ts';
+import { correctDrift } from '../../domain/commands/correct-drift.ts';
+import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
 import { ensureMachinesNamed, nameRepairs, allocateFor, allocationEvidence } from './allocate-machines.ts';
@@ -44,7 +45,7 @@ export async function reconcile(
     failures,
   }: { readonly recorder: ClusterRecorder; readonly skips: SkipMessenger; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
-  inbox.update((state) => beginDue(beginRepairs(state, Date.now()), Date.now()));
+  inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
   await askForHosts(inbox);
   await skips.deliver(inbox.current());
   let plan: ClusterStepPlan | undefined;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster, DesiredEndpoint } from '../../../../api/desired-cluster.ts';
 import { defined } from '../../../../api/defined.ts';
-import { remediateNow } from '../../../../domain/commands/begin-remediations.ts';
+import { remediate } from '../../../../domain/commands/remediate.ts';
 import { apply } from '../../../../domain/commands/apply.ts';
 import { replace } from '../../../../domain/commands/replace.ts';
 import { restart } from '../../../../domain/commands/restart.ts';
@@ -47,7 +47,7 @@ const replacing: Readonly<Record<string, Decide>> = {
   'an undo': (state) => undo(state, { target: { revision: 1, desired: withVersion(state, 'v1.34.5') }, actor }, now),
   'a restart': (state) => restart(state, { owner: controlPlaneOwner, actor }, now),
   'a replacement': (state) => replace(state, { machine: 'cp-1', actor }, now),
-  'a repair by another Machine': (state) => remediateNow(state, { machine: 'cp-1', rung: 'reprovision', actor }, now),
+  'a repair by another Machine': (state) => remediate(state, { machine: 'cp-1', rung: 'reprovision', actor }, now),
 };
 
 describe('the only control plane, while its own address is the endpoint', () => {
@@ -64,7 +64,7 @@ describe('the only control plane, while its own address is the endpoint', () => 
   });
 
   test.each<readonly [string, Decide]>([
-    ['a restart of its machine', (state) => remediateNow(state, { machine: 'cp-1', rung: 'restart', actor }, now)],
+    ['a restart of its machine', (state) => remediate(state, { machine: 'cp-1', rung: 'restart', actor }, now)],
     ['a worker that is replaced', (state) => replace(state, { machine: 'w-1', actor }, now)],
     ['workers of another pool', (state) => applying(state, fromPool(state, 'rack-b'))],
     ['more workers', (state) => scale(state, { owner: poolOwner, replicas: 3, actor }, now)],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { remediateNow } from '../../../../domain/commands/begin-remediations.ts';
+import { remediate } from '../../../../domain/commands/remediate.ts';
 import { replace } from '../../../../domain/commands/replace.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
@@ -321,7 +321,7 @@ describe('planSteps', () => {
     const blocked = blockNewest(replacing, evidence);
     const silent = [{ machine: 'w-2', signal: 'Ready=Unknown' as const, message: 'Node w-2 is silent', since: now }];
     const restarting = accepted(
-      remediateNow({ ...blocked, health: { lost: [], nodes: silent } }, { machine: 'w-2', rung: 'restart', actor: 'ada@laptop' }, now),
+      remediate({ ...blocked, health: { lost: [], nodes: silent } }, { machine: 'w-2', rung: 'restart', actor: 'ada@laptop' }, now),
     );
     const { id = '' } = restarting.operations.at(-1) ?? {};
     expect(planSteps(restarting).operations.get(id)?.start).toContainEqual(

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { MachineHealthCheck } from '../../../../api/remediation.ts';
 import type { Amount } from '../../../../api/rollout-settings.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
-import { beginRemediations } from '../../../../domain/commands/begin-remediations.ts';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { decideRemediation, nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';

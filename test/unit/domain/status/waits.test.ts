@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { remediateNow } from '../../../../domain/commands/begin-remediations.ts';
+import { remediate } from '../../../../domain/commands/remediate.ts';
 import { recover } from '../../../../domain/commands/recover.ts';
 import { replace } from '../../../../domain/commands/replace.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
@@ -291,7 +291,7 @@ describe('commands within reasons', () => {
     [
       'a person asks for a repair whose operation is Blocked',
       blockedRepair,
-      remediateNow(blockedRepair, { machine: 'w-1', actor: 'ada' }, later),
+      remediate(blockedRepair, { machine: 'w-1', actor: 'ada' }, later),
     ],
     ['a retry names none of two Blocked operations', two, resume(two, { how: 'retry', actor: 'ada' }, later)],
     ['a second recovery is asked for while one is Blocked', blockedRecovery, recover(blockedRecovery, { backup, actor: 'ada' }, later)],

@@ -1,5 +1,5 @@
-import { remediateNow } from '../../../../../domain/commands/begin-remediations.ts';
-import { beginRepairs } from '../../../../../domain/commands/begin-repairs.ts';
+import { beginRemediations, remediate } from '../../../../../domain/commands/remediate.ts';
+import { correctDrift } from '../../../../../domain/commands/correct-drift.ts';
 import { resume } from '../../../../../domain/commands/resume.ts';
 import { judgeControlPlane } from '../../../../../domain/health/judge-control-plane.ts';
 import { recordHealth } from '../../../../../domain/health/record-health.ts';
@@ -103,7 +103,7 @@ export function mendAll(world: FailingWorld, check: Check): FailingWorld {
   );
   const resumed = passTime({ ...world, state, fates: ['joins'] }, 60 * minute, check);
   return [...resumed.faults.keys()].reduce((before, machine) => {
-    const decision = remediateNow(before.state, { machine, actor }, before.now);
+    const decision = remediate(before.state, { machine, actor }, before.now);
     return resultOf(decision) === 'started' ? passTime({ ...before, state: accepted(decision) }, 60 * minute, check) : before;
   }, resumed);
 }
@@ -194,7 +194,7 @@ function settle(world: FailingWorld, check: Check): FailingWorld {
   let current = world;
   for (let count = 0; count < 30; count += 1) {
     const { version } = current.state;
-    const named = withNames({ ...current, state: beginRepairs(current.state, current.now) });
+    const named = withNames({ ...current, state: correctDrift(beginRemediations(current.state, current.now), current.now) });
     const plan = planSteps(named.state, factsOf(named));
     const surged = plan.surge === undefined ? named : withNames(named, plan.surge);
     const started = plan.start.reduce((before, planned) => start(before, planned, check), surged);

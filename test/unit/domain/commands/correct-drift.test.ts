@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { beginRepairs } from '../../../../domain/commands/begin-repairs.ts';
+import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { publishedBefore } from '../../../../domain/rollout/published.ts';
@@ -15,9 +16,10 @@ const drifted = (part: Drift['part']): ControlPlaneHealth => ({
   lost: [],
   drift: [{ part, reason: `${part}: by hand` }],
 });
-const begun = (state: ClusterState) => beginRepairs(state, now + 1).operations.slice(state.operations.length);
+const react = (state: ClusterState, at: number) => correctDrift(beginRemediations(state, at), at);
+const begun = (state: ClusterState) => react(state, now + 1).operations.slice(state.operations.length);
 const steps = (state: ClusterState) =>
-  planSteps(beginRepairs(state, now + 1), healthyFacts(state.machines)).start.map(({ kind, machine = '' }) => `${kind} ${machine}`.trim());
+  planSteps(react(state, now + 1), healthyFacts(state.machines)).start.map(({ kind, machine = '' }) => `${kind} ${machine}`.trim());
 
 describe('repairs of what was removed or changed outside of Slipway', () => {
   test.each<readonly [string, ControlPlaneHealth, string, readonly string[]]>([
@@ -37,7 +39,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     const state = { ...atRest, health };
     expect(begun(state)).toMatchObject([{ verb, actor: 'slipway', phase: 'Running' }]);
     expect(steps(state)).toEqual(expected);
-    expect(beginRepairs(beginRepairs(state, now + 1), now + 2).operations).toHaveLength(state.operations.length + 1);
+    expect(react(react(state, now + 1), now + 2).operations).toHaveLength(state.operations.length + 1);
   });
 
   test('begins a repair for a setting that no operation has carried out', () => {
@@ -65,7 +67,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     const endpointGone = { ...atRest, health: drifted('endpoint') };
     const scaled = accepted(scale(endpointGone, { owner: poolOwner, replicas: 3, actor: 'ada' }, now));
     expect(begun(scaled)).toMatchObject([{ verb: 'repair' }]);
-    const plan = planSteps(beginRepairs(scaled, now + 1));
+    const plan = planSteps(react(scaled, now + 1));
     expect([...plan.operations.values()].map(({ action }) => action)).toEqual(['wait', 'start']);
     const upgrading = { ...scaled, operations: scaled.operations.map(({ scope: _scope, ...operation }) => operation) };
     expect(begun(upgrading)).toEqual([]);

@@ -1,10 +1,10 @@
-import type { Rung } from '../../api/remediation.ts';
+import type { RemediationAction } from '../../api/remediation.ts';
 import { replacementsBefore } from '../remediation/attempts.ts';
 import { decideRemediate, type RemediateRequest } from '../remediation/decide-remediate.ts';
-import { decideLateStart, decideRemediation, isRemediable, mayRepair } from '../remediation/decide-remediation.ts';
+import { decideLateStart, decideRemediation, isRemediable, mayRemediate } from '../remediation/decide-remediation.ts';
 import { endRemediation, replaceRemediation } from '../remediation/end-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
-import { machinesToRepair, type SeenSignal } from '../remediation/signals.ts';
+import { machinesToRemediate, type SeenSignal } from '../remediation/signals.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
@@ -19,10 +19,10 @@ import { markToGo, replace } from './replace.ts';
 /** Starts or continues the repair of unhealthy Machines. Returns the same state if there is nothing to do. */
 export function beginRemediations(state: ClusterState, now: number): ClusterState {
   const settled = endRemediations(state, now);
-  if (!mayRepair(settled)) return settled;
-  const repaired = [...machinesToRepair(settled)].reduce((before, name) => {
+  if (!mayRemediate(settled)) return settled;
+  const repaired = [...machinesToRemediate(settled)].reduce((before, name) => {
     const machine = before.machines.find((each) => each.name === name);
-    return machine === undefined || !isRemediable(machine) ? before : remediate(before, machine, now);
+    return machine === undefined || !isRemediable(machine) ? before : remediateUnhealthy(before, machine, now);
   }, settled);
   return lateStarts(repaired).reduce((before, late) => replaceLate(before, late, now), repaired);
 }
@@ -31,10 +31,10 @@ function replaceLate(state: ClusterState, late: SeenSignal, now: number): Cluste
   const decision = decideLateStart(state, late, now);
   const machine = state.machines.find(({ name }) => name === late.machine);
   if (decision.action !== 'reprovision' || machine === undefined) return state;
-  return tryRung(state, { machine, rung: 'reprovision', signal: late, reasons: decision.reasons }, { actor: automatic }, now);
+  return startAction(state, { machine, rung: 'reprovision', signal: late, reasons: decision.reasons }, { actor: automatic }, now);
 }
 
-function remediate(state: ClusterState, machine: Machine, now: number): ClusterState {
+function remediateUnhealthy(state: ClusterState, machine: Machine, now: number): ClusterState {
   const underWay = remediationOf(state, machine.name);
   // The running repair step reports its result itself.
   if (underWay !== undefined && underWay.tried.some(({ endedAt }) => endedAt === undefined)) return state;
@@ -47,7 +47,7 @@ function remediate(state: ClusterState, machine: Machine, now: number): ClusterS
     case 'restart':
     case 'reprovision':
     case 'breakfix':
-      return tryRung(
+      return startAction(
         state,
         { machine, rung: decision.action, signal: decision.signal, reasons: decision.reasons },
         { actor: automatic },
@@ -56,10 +56,15 @@ function remediate(state: ClusterState, machine: Machine, now: number): ClusterS
   }
 }
 
-type Attempt = { readonly machine: Machine; readonly rung: Rung; readonly signal: SeenSignal; readonly reasons: readonly string[] };
+type Attempt = {
+  readonly machine: Machine;
+  readonly rung: RemediationAction;
+  readonly signal: SeenSignal;
+  readonly reasons: readonly string[];
+};
 
 /** Starts the next repair method for a Machine, as part of its current repair or as a new operation. */
-function tryRung(
+function startAction(
   state: ClusterState,
   { machine, rung, signal, reasons }: Attempt,
   { actor, reason: said }: Asked,
@@ -94,7 +99,7 @@ function tryRung(
 }
 
 /** Repairs one Machine on a person's request, with the given method or else with the next one that was not tried. */
-export function remediateNow(state: ClusterState, request: RemediateRequest & Caller, now: number): Decision {
+export function remediate(state: ClusterState, request: RemediateRequest & Caller, now: number): Decision {
   const decision = decideRemediate(state, request, now);
   const { reasons } = decision;
   switch (decision.action) {
@@ -103,7 +108,7 @@ export function remediateNow(state: ClusterState, request: RemediateRequest & Ca
     case 'attach':
       return accept(state, 'attached', { reasons, message: `Machine ${request.machine} is being repaired already` });
     case 'remediate': {
-      const next = tryRung(state, { ...decision, reasons: [decision.signal.message] }, request, now);
+      const next = startAction(state, { ...decision, reasons: [decision.signal.message] }, request, now);
       return next === state ? refuse('Conflict', ...replace(state, request, now).reasons) : accept(next, 'started', { reasons });
     }
   }
@@ -122,7 +127,7 @@ function beginRestart(state: ClusterState, machine: Machine, { actor, reason, no
 function beginReplacement(
   state: ClusterState,
   machine: Machine,
-  { actor, reason, now, rung }: Begin & { readonly rung: Rung },
+  { actor, reason, now, rung }: Begin & { readonly rung: RemediationAction },
 ): ClusterState | undefined {
   const decision = replace(state, { machine: machine.name, actor, reason }, now, [reason]);
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return undefined;
@@ -133,7 +138,7 @@ function byPerson(actor: string): { readonly asked?: true } {
   return actor === automatic ? {} : { asked: true };
 }
 
-function setAside(rung: Rung): { readonly keep?: true } {
+function setAside(rung: RemediationAction): { readonly keep?: true } {
   return rung === 'breakfix' ? { keep: true } : {};
 }
 
@@ -141,7 +146,7 @@ function setAside(rung: Rung): { readonly keep?: true } {
 function endRemediations(state: ClusterState, now: number): ClusterState {
   const underWay = remediationsUnderWay(state);
   if (underWay.length === 0) return state;
-  const signalled = machinesToRepair(state);
+  const signalled = machinesToRemediate(state);
   return underWay.reduce((before, remediation) => {
     const machine = before.machines.find(({ name }) => name === remediation.machine);
     if (machine === undefined) return endReplacement(before, remediation, now);

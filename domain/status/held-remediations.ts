@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import { remediateNow } from '../commands/begin-remediations.ts';
+import { remediate } from '../commands/remediate.ts';
 import { resultOf } from '../commands/command.ts';
 import { replace } from '../commands/replace.ts';
 import { decideRemediate } from '../remediation/decide-remediate.ts';
@@ -7,18 +7,18 @@ import {
   decideLateStart,
   decideRemediation,
   isRemediable,
-  mayRepair,
+  mayRemediate,
   type RemediationDecision,
 } from '../remediation/decide-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
-import { machinesToRepair, signalsOf } from '../remediation/signals.ts';
+import { machinesToRemediate, signalsOf } from '../remediation/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { kubeletsReturnMs } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { currentRung, remediationOf } from '../state/remediation.ts';
+import { runningAttempt, remediationOf } from '../state/remediation.ts';
 import { patienceMs, type Waiting } from './waiting.ts';
 import { waysOutOf } from './ways-out.ts';
 
@@ -30,7 +30,7 @@ type Held = Explained & { readonly machine: Machine; readonly since: number };
 /**
  * Returns unhealthy Machines whose repair does not begin yet. Machines of one owner with the same reasons are combined.
  */
-export function heldRepairs(state: ClusterState, now: number): readonly Waiting[] {
+export function heldRemediations(state: ClusterState, now: number): readonly Waiting[] {
   const held = [...heldSick(state, now), ...heldLate(state, now), ...heldReturning(state)];
   const alike = Map.groupBy(held, ({ machine, why, waitsFor = '', until }) => {
     const reasons = [...why, waitsFor].map((reason) => reason.replaceAll(machine.name, ''));
@@ -64,13 +64,13 @@ function toWaiting(
 }
 
 function heldSick(state: ClusterState, now: number): readonly Held[] {
-  const sick = machinesToRepair(state);
+  const sick = machinesToRemediate(state);
   if (sick.size === 0 || state.phase !== 'Provisioned') return [];
   const seenSince = Map.groupBy(signalsOf(state), ({ machine }) => machine);
   return state.machines.flatMap((machine) => {
     if (!sick.has(machine.name) || !isRemediable(machine)) return [];
     const underWay = remediationOf(state, machine.name);
-    if (underWay !== undefined && currentRung(underWay) !== undefined) return [];
+    if (underWay !== undefined && runningAttempt(underWay) !== undefined) return [];
     const signals = seenSince.get(machine.name) ?? [];
     const since = Math.min(now, ...signals.map((signal) => signal.since));
     return holdOf(state, machine, decideRemediation(state, machine, now)).map((hold) => ({ machine, since, ...hold }));
@@ -107,7 +107,7 @@ function heldReturning({ phase, paused, machines, health }: ClusterState): reado
 /** Returns why no repair starts for an unhealthy Machine. Empty: one starts, or none is needed. */
 function holdOf(state: ClusterState, machine: Machine, decision: RemediationDecision): readonly Explained[] {
   if (decision.action === 'none') return [];
-  if (!mayRepair(state)) {
+  if (!mayRemediate(state)) {
     return state.paused === undefined
       ? [{ why: ['another operation changes the whole cluster'], waitsFor: 'this operation to end' }]
       : [{ why: [`the cluster is ${describePause(state.paused)}`], person: true }];
@@ -136,7 +136,7 @@ function nextForMachine(state: ClusterState, machine: Machine, now: number): rea
   if (state.paused !== undefined) return [`slipway resume cluster ${state.identity.name}   (lets the cluster go on, and repairs begin)`];
   const request = { machine: name, actor: 'somebody' };
   const decision = decideRemediate(state, request, now);
-  if (decision.action === 'remediate' && resultOf(remediateNow(state, request, now)) === 'started') {
+  if (decision.action === 'remediate' && resultOf(remediate(state, request, now)) === 'started') {
     return [`slipway remediate ${name}   (${decision.rung} now, whatever holds it)`];
   }
   const operation = operationOfOwner(state, ownerOf(machine));

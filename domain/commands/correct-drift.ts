@@ -7,20 +7,18 @@ import { operationOfOwner } from '../state/operations-of.ts';
 import type { StepKind } from '../state/step.ts';
 import { planInPlace } from '../rollout/control-plane-rollout.ts';
 import { publishedBefore } from '../rollout/published.ts';
-import { mayRepair } from '../remediation/decide-remediation.ts';
-import { beginRemediations } from './begin-remediations.ts';
+import { mayRemediate } from '../remediation/decide-remediation.ts';
 
-/** Starts automatic repairs: of unhealthy Machines, and of settings that were removed or changed outside of Slipway. */
-export function beginRepairs(state: ClusterState, now: number): ClusterState {
-  const repaired = beginRemediations(state, now);
-  return mayRepair(repaired) && repaired.health?.quorumLost === undefined ? bringSettings(repairDrift(repaired, now), now) : repaired;
+/** Starts an operation that restores settings which were removed or changed outside of Slipway. */
+export function correctDrift(state: ClusterState, now: number): ClusterState {
+  return mayRemediate(state) && state.health?.quorumLost === undefined ? applyMissingSettings(restoreSettings(state, now), now) : state;
 }
 
 /**
  * Applies settings of the manifest that differ from the cluster although no operation is left to apply them. Release
  * 8f7c8551 lost settings that were applied while a Machine joined.
  */
-function bringSettings(state: ClusterState, now: number): ClusterState {
+function applyMissingSettings(state: ClusterState, now: number): ClusterState {
   const controlPlane = { role: 'control-plane', name: state.desired.controlPlane.name } as const;
   if (state.phase !== 'Provisioned' || operationOfOwner(state, controlPlane) !== undefined) return state;
   const changes = planInPlace(state, currentOperation(state)).start.map(({ kind }) => missing[kind] ?? kind);
@@ -38,10 +36,10 @@ const missing: Partial<Readonly<Record<StepKind, string>>> = {
 const changedByHand = 'changed by hand';
 
 /**
- * Repairs settings that were changed outside of Slipway by repeating the steps that made them. These steps look first
+ * Restores settings that were changed outside of Slipway by repeating the steps that made them. These steps look first
  * and restore only what is missing. Waits while another operation changes the control plane.
  */
-function repairDrift(state: ClusterState, now: number): ClusterState {
+function restoreSettings(state: ClusterState, now: number): ClusterState {
   const drift = state.health?.drift ?? [];
   const controlPlane = { role: 'control-plane', name: state.desired.controlPlane.name } as const;
   if (drift.length === 0 || operationOfOwner(state, controlPlane) !== undefined) return state;
