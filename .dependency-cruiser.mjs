@@ -83,7 +83,10 @@ export default {
     forbid(
       'api-knows-few-builtins',
       'Only what seals, checks keys, packs and unpacks needs more than text; workflows see none of these.',
-      { path: '^api/', pathNot: '^api/(sealed-box|sealed-text|provided-pki|file-content|compact-payloads)\\.ts$' },
+      {
+        path: '^api/',
+        pathNot: '^api/(secrets/sealed-box|secrets/sealed-text|read/provided-pki|read/file-content|compact-payloads)\\.ts$',
+      },
       { dependencyTypes: ['core'] },
     ),
   ],

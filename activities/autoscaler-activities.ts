@@ -1,9 +1,9 @@
 import { defined } from '../api/defined.ts';
-import { addPods, type ExtraPods } from '../domain/autoscaler/add-pods.ts';
-import { decideAutoscaling } from '../domain/autoscaler/decide-autoscaling.ts';
-import { toLedgerEntry, type LedgerEntry } from '../domain/autoscaler/ledger-entry.ts';
-import { confirmChanges } from '../domain/autoscaler/request-changes.ts';
-import { viewDecision, type AutoscalerView } from '../domain/autoscaler/view.ts';
+import { addPods, type ExtraPods } from '../domain/autoscaler/read/add-pods.ts';
+import { decideAutoscaling } from '../domain/autoscaler/decide/decide-autoscaling.ts';
+import { toLedgerEntry, type LedgerEntry } from '../domain/autoscaler/explain/ledger-entry.ts';
+import { confirmChanges } from '../domain/autoscaler/decide/request-changes.ts';
+import { viewDecision, type AutoscalerView } from '../domain/autoscaler/explain/view.ts';
 import type { DesiredAutoscaler } from '../api/autoscaler.ts';
 import type { GroupChange } from '../domain/commands/autoscale.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';

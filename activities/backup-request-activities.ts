@@ -1,6 +1,6 @@
 import { log } from '@temporalio/activity';
 import { defined } from '../api/defined.ts';
-import { seal } from '../api/sealed-box.ts';
+import { seal } from '../api/secrets/sealed-box.ts';
 import type { BackupRetention } from '../api/backup-schedule.ts';
 import type { BackupFacts } from '../domain/backup/backup-health.ts';
 import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../domain/backup/backup-view.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BackupSchedule } from '../api/backup-schedule.ts';
-import { findDifferences } from '../api/find-differences.ts';
+import { findDifferences } from '../api/compare/find-differences.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleSource } from '../domain/backup/backup-view.ts';
 import { wantedSchedule } from '../domain/backup/wanted-schedule.ts';
 import type { ClusterState } from '../domain/state/cluster-state.ts';

@@ -1,4 +1,4 @@
-import { readSealedText } from '../api/sealed-text.ts';
+import { readSealedText } from '../api/secrets/sealed-text.ts';
 import type { Host, HostEntry, HostNote } from '../domain/hosts/host.ts';
 import type { DescribedHost } from '../domain/hosts/match-host.ts';
 import { addHost, type AddedHost } from './hosts/add-host.ts';

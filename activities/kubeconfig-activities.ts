@@ -1,4 +1,4 @@
-import { seal } from '../api/sealed-box.ts';
+import { seal } from '../api/secrets/sealed-box.ts';
 import { clientLifetimes, findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../domain/state/client-identity.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';

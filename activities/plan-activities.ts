@@ -1,6 +1,6 @@
 import { defined } from '../api/defined.ts';
-import { readSealedText } from '../api/sealed-text.ts';
-import { mapSecretsAsync } from '../api/secrets.ts';
+import { readSealedText } from '../api/secrets/sealed-text.ts';
+import { mapSecretsAsync } from '../api/secrets/map-secrets.ts';
 import type { DesiredCluster, SecretValue } from '../api/desired-cluster.ts';
 import type { ClusterState } from '../domain/state/cluster-state.ts';
 import type { Drift } from '../domain/plan/find-drift.ts';

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { readUpTo } from '../api/read-up-to.ts';
+import { readUpTo } from '../api/read/read-up-to.ts';
 
 /** Maximum length in bytes. Servers accept no header of this length. */
 const longestToken = 64 * 1024;

@@ -1,6 +1,6 @@
 import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
-import { collectSecrets } from '../api/secrets.ts';
+import { collectSecrets } from '../api/secrets/map-secrets.ts';
 import { apiAddress, describeAddress } from '../domain/network/reach.ts';
 import type { CommandedSchedule } from '../domain/state/commanded-schedule.ts';
 import type { ClusterPlacement } from '../domain/state/identity.ts';

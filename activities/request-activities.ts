@@ -1,7 +1,7 @@
-import { isDelivered, mapSecretsAsync } from '../api/secrets.ts';
+import { isDelivered, mapSecretsAsync } from '../api/secrets/map-secrets.ts';
 import type { DesiredCluster, SecretValue } from '../api/desired-cluster.ts';
-import { seal } from '../api/sealed-box.ts';
-import { readSealedText } from '../api/sealed-text.ts';
+import { seal } from '../api/secrets/sealed-box.ts';
+import { readSealedText } from '../api/secrets/sealed-text.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import { sshAddress, type SshReach } from '../domain/network/reach.ts';
 import type { ClusterIdentity, ClusterPlacement } from '../domain/state/identity.ts';

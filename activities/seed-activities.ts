@@ -1,6 +1,6 @@
 import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
-import { mapSecrets } from '../api/secrets.ts';
+import { mapSecrets } from '../api/secrets/map-secrets.ts';
 import { keepTemplates } from '../domain/recovery/keep-templates.ts';
 import { sshReach } from '../domain/network/reach.ts';
 import { versionsAhead, type LostCluster } from '../domain/recovery/lost-cluster.ts';

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { defined } from '../api/defined.ts';
-import { seal } from '../api/sealed-box.ts';
+import { seal } from '../api/secrets/sealed-box.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';

@@ -1,7 +1,7 @@
 import { LineCounter } from 'yaml';
-import { isMap } from './manifest-document.ts';
-import { findRepeatedKey } from './repeated-key.ts';
-import { composeDocuments, type StreamLimits } from './yaml-stream.ts';
+import { isMap } from './read/manifest-document.ts';
+import { findRepeatedKey } from './read/repeated-key.ts';
+import { composeDocuments, type StreamLimits } from './read/yaml-stream.ts';
 
 /** A Kubernetes object, parsed from a text that a ClusterResourceSet delivers. */
 export type DeliveredObject = Readonly<Record<string, unknown>> & {

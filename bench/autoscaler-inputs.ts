@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { AutoscalerInput, NodeFacts, NodeGroup, PodRow } from '../domain/autoscaler/input.ts';
-import type { KubernetesPod } from '../domain/autoscaler/kubernetes-pod.ts';
+import type { KubernetesPod } from '../domain/autoscaler/read/kubernetes-pod.ts';
 import { NO_MEMORY } from '../domain/autoscaler/memory.ts';
 import type { PodClass } from '../domain/autoscaler/pod-class.ts';
 import { DEFAULT_SETTINGS } from '../domain/autoscaler/settings.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ServiceError, WithStartWorkflowOperation, type Client } from '@temporalio/client';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
-import { parseManifest } from '../api/parse-manifest.ts';
+import { parseManifest } from '../api/read/parse-manifest.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import type { AdmissionResult } from '../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId, commandUpdate } from '../workflows/contracts/messages.ts';

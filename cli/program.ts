@@ -1,5 +1,5 @@
 import { Command, Help, Option } from 'commander';
-import { helpAfter } from './other-names.ts';
+import { helpAfter } from './arguments/other-names.ts';
 import { setVerbosity } from './terminal.ts';
 import { verbs } from './verbs.ts';
 import { cliVersion } from './version.ts';

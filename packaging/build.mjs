@@ -30,6 +30,6 @@ for (const path of bundled) if (path.startsWith(join(dist, 'cli'))) rmSync(path)
 writeFileSync(program, "import '../commands/main.mjs';\n");
 
 const workflowsPath = join(dist, 'workflows', 'all.js');
-// As a checkout's worker loads them: workers/workflow-sources.ts.
+// As a checkout's worker loads them: workers/bundle-workflows.ts.
 const { code } = await bundleWorkflowCode({ workflowsPath, preloadModules: [workflowsPath], logger: new DefaultLogger('WARN') });
 writeFileSync(join(dist, 'workflow-bundle.js'), code);

@@ -1,10 +1,17 @@
+import { bundleWorkflowCode, type Logger, type WorkflowBundleOption } from '@temporalio/worker';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundleWorkflowCode, type Logger, type WorkflowBundleOption } from '@temporalio/worker';
 import { z } from 'zod';
 import { readBundle, workflowsBundle, writeBundle } from '../packaging/kept-bundle.mjs';
-import { workflowSources } from './workflow-sources.ts';
+
+const workflowsPath = fileURLToPath(new URL('../workflows/all.ts', import.meta.url));
+
+/**
+ * Entry module of a checkout's workflows. preloadModules loads it once for all workflows, which makes starting and
+ * caching them much cheaper. So these modules must not keep mutable state.
+ */
+const workflowSources = { workflowsPath, preloadModules: [workflowsPath] };
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 

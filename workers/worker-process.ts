@@ -1,12 +1,14 @@
 import { Client, Connection } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
-import { NativeConnection, Runtime, Worker, type WorkerOptions } from '@temporalio/worker';
-import { compactPayloads } from '../api/compact-payloads.ts';
-import type { ClusterIdentity } from '../domain/state/identity.ts';
+import { NativeConnection, Runtime, Worker, type WorkerOptions, DefaultLogger, type LogEntry } from '@temporalio/worker';
+import pino from 'pino';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
 import type { AlertTaker } from '../activities/alerts/take-alerts.ts';
 import { listenForEnds } from '../activities/watch/listen-for-ends.ts';
 import { keepWatching, type ControlPlaneWatch } from '../activities/watch/watch-control-planes.ts';
+import { compactPayloads } from '../api/compact-payloads.ts';
+import { scrub } from '../domain/secrets/scrub.ts';
+import type { ClusterIdentity } from '../domain/state/identity.ts';
 import { loadTemporalConfig } from '../node-image/temporal-config.mjs';
 import { controlTaskQueue, takeOverWorkflowId, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { ActivityGuard } from './activity-interceptor.ts';
@@ -14,7 +16,6 @@ import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
 import { createHostWorkers } from './host-workers.ts';
-import { createLogger } from './logger.ts';
 import { watchBlocked } from './metrics.ts';
 import { untilGone } from './until-gone.ts';
 
@@ -135,4 +136,19 @@ async function endWithoutKey(
 function installRuntime(config: WorkerConfig): void {
   const metrics = config.metricsAddress === undefined ? {} : { metrics: { prometheus: { bindAddress: config.metricsAddress } } };
   Runtime.install({ logger: createLogger(), telemetryOptions: metrics, shutdownSignals: ['SIGINT', 'SIGTERM'] });
+}
+
+/** Creates a logger that writes one JSON line per event to standard error. Removes secrets, because users share logs. */
+function createLogger(): DefaultLogger {
+  const sink = pino({ base: null, timestamp: pino.stdTimeFunctions.isoTime }, pino.destination(2));
+  const write = { TRACE: 'trace', DEBUG: 'debug', INFO: 'info', WARN: 'warn', ERROR: 'error' } as const;
+  return new DefaultLogger('INFO', (entry: LogEntry) => {
+    const meta: unknown = JSON.parse(scrub(JSON.stringify(entry.meta ?? {}, describeErrors)));
+    sink[write[entry.level]]({ meta }, scrub(entry.message));
+  });
+}
+
+function describeErrors(_key: string, value: unknown): unknown {
+  if (value instanceof Error) return `${value.name}: ${value.message}`;
+  return typeof value === 'bigint' ? String(value) : value;
 }

@@ -1,20 +1,49 @@
 import type { KubeConfig } from '@kubernetes/client-node';
 import { defined } from '../../api/defined.ts';
-import { classifyPod } from '../../domain/autoscaler/classify-pod.ts';
 import type { DaemonSet, NodeFacts, PodDisruptionBudget } from '../../domain/autoscaler/input.ts';
-import type { ObjectsSeen, SeenObjects } from '../../domain/autoscaler/input-of.ts';
-import type { KubernetesPod } from '../../domain/autoscaler/kubernetes-pod.ts';
 import type { Resources } from '../../domain/autoscaler/pod-class.ts';
-import { PodTable } from '../../domain/autoscaler/pod-table.ts';
+import { classifyPod } from '../../domain/autoscaler/read/classify-pod.ts';
+import type { ObjectsSeen, SeenObjects } from '../../domain/autoscaler/read/input-of.ts';
+import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
+import { PodTable } from '../../domain/autoscaler/read/pod-table.ts';
 import {
   readClaims,
   type KubernetesClaim,
   type KubernetesStorageClass,
   type KubernetesVolume,
-} from '../../domain/autoscaler/read-claims.ts';
-import { readNode, type KubernetesNode } from '../../domain/autoscaler/read-node.ts';
+} from '../../domain/autoscaler/read/read-claims.ts';
+import { readNode, type KubernetesNode } from '../../domain/autoscaler/read/read-node.ts';
 import { followObjects, type ObjectKeeper } from '../kubernetes/follow-objects.ts';
-import { KeptObjects } from './kept-objects.ts';
+
+/** Keeps the objects of one kind by their UIDs, reduced to the needed fields. */
+class KeptObjects<Told, Kept> implements ObjectKeeper<Told> {
+  readonly #objects = new Map<string, Kept>();
+  readonly #keep: (object: Told) => Kept;
+
+  constructor(keep: (object: Told) => Kept) {
+    this.#keep = keep;
+  }
+
+  add(object: Told, uid: string): void {
+    this.set(object, uid);
+  }
+
+  set(object: Told, uid: string): void {
+    this.#objects.set(uid, this.#keep(object));
+  }
+
+  delete(uid: string): void {
+    this.#objects.delete(uid);
+  }
+
+  uids(): Iterable<string> {
+    return this.#objects.keys();
+  }
+
+  all(): readonly Kept[] {
+    return [...this.#objects.values()];
+  }
+}
 
 type Named = { readonly metadata: { readonly name: string; readonly namespace: string } };
 type Template = {

@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { AutoscalerInput } from '../../domain/autoscaler/input.ts';
 import { DEFAULT_SETTINGS } from '../../domain/autoscaler/settings.ts';
-import type { LedgerEntry } from '../../domain/autoscaler/ledger-entry.ts';
+import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { Store } from '../seams/store.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';
 import { clusterKey } from '../store/store-keys.ts';

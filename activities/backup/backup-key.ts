@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { createSealingKeyPair, sealingPublicKey } from '../../api/sealed-box.ts';
+import { createSealingKeyPair, sealingPublicKey } from '../../api/secrets/sealed-box.ts';
 import { parseJson } from '../store/store-json.ts';
 
 /** A key pair for which backups are encrypted. */

@@ -3,7 +3,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createZstdDecompress } from 'node:zlib';
 import { extract } from 'tar-stream';
-import { SealedBoxError, unseal } from '../../api/sealed-box.ts';
+import { SealedBoxError, unseal } from '../../api/secrets/sealed-box.ts';
 import type { BackupHeader, BackupManifest, BackupPart } from '../../domain/backup/backup-manifest.ts';
 import { parseJson } from '../store/store-json.ts';
 import type { BackupKey } from './backup-key.ts';

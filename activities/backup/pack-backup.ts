@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { pipeline, Readable } from 'node:stream';
 import { createZstdCompress } from 'node:zlib';
 import { pack, type Pack } from 'tar-stream';
-import { seal } from '../../api/sealed-box.ts';
+import { seal } from '../../api/secrets/sealed-box.ts';
 import type { BackupHeader, BackupManifest, BackupPart } from '../../domain/backup/backup-manifest.ts';
 import type { BackupKey } from './backup-key.ts';
 import { BackupDamagedError } from './errors.ts';

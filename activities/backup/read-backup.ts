@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readUpTo } from '../../api/read-up-to.ts';
+import { readUpTo } from '../../api/read/read-up-to.ts';
 import type { BackupManifest, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import type { ClusterRevision } from '../store/cluster-revisions.ts';
 import { parseJson } from '../store/store-json.ts';

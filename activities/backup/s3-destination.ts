@@ -9,16 +9,24 @@ import {
   type S3ClientConfig,
 } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
+import { readFileSync } from 'node:fs';
+import { Agent } from 'node:https';
 import { Readable } from 'node:stream';
+import { getCACertificates } from 'node:tls';
 import { defined } from '../../api/defined.ts';
-import { readFirst } from '../../api/read-up-to.ts';
+import { readFirst, readUpTo } from '../../api/read/read-up-to.ts';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
 import type { DestinationConfig } from './destination-config.ts';
-import { readOwnAuthorities } from './own-authorities.ts';
-import { collectAnswer } from './s3-answers.ts';
+import { BackupDestinationUnreachableError } from './errors.ts';
 import { describeS3Error, isEmptyObject, isMissingObject } from './s3-errors.ts';
 import { bucketRegion } from './s3-region.ts';
 import { withinPatience } from './within-patience.ts';
+
+/** Maximum length of an answer in bytes. Twice the size of a list with 1000 objects of the longest possible names. */
+const longestAnswer = 16 * 1024 * 1024;
+
+/** An HTTPS agent that also trusts the user's certificate authorities. `problem` is set if they cannot be read. */
+type OwnAuthorities = { readonly agent?: Agent; readonly problem?: BackupDestinationUnreachableError };
 
 /** Size of an upload's parts. Two parts are in memory at a time. An object can have 10,000 parts, so 160 GiB. */
 const PART_BYTES = 16 * 1024 * 1024;
@@ -182,4 +190,37 @@ async function orMissing<T>(work: () => Promise<T>): Promise<T | undefined> {
 function readable(body: unknown): Readable {
   if (body instanceof Readable) return body;
   throw new TypeError('S3 gave an object without a stream of bytes');
+}
+
+/**
+ * Reads the certificate authorities of AWS_CA_BUNDLE, which AWS's command-line tools support but its library for Node
+ * does not. Node's default authorities stay trusted, because later backups may go to a bucket at Amazon.
+ */
+function readOwnAuthorities(path: string | undefined): OwnAuthorities {
+  if (path === undefined || path === '') return {};
+  const refuse = (reason: string, cause?: unknown): OwnAuthorities => ({
+    problem: new BackupDestinationUnreachableError(
+      `AWS_CA_BUNDLE names ${path}, which ${reason}. Nothing was changed. Set it to a file of certificates in PEM, and start the worker again.`,
+      { cause },
+    ),
+  });
+  try {
+    const bundle = readFileSync(path, 'utf8');
+    if (!bundle.includes('-----BEGIN CERTIFICATE-----')) return refuse('holds no certificate in PEM');
+    return { agent: new Agent({ keepAlive: true, maxSockets: 50, ca: [...getCACertificates('default'), bundle] }) };
+  } catch (error) {
+    return refuse(`cannot be read: ${error instanceof Error ? error.message : String(error)}`, error);
+  }
+}
+
+/**
+ * Reads an S3 answer that is no object, such as a list or an error. The AWS library reads these completely into memory,
+ * so this limits them.
+ */
+async function collectAnswer(answer: Readable): Promise<Uint8Array> {
+  const bytes = await readUpTo(answer, longestAnswer);
+  if (bytes !== undefined) return bytes;
+  throw new BackupDestinationUnreachableError(
+    `the server of SLIPWAY_BACKUPS answered with more than ${longestAnswer / 1024 / 1024} MiB, which S3 never does. Nothing was changed. Look whether SLIPWAY_BACKUPS names a server that speaks S3.`,
+  );
 }

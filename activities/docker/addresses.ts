@@ -1,14 +1,16 @@
 import type Dockerode from 'dockerode';
-import { haproxyImage } from '../../node-image/versions.mjs';
+import { subnetOf, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import type { MachinePlaces } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { haproxyImage } from '../../node-image/versions.mjs';
 import type { Addresses } from '../seams/addresses.ts';
 import type { Store } from '../seams/store.ts';
 import type { AliveClusters } from './alive-clusters.ts';
 import { allocateCluster, apiServerPortClaim } from './allocate.ts';
-import { releaseClaims } from './claims.ts';
+import { releaseClaims, claimValue, listClaims, type ClaimScope } from './claims.ts';
+import { AllocationError } from './errors.ts';
 import { claimHostPorts } from './host-ports.ts';
 import { ensureClusterNetwork } from './network.ts';
-import { restoreClaims } from './restore-claims.ts';
 
 /** Claims Docker subnets for clusters' networks, and ports on the host's 127.0.0.1 for SSH and the API server. */
 export function createDockerAddresses(deps: {
@@ -42,4 +44,29 @@ export function createDockerAddresses(deps: {
       });
     },
   };
+}
+
+/**
+ * Claims the subnet and ports of an existing cluster in a store that has lost them.
+ * @throws AllocationError if another cluster has claimed one of them
+ */
+async function restoreClaims(request: {
+  readonly store: Store;
+  readonly host: string;
+  readonly cluster: ClusterIdentity;
+  readonly allocation: ClusterAllocation;
+  readonly places: MachinePlaces;
+}): Promise<void> {
+  const { store, host, cluster, allocation, places } = request;
+  const claim = async (kind: ClaimScope['kind'], name: string, value: string): Promise<void> => {
+    const scope: ClaimScope = { store, kind, host };
+    if (await claimValue(scope, { cluster, name, value })) return;
+    const holder = (await listClaims(scope)).find((other) => other.value === value);
+    throw new AllocationError(
+      `cluster ${cluster.name}: ${kind.slice(0, -1)} ${value}, which it had, belongs to ${holder?.name} of cluster ${holder?.cluster} now. Nothing was made. Delete that cluster, or recover on another host.`,
+    );
+  };
+  await claim('subnets', 'network', subnetOf(allocation));
+  for (const [name, { sshPort }] of Object.entries(places)) await claim('ports', name, String(sshPort));
+  await claim('ports', apiServerPortClaim, String(allocation.apiServerHostPort));
 }

@@ -1,18 +1,21 @@
-import { dirname } from 'node:path/posix';
 import type Dockerode from 'dockerode';
+import { dirname } from 'node:path/posix';
 import { haproxyPaths, renderHaproxyConfig, renderHaproxyServerState, type SlotAssignment } from '../../domain/network/haproxy-config.ts';
 import { backendStates, changeBackends, type RunningHaproxy } from '../haproxy/backends.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
+import { readAnswer, talkScript, talkVariables, type HaproxyObservation } from '../haproxy/talk.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Backend, BackendState } from '../seams/endpoint.ts';
 import { buildLoadBalancerContainer } from './container-spec.ts';
 import { callEngine, findInEngine, repeatUntil } from './engine.ts';
 import { ensureContainer } from './ensure-container.ts';
 import { DockerRequestError } from './errors.ts';
-import { talkToHaproxy } from './haproxy-runtime.ts';
+import { execInContainer } from './exec.ts';
 import { assertOwned, clusterLabels, label } from './labels.ts';
 import { loadBalancerName } from './names.ts';
 import { buildTarArchive, type ArchiveEntry } from './tar-archive.ts';
+
+type Haproxy = { readonly docker: Dockerode; readonly container: Dockerode.Container; readonly name: string };
 
 /** Timeout for HAProxy's start. Its socket usually opens after some ten milliseconds. */
 const startTimeoutMs = 20_000;
@@ -125,4 +128,19 @@ function haproxyFiles(frontendPort: number, slots: SlotAssignment): readonly Arc
     { path: haproxyPaths.config, mode: 0o644, content: renderHaproxyConfig({ frontendPort, slots }) },
     { path: haproxyPaths.serverState, mode: 0o644, content: renderHaproxyServerState(slots) },
   ];
+}
+
+/**
+ * Sends commands to HAProxy's runtime API and returns its state. @throws LoadBalancerError if the answer does not come
+ * from a HAProxy with Slipway's configuration
+ */
+async function talkToHaproxy(haproxy: Haproxy, commands: readonly string[], signal: AbortSignal): Promise<HaproxyObservation> {
+  const output = await execInContainer({
+    ...haproxy,
+    what: `speak to HAProxy in ${haproxy.name}`,
+    command: ['/bin/sh', '-c', talkScript],
+    variables: talkVariables(haproxyPaths, commands),
+    signal,
+  });
+  return readAnswer(output, { name: haproxy.name, log: `docker logs ${haproxy.name}` });
 }

@@ -1,11 +1,13 @@
+import { deliveredSnapshotPath, restoreFolder } from '../../domain/kubeadm/restore-data.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { SnapshotFailedError } from './errors.ts';
-import { lastLines } from '../ssh/last-lines.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import type { EtcdSnapshots } from '../seams/etcd-snapshots.ts';
+import { lastLines } from '../ssh/last-lines.ts';
+import { SnapshotFailedError } from './errors.ts';
 import { parseSnapshotFacts } from './snapshot-facts.ts';
-import { isDeliveredScript, receiveSnapshotScript } from './deliver-script.ts';
 import { discardSnapshotScript, snapshotFolder, snapshotOperation, takeSnapshotScript } from './snapshot-script.ts';
+
+type Announced = { readonly id: string; readonly sha256: string };
 
 /** One hour, enough for the largest reasonable etcd on a very slow disk. */
 const takeTimeoutSeconds = 3600;
@@ -68,4 +70,26 @@ export function createEtcdctlSnapshots(runner: CommandRunner): EtcdSnapshots {
       }
     },
   };
+}
+
+/** Returns a script that succeeds if the complete snapshot is on the Machine. */
+function isDeliveredScript({ id, sha256 }: Announced): string {
+  const path = deliveredSnapshotPath(id);
+  return `[ -e ${path} ] && echo '${sha256}  ${path}' | sha256sum --check --status`;
+}
+
+/**
+ * Returns a script that reads `bytes` bytes from standard input. The file only gets its final name if its checksum is
+ * right.
+ */
+function receiveSnapshotScript({ id, bytes, sha256 }: Announced & { readonly bytes: number }): string {
+  const path = deliveredSnapshotPath(id);
+  return `set -eu
+umask 077
+mkdir -p ${restoreFolder}/${id}
+chmod 0700 ${restoreFolder} ${restoreFolder}/${id}
+head -c ${bytes} >${path}.new
+echo '${sha256}  ${path}.new' | sha256sum --check --status || { echo 'what came is not what was announced' >&2; exit 1; }
+mv ${path}.new ${path}
+`;
 }

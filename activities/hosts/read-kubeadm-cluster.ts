@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import { isMap } from '../../api/manifest-document.ts';
+import { isMap } from '../../api/read/manifest-document.ts';
 import { partMark } from '../../domain/hosts/kubeadm-look-scripts.ts';
 import type { KubeadmCluster, KubeadmNode, Workload } from '../../domain/recovery/adopt-kubeadm/facts.ts';
 import type { EtcdMember } from '../../domain/quorum/etcd-member.ts';

@@ -3,18 +3,18 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { discoveryPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../domain/kubeadm/render-config.ts';
+import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import { startupProbePatches } from '../../domain/kubeadm/startup-probes.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
-import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import type { MachineTask } from '../infrastructure-activities.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
+import type { ClusterPki } from '../pki/cluster-pki.ts';
 import { cancellationSignal } from '../progress.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { RemoteFile } from '../seams/command-runner.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { userFiles } from './bootstrap-files.ts';
-import { certificateFiles } from './certificate-files.ts';
 
 export type BootstrapData = MachineTask & { readonly role: BootstrapRole; readonly desired: DesiredCluster };
 
@@ -60,4 +60,22 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
 function unusedToken(): string {
   const hex = randomBytes(11).toString('hex');
   return `${hex.slice(0, 6)}.${hex.slice(6, 22)}`;
+}
+
+/**
+ * Returns the files of the cluster's certificate authorities. kubeadm finds them on each control plane and signs the
+ * Machine's certificates itself, so that no Machine has to upload or download them.
+ */
+function certificateFiles(pki: ClusterPki): readonly RemoteFile[] {
+  const folder = '/etc/kubernetes/pki';
+  return [
+    { path: `${folder}/ca.crt`, content: pki.ca.certificatePem, mode: '0644' },
+    { path: `${folder}/ca.key`, content: pki.ca.privateKeyPem, mode: '0600' },
+    { path: `${folder}/front-proxy-ca.crt`, content: pki.frontProxyCa.certificatePem, mode: '0644' },
+    { path: `${folder}/front-proxy-ca.key`, content: pki.frontProxyCa.privateKeyPem, mode: '0600' },
+    { path: `${folder}/etcd/ca.crt`, content: pki.etcdCa.certificatePem, mode: '0644' },
+    { path: `${folder}/etcd/ca.key`, content: pki.etcdCa.privateKeyPem, mode: '0600' },
+    { path: `${folder}/sa.pub`, content: pki.serviceAccount.publicKeyPem, mode: '0644' },
+    { path: `${folder}/sa.key`, content: pki.serviceAccount.privateKeyPem, mode: '0600' },
+  ];
 }

@@ -5,7 +5,7 @@ import {
   type HttpLibrary,
   type RequestContext,
 } from '@kubernetes/client-node';
-import { readUpTo } from '../../api/read-up-to.ts';
+import { readUpTo } from '../../api/read/read-up-to.ts';
 import { ApiBusyError, ApiUnreachableError } from './errors.ts';
 
 const MEBIBYTE = 1024 * 1024;

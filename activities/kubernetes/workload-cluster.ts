@@ -1,18 +1,36 @@
+import type { V1Pod, KubeConfig, V1Node } from '@kubernetes/client-node';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
-import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { flannelPlace } from '../addons/flannel.ts';
+import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { listAddonRollouts } from './addon-rollouts.ts';
 import type { ApiClients, createApiClients } from './api-client.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
-import { controlPlanePodSelector, observeComponent } from './control-plane-pods.ts';
 import { deliverObjects } from './deliver-objects.ts';
 import { isServing } from './is-serving.ts';
 import { moveEndpoint } from './move-endpoint.ts';
 import { conditionsOf, observeNode } from './node-status.ts';
+import { openAnswer } from './open-answer.ts';
+import { readEvents } from './read-events.ts';
 import { forgetConditions, stateOf, updateNode } from './update-node.ts';
 import { waitForKubelet } from './wait-for-kubelet.ts';
-import { watchNode } from './watch-node.ts';
+
+const silenceMs = 30_000;
+
+const watchSeconds = 60;
+
+type Event = { readonly type: string; readonly object: V1Node };
+
+/** Maps the `component` label of kubeadm's static Pods to Cluster API's name for their health condition. */
+const typeOf: Readonly<Record<string, ObservedComponent['type']>> = {
+  'kube-apiserver': 'APIServerPodHealthy',
+  'kube-controller-manager': 'ControllerManagerPodHealthy',
+  'kube-scheduler': 'SchedulerPodHealthy',
+  etcd: 'EtcdPodHealthy',
+};
+
+const controlPlanePodSelector = 'tier=control-plane';
 
 const fieldManager = 'slipway';
 const retryDelayMs = 300;
@@ -149,4 +167,34 @@ async function watchUntilReady(request: {
 /** True if the API server rejects the client's certificate or permissions, so that waiting would not help. */
 function isRefused(error: unknown): boolean {
   return typeof error === 'object' && error !== null && 'code' in error && (error.code === 401 || error.code === 403);
+}
+
+/**
+ * Returns the health of a control-plane Pod as its kubelet reports it. Like Cluster API
+ * (workload_cluster_conditions.go), requires the Pod to be Ready and not being deleted. Empty for other Pods.
+ */
+function observeComponent(pod: V1Pod): readonly ObservedComponent[] {
+  const type = typeOf[pod.metadata?.labels?.['component'] ?? ''];
+  const machine = pod.spec?.nodeName;
+  if (type === undefined || machine === undefined) return [];
+  const ready = pod.status?.conditions?.find((condition) => condition.type === 'Ready');
+  if (pod.metadata?.deletionTimestamp !== undefined) return [{ machine, type, healthy: false, message: 'its Pod is being deleted' }];
+  if (ready?.status === 'True') return [{ machine, type, healthy: true, message: '' }];
+  const phase = pod.status?.phase ?? 'Unknown';
+  return [{ machine, type, healthy: false, message: ready?.message ?? `its Pod is ${phase} and not Ready` }];
+}
+
+/**
+ * Yields the Node now and after each change until the server ends the watch. Yields nothing while the Node does not
+ * exist.
+ */
+async function* watchNode(
+  config: KubeConfig,
+  request: { readonly server: string; readonly node: string; readonly signal: AbortSignal },
+): AsyncGenerator<V1Node> {
+  const { server, node, signal } = request;
+  const query = new URLSearchParams({ watch: 'true', fieldSelector: `metadata.name=${node}`, timeoutSeconds: String(watchSeconds) });
+  const url = `${server}/api/v1/nodes?${query.toString()}`;
+  const answer = await openAnswer(config, url, { signal, timeout: silenceMs });
+  for await (const { type, object } of readEvents<Event>(url, answer)) if (type === 'ADDED' || type === 'MODIFIED') yield object;
 }

@@ -1,11 +1,11 @@
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes } from 'node:crypto';
-import { sealingPublicKey, unseal } from '../../api/sealed-box.ts';
+import { sealingPublicKey, unseal } from '../../api/secrets/sealed-box.ts';
 import { SecretBoxError } from './errors.ts';
 import type { StoreKey } from './store-key.ts';
 
 /** Encrypts values for the store, and opens values that clients sealed to the store's public key. */
 export type SecretBox = {
-  /** Public key with which the CLI seals secrets (see api/sealed-box.ts). */
+  /** Public key with which the CLI seals secrets (see api/secrets/sealed-box.ts). */
   readonly publicKey: string;
   /** `context` is the value's store key. A value that was copied to another key cannot be decrypted there. */
   encrypt(plain: Uint8Array | string, context: string): Uint8Array;

@@ -1,5 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { collectSecrets } from '../../api/secrets.ts';
+import { collectSecrets } from '../../api/secrets/map-secrets.ts';
 import { PlainSecretError } from './errors.ts';
 
 /**

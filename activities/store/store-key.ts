@@ -2,7 +2,7 @@ import { createPrivateKey, createSecretKey, type KeyObject, randomBytes } from '
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { createSealingKeyPair } from '../../api/sealed-box.ts';
+import { createSealingKeyPair } from '../../api/secrets/sealed-box.ts';
 import { createFile, ensureFolder, hasCode } from './atomic-files.ts';
 import { StoreKeyFileError } from './errors.ts';
 

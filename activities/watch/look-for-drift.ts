@@ -1,6 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { seeEndpoint, seeNodes, seeWhole, type SeenPart } from '../../domain/health/find-drift.ts';
 import type { WatchedFacts } from '../../domain/health/judge-control-plane.ts';
+import { judgeFlapping } from '../../domain/health/judge-flapping.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -9,7 +10,6 @@ import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Provider } from '../seams/provider.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
-import { createFlappingMemory } from './flapping.ts';
 import type { createObserver } from './observer.ts';
 
 /**
@@ -92,4 +92,21 @@ export function createDriftLook(deps: {
     else wellAt.delete(uid);
     return { drift: [...seen, ...labels], backends };
   };
+}
+
+/**
+ * Remembers when Nodes became Ready or stopped being Ready. A Node that changes repeatedly can look healthy at each
+ * single check, so it gets a condition of its own.
+ */
+function createFlappingMemory({ now }: { readonly now: () => number }) {
+  /** Times at which Nodes became Ready or stopped being Ready, in epoch milliseconds, by cluster UID and Node name. */
+  const changes = new Map<string, readonly number[]>();
+  return (cluster: string, nodes: readonly WatchedNode[]): readonly WatchedNode[] =>
+    nodes.map((node) => {
+      const key = `${cluster} ${node.name}`;
+      const { changedAt, condition } = judgeFlapping(changes.get(key) ?? [], node, now());
+      if (changedAt.length === 0) changes.delete(key);
+      else changes.set(key, changedAt);
+      return condition === undefined ? node : { ...node, conditions: [...node.conditions, condition] };
+    });
 }

@@ -1,7 +1,16 @@
-import { readFirst } from '../../api/read-up-to.ts';
+import { readFirst } from '../../api/read/read-up-to.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { readToken } from '../read-token.ts';
-import { WebhookFailedError, WebhookRefusedError } from './errors.ts';
+
+/** The webhook did not accept the notice. A retry may succeed. */
+class WebhookFailedError extends Error {
+  override readonly name = 'WebhookFailedError';
+}
+
+/** The webhook rejected the notice for good, because of a wrong address or token. */
+class WebhookRefusedError extends Error {
+  override readonly name = 'WebhookRefusedError';
+}
 
 /** Address to which notices are sent. The URL may be secret, so error messages only contain its origin. */
 export type Webhook = {

@@ -1,12 +1,48 @@
 import { z } from 'zod';
+import type { InMemoryMachineSpec, Provisioning } from '../desired-cluster.ts';
 import { apiVersionOf } from '../kinds.ts';
+import { checkDuration, parseDuration } from '../validation/durations.ts';
 import { checkObjectName } from '../validation/names.ts';
+import type { Check } from '../validation/wrong.ts';
 import { controlPlaneEndpoint } from './cluster.ts';
 import { dockerClusterFields, dockerMachineFields, providerID } from './docker.ts';
-import { addWrong, object, type Body } from './fields.ts';
-import { inMemoryCluster, inMemoryMachine } from './in-memory.ts';
+import { addWrong, object, type Body, text } from './fields.ts';
 import { objectMeta, status, templateMeta } from './metadata.ts';
 import { dockerClusterFieldsV1Beta2 } from './v1beta2/docker.ts';
+
+/**
+ * Checks a number that is written as a string. Cluster API uses a string, because languages read floating-point numbers
+ * differently.
+ */
+const checkJitter: Check<string> = (value) =>
+  /^\d{1,2}(\.\d{1,6})?$/.test(value)
+    ? undefined
+    : {
+        message: 'must be a number from 0 to 99, in quotes',
+        expected: 'write the share of startupDuration that chance may add, such as "0.2"',
+      };
+
+const part = object({
+  provisioning: object({ startupDuration: text(checkDuration), startupJitter: text(checkJitter).optional() })
+    .transform(({ startupDuration, startupJitter = '0' }): Provisioning => ({
+      startupMilliseconds: parseDuration(startupDuration) ?? 0,
+      startupJitter: Number(startupJitter),
+    }))
+    .optional(),
+}).optional();
+
+/** spec.template.spec.backend.inMemory of a DevMachineTemplate: how long each part of a simulated machine takes to start. */
+const inMemoryMachine = object({ vm: part, node: part, apiServer: part, etcd: part }).transform(
+  ({ vm, node, apiServer, etcd }): InMemoryMachineSpec => ({
+    ...(vm?.provisioning === undefined ? {} : { vm: vm.provisioning }),
+    ...(node?.provisioning === undefined ? {} : { node: node.provisioning }),
+    ...(apiServer?.provisioning === undefined ? {} : { apiServer: apiServer.provisioning }),
+    ...(etcd?.provisioning === undefined ? {} : { etcd: etcd.provisioning }),
+  }),
+);
+
+/** spec.backend.inMemory of a DevCluster. */
+const inMemoryCluster = object({}) satisfies z.ZodType;
 
 /**
  * Schemas of the Dev kinds, the newer names of the Docker kinds. Their field `backend` contains either the fields of

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isMap } from '../manifest-document.ts';
+import { isMap } from '../read/manifest-document.ts';
 import type { Check, Wrong } from '../validation/wrong.ts';
 
 /** Removes known fields that are null, because Kubernetes reads null as "not set". `matchLabels:` without a value is valid. */

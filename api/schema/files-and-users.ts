@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { DEFAULT_FILE } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
-import { decodeContent, ENCODINGS } from '../file-content.ts';
+import { decodeContent, ENCODINGS } from '../read/file-content.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkAbsolutePath, checkFilePath, checkOwner, checkPermissions } from '../validation/paths.ts';
 import { checkPublicKey } from '../validation/ssh-keys.ts';

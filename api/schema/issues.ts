@@ -1,7 +1,7 @@
 import { newestRelease } from '../kubernetes-releases.mjs';
 import type { z } from 'zod';
-import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
+import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { formatPath, isSecretPath, showKey } from '../validation/hidden.ts';
 import { findLookalike } from '../validation/lookalikes.ts';
 import { findOtherSpelling } from '../validation/renamed-fields.ts';

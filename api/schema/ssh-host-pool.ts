@@ -5,10 +5,36 @@ import { LIMITS } from '../limits.ts';
 import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
+import { checkComponent, checkRepositoryUri, checkSigningKey, checkSuite } from '../validation/package-repository.ts';
 import type { Check } from '../validation/wrong.ts';
 import { addWrong, integer, list, object, text } from './fields.ts';
 import { labels, objectMeta, status } from './metadata.ts';
-import { packageRepository } from './package-repository.ts';
+
+const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
+
+/**
+ * Schema of an apt source. It has fields of its own instead of apt's format, which has options that Slipway could not
+ * support.
+ */
+const packageRepository = object({
+  uri: text(checkRepositoryUri).describe('`http://`, `https://`, or `file://` for a folder of the host.'),
+  suites: names(checkSuite)
+    .optional()
+    .describe("Unless set: the host's own release, `bookworm` or `noble`. `./` is a repository that is one folder."),
+  components: names(checkComponent).optional().describe('Unless set: `main`; of Ubuntu `universe` as well.'),
+  signingKey: text(checkSigningKey)
+    .optional()
+    .describe(
+      "The public key that it is signed with, as `gpg --armor --export` prints it. Unless set: those that the host's apt trusts already, which is enough for a mirror of its distribution.",
+    ),
+}).superRefine(({ suites = [], components }, context) => {
+  const areFolders = suites.length > 0 && suites.every((suite) => suite.endsWith('/'));
+  if (areFolders && components !== undefined) {
+    addWrong(context, { reason: 'Forbidden', message: 'a suite that is a folder has no components', expected: 'leave them out' }, [
+      'components',
+    ]);
+  }
+});
 
 const checkArgument: Check<string> = (value) =>
   value === '' || value.includes('\0') ? { message: 'must be a word', expected: 'write an argument of the program' } : undefined;

@@ -1,7 +1,7 @@
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES } from '../kinds.ts';
-import { isMap, problemAt, valueAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import type { Resource } from '../read-resources.ts';
+import { isMap, problemAt, valueAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import type { Resource } from '../read/read-resources.ts';
 
 type Backend = 'docker' | 'inMemory' | 'ssh';
 

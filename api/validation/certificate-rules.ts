@@ -1,7 +1,7 @@
 import { AUTHORITY_DAYS, CERTIFICATE_DAYS } from '../defaults.ts';
-import { numberAt, problemAt, textAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { numberAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkDnsMigration } from './coredns.ts';
 import { parseVersion } from './versions.ts';
 import type { Wrong } from './wrong.ts';

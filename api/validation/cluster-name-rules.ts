@@ -1,7 +1,7 @@
 import type { Kind } from '../kinds.ts';
-import { problemAt } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { problemAt } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkObjectName } from './names.ts';
 import type { Wrong } from './wrong.ts';
 

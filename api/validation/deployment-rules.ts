@@ -1,9 +1,9 @@
 import { INFRASTRUCTURE_CLUSTERS } from '../kinds.ts';
-import { CLUSTER_LABEL, DEPLOYMENT_LABEL } from '../machine-owners.ts';
-import { problemAt, textAt, textsAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
+import { CLUSTER_LABEL, DEPLOYMENT_LABEL } from '../read/machine-owners.ts';
+import { problemAt, textAt, textsAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { readNodeGroup } from '../node-group.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkFailureDomain } from './labels.ts';
 import { checkObjectName } from './names.ts';
 import type { Wrong } from './wrong.ts';

@@ -1,6 +1,6 @@
-import { argumentsAt, isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { argumentsAt, isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { findDropped } from './versions.ts';
 
 const CONFIG: Path = ['spec', 'kubeadmConfigSpec'];

@@ -1,8 +1,8 @@
 import { DEFAULT_REPLICAS } from '../defaults.ts';
-import { numberAt, problemAt, valueAt } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
+import { numberAt, problemAt, valueAt } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { FAILS_WITH_MACHINE } from '../own-endpoint.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { isUnset } from '../schema/fields.ts';
 
 const hasNone = ({ document }: Resource): boolean =>

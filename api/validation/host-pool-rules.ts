@@ -1,10 +1,10 @@
 import { DEFAULT_HOST } from '../defaults.ts';
 import { nameHost, SSH_KEY_SECRET } from '../host-pool.ts';
-import { problemAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { decodeText, readSecretData } from '../provided-data.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
-import { listKeyReferences } from '../secret-sources.ts';
+import { problemAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { decodeText, readSecretData } from '../read/provided-data.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
+import { listKeyReferences } from '../read/secret-sources.ts';
 import { isObjectName } from './names.ts';
 import { placeOf } from './provided-rules.ts';
 import { checkPrivateKey } from './ssh-private-keys.ts';

@@ -1,8 +1,8 @@
 import { DEFAULT_REPLICAS } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
-import { numberAt, problemAt, textAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { numberAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkSkew } from './versions.ts';
 
 const REPLICAS: Path = ['spec', 'replicas'];

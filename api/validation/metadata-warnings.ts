@@ -1,10 +1,10 @@
 import { APPROVE_BEFORE_ANNOTATION } from '../approval-gates.ts';
 import { GROUP_ANNOTATIONS } from '../autoscaler.ts';
 import { withArticle } from '../kinds.ts';
-import { CLUSTER_LABEL } from '../machine-owners.ts';
-import { textsAt, type Path } from '../manifest-document.ts';
+import { CLUSTER_LABEL } from '../read/machine-owners.ts';
+import { textsAt, type Path } from '../read/manifest-document.ts';
 import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
-import type { Resource } from '../read-resources.ts';
+import type { Resource } from '../read/read-resources.ts';
 import { PAUSED_ANNOTATION } from '../remediation.ts';
 import { notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';

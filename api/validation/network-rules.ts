@@ -1,8 +1,8 @@
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
-import { argumentsAt, numberAt, problemAt, textAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { argumentsAt, numberAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readNodeMask } from './arguments.ts';
 import { countMachines } from './machine-rules.ts';
 import { checkPodNetworkSize, checkServiceNetworkSize, formatNetwork, overlaps, parseNetwork, type Network } from './networks.ts';

@@ -1,5 +1,5 @@
 import { LIMITS } from '../limits.ts';
-import { readSigningKey } from '../openpgp-key.ts';
+import { readSigningKey } from '../read/openpgp-key.ts';
 import type { Check } from './wrong.ts';
 
 /** Checks for the package repository of hosts, which is an apt source. */

@@ -1,8 +1,8 @@
-import { isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
+import { isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
-import type { Resource } from '../read-resources.ts';
-import { listKeyReferences, listSecretSources } from '../secret-sources.ts';
+import type { Resource } from '../read/read-resources.ts';
+import { listKeyReferences, listSecretSources } from '../read/secret-sources.ts';
 import { findNearest } from './suggestions.ts';
 
 type Reference = { readonly document: ManifestDocument; readonly path: Path; readonly kind: 'ConfigMap' | 'Secret'; readonly name: string };

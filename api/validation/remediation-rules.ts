@@ -1,8 +1,8 @@
 import { selects } from '../label-selector.ts';
-import { CLUSTER_LABEL, CONTROL_PLANE_LABEL, DEPLOYMENT_LABEL, listMachineOwners } from '../machine-owners.ts';
-import { problemAt, textAt, valueAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { CLUSTER_LABEL, CONTROL_PLANE_LABEL, DEPLOYMENT_LABEL, listMachineOwners } from '../read/machine-owners.ts';
+import { problemAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkClusterName } from './cluster-name-rules.ts';
 
 const SELECTOR: Path = ['spec', 'selector'];

@@ -1,5 +1,5 @@
 import type { Kind } from '../kinds.ts';
-import { isMap, valueAt, type ManifestDocument, type Path } from '../manifest-document.ts';
+import { isMap, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 
 /** A field that has another path or name in v1beta2. */
 export type RenamedField = { readonly kinds: readonly Kind[]; readonly v1beta1: string; readonly v1beta2: string };

@@ -1,7 +1,7 @@
 import { DEFAULT_NETWORK } from '../defaults.ts';
-import { problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 
 const CONFIG: Path = ['spec', 'kubeadmConfigSpec'];
 const NETWORK: Path = ['spec', 'clusterNetwork'];

@@ -1,8 +1,8 @@
 import { APPROVE_BEFORE_ANNOTATION, checkApprovalGates } from '../approval-gates.ts';
 import { DEFAULT_REPLICAS } from '../defaults.ts';
-import { numberAt, problemAt, textAt, valueAt, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { numberAt, problemAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 
 /** Checks fields of a rollout that depend on other fields. */
 export const checkRolloutRules = (resources: readonly Resource[]): readonly ManifestProblem[] => [

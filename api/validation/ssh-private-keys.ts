@@ -1,4 +1,4 @@
-import { decodeBase64 } from '../provided-data.ts';
+import { decodeBase64 } from '../read/provided-data.ts';
 import type { Check } from './wrong.ts';
 
 /** Returns a private key file as OpenSSH accepts it: without byte order mark and indentation, and with normal line ends. */

@@ -1,4 +1,4 @@
-import { isMap, type Path } from '../manifest-document.ts';
+import { isMap, type Path } from '../read/manifest-document.ts';
 import type { Wrong } from './wrong.ts';
 
 export type Warning = { readonly path: Path; readonly wrong: Wrong };

@@ -1,16 +1,30 @@
+import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
 import { selects } from '../label-selector.ts';
-import { MACHINE_ARGUMENTS } from '../convert-bootstrap.ts';
-import { argumentsAt, isMap, problemAt, valueAt, type ManifestDocument, type Path } from '../manifest-document.ts';
-import type { ManifestProblem } from '../manifest-problem.ts';
-import { ofKind, type Resource } from '../read-resources.ts';
+import { argumentsAt, isMap, problemAt, valueAt, type ManifestDocument, type Path, textAt } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
 import { parseDuration } from './durations.ts';
 import { findFixedControlPlanes } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
 import { findMissingPrograms } from './remediation-rules.ts';
-import { findUnusedAmounts } from './rollout-warnings.ts';
 import { isSet, notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
+
+/** Paths of a MachineDeployment's strategy in v1beta1 and v1beta2. */
+const STRATEGIES: readonly Path[] = [
+  ['spec', 'strategy'],
+  ['spec', 'rollout', 'strategy'],
+];
+
+/** Returns warnings for maxSurge and maxUnavailable with the strategy OnDelete, which ignores them. */
+const findUnusedAmounts = (document: ManifestDocument): readonly Warning[] =>
+  STRATEGIES.filter((strategy) => textAt(document, [...strategy, 'type']) === 'OnDelete').flatMap((strategy) =>
+    ['maxSurge', 'maxUnavailable']
+      .map((name): Path => [...strategy, 'rollingUpdate', name])
+      .filter((path) => isSet(valueAt(document, path)))
+      .map((path) => ({ path, wrong: notUsed('with OnDelete a machine is replaced when somebody deletes it') })),
+  );
 
 /** Returns warnings for valid settings that have no effect or are unwise. */
 export const findWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [

@@ -1,4 +1,4 @@
-import type { ProblemReason } from '../manifest-problem.ts';
+import type { ProblemReason } from '../read/manifest-problem.ts';
 
 /** What a check found. It has no position, because the caller knows where the value is. */
 export type Wrong = {

@@ -1,4 +1,4 @@
-import type { AutoscalerView } from '../../domain/autoscaler/view.ts';
+import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';

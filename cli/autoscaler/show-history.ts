@@ -1,4 +1,4 @@
-import type { LedgerEntry } from '../../domain/autoscaler/ledger-entry.ts';
+import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { replicasField } from '../../domain/state/merge-apply.ts';
 import { autoscaler } from '../../domain/state/operation.ts';

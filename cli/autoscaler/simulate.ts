@@ -1,12 +1,12 @@
 import type { DesiredAutoscaler } from '../../api/autoscaler.ts';
-import { readAutoscalerFields } from '../../api/convert-autoscaler.ts';
+import { readAutoscalerFields } from '../../api/convert/autoscaler.ts';
 import { defined } from '../../api/defined.ts';
 import { whyNoPods, workloadSchema } from '../../api/schema/workloads.ts';
-import { readFiles } from '../../api/yaml-documents.ts';
-import type { ExtraPods } from '../../domain/autoscaler/add-pods.ts';
-import { podsOf } from '../../domain/autoscaler/read-workloads.ts';
+import { readFiles } from '../../api/read/yaml-documents.ts';
+import type { ExtraPods } from '../../domain/autoscaler/read/add-pods.ts';
+import { podsOf } from '../../domain/autoscaler/read/read-workloads.ts';
 import { UsageError } from '../errors.ts';
-import { explainProblems, nameFiles, readManifests } from '../manifest-input.ts';
+import { explainProblems, nameFiles, readManifests } from '../change/manifest-input.ts';
 import { writeValue } from '../output.ts';
 import { renderAutoscaler } from '../render/autoscaler.ts';
 import { fetchCluster } from '../temporal/clusters.ts';

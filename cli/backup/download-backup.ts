@@ -7,7 +7,7 @@ import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { BackupDestinationError, BackupUnusableError, UsageError } from '../errors.ts';
 import { formatBytes } from '../render/bytes.ts';
-import { askSealed } from '../sealed-answers.ts';
+import { askSealed } from '../temporal/sealed-answers.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 import { requireBackupId, type NamedBackup } from './request.ts';

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
-import { readUpTo } from '../../api/read-up-to.ts';
-import { seal } from '../../api/sealed-box.ts';
+import { readUpTo } from '../../api/read/read-up-to.ts';
+import { seal } from '../../api/secrets/sealed-box.ts';
 import { UsageError } from '../errors.ts';
 import { describeInstallation } from '../local/worker.ts';
 import type { TemporalSession } from '../temporal/session.ts';

@@ -11,7 +11,7 @@ import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
 import { renderTable } from '../render/table.ts';
-import { askSealed } from '../sealed-answers.ts';
+import { askSealed } from '../temporal/sealed-answers.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';

@@ -19,7 +19,7 @@ import { UsageError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
-import { sendCommand } from '../send-command.ts';
+import { sendCommand } from '../change/send-command.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';

@@ -8,7 +8,7 @@ import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { collectArgument } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import { renderNext } from '../render/next.ts';
-import { parseNameOf, requireName } from '../resources.ts';
+import { parseNameOf, requireName } from '../arguments/resources.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';

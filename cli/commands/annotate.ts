@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import type { AnnotationChange } from '../../domain/commands/annotate.ts';
 import { callerWith } from '../actor.ts';
 import { UsageError } from '../errors.ts';
-import { parseOneResource } from '../resources.ts';
-import { carryOut } from '../send-command.ts';
+import { parseOneResource } from '../arguments/resources.ts';
+import { carryOut } from '../change/send-command.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

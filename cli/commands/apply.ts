@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addApplyFlags, addConfirmFlags, type ConfirmedApplyFlags } from '../flags.ts';
-import { nameFiles, parseOrExplain, readManifests } from '../manifest-input.ts';
+import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-input.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, because loading it would delay messages about mistakes. */
 export function registerApply(command: Command): void {
@@ -14,8 +14,10 @@ export function registerApply(command: Command): void {
     .action(async (flags: ConfirmedApplyFlags & { readonly filename: readonly string[] }) => {
       const files = await readManifests({ paths: flags.filename });
       const { cluster: desired, hosts } = parseOrExplain(files);
-      const applied = await (await import('../apply-cluster.ts')).applyAfterPlan(desired, flags, { hosts, source: nameFiles(files) });
+      const applied = await (
+        await import('../change/apply-cluster.ts')
+      ).applyAfterPlan(desired, flags, { hosts, source: nameFiles(files) });
       if (applied === undefined || applied.result === 'unchanged') return;
-      (await import('../next-commands.ts')).tellNextCommands(desired, { underWay: flags.detach === true });
+      (await import('../change/next-commands.ts')).tellNextCommands(desired, { underWay: flags.detach === true });
     });
 }

@@ -2,8 +2,8 @@ import { Option, type Command } from 'commander';
 import { APPROVAL_GATES, type ApprovalGate } from '../../api/approval-gates.ts';
 import { currentActor } from '../actor.ts';
 import { UsageError } from '../errors.ts';
-import { parseOneResource } from '../resources.ts';
-import { carryOut } from '../send-command.ts';
+import { parseOneResource } from '../arguments/resources.ts';
+import { carryOut } from '../change/send-command.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 export function registerApprove(command: Command): void {

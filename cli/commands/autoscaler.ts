@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import type { SimulateFlags } from '../autoscaler/simulate.ts';
 import { collectArgument } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
-import { parseNameOf } from '../resources.ts';
+import { parseNameOf } from '../arguments/resources.ts';
 
 type DataFormat = Extract<OutputFormat, 'table' | 'json' | 'yaml'>;
 type Flags = { readonly output: DataFormat };

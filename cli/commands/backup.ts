@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addFollowFlags, durationArgument, type FollowFlags } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
-import { parseNameOf } from '../resources.ts';
+import { parseNameOf } from '../arguments/resources.ts';
 import { keepArgument } from '../backup/keep-argument.ts';
 
 const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;

@@ -3,8 +3,8 @@ import { breakfixEnds, type BreakfixEnd } from '../../domain/commands/breakfix.t
 import { currentActor } from '../actor.ts';
 import { NotFoundError, UsageError } from '../errors.ts';
 import { addFollowFlags, type FollowFlags } from '../flags.ts';
-import { requireName } from '../resources.ts';
-import { carryOut } from '../send-command.ts';
+import { requireName } from '../arguments/resources.ts';
+import { carryOut } from '../change/send-command.ts';
 import { findClusters } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { createCluster } from '../apply-cluster.ts';
+import { createCluster } from '../change/apply-cluster.ts';
 import { addApplyFlags, type CreateFlags } from '../flags.ts';
-import { addGenerateFlags, generateFrom, type GenerateFlags } from '../generate-flags.ts';
-import { parseOrExplain } from '../manifest-input.ts';
-import { tellNextCommands } from '../next-commands.ts';
+import { addGenerateFlags, generateFrom, type GenerateFlags } from '../arguments/generate-flags.ts';
+import { parseOrExplain } from '../change/manifest-input.ts';
+import { tellNextCommands } from '../change/next-commands.ts';
 
 export function registerCreate(command: Command): void {
   command.description('Creates things from flags.');

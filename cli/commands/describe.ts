@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { UsageError } from '../errors.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
-import { parseOneResource } from '../resources.ts';
+import { parseOneResource } from '../arguments/resources.ts';
 
 type DescribeFlags = {
   readonly cluster?: string;
@@ -28,9 +28,9 @@ export function registerDescribe(command: Command): void {
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(async (args: readonly string[], { showConditions, grouping, output, cluster }: DescribeFlags) => {
       const { kind, name } = parseOneResource(args, ['cluster', 'machine']);
-      if (kind === 'machine') return (await import('../describe-machine.ts')).describeMachine({ name, cluster, output });
+      if (kind === 'machine') return (await import('../describe/describe-machine.ts')).describeMachine({ name, cluster, output });
       if (cluster !== undefined) throw new UsageError({ what: '--cluster goes with a machine' });
-      const { describeCluster } = await import('../describe-cluster.ts');
+      const { describeCluster } = await import('../describe/describe-cluster.ts');
       return describeCluster({ name, output, showConditions, grouping: grouping === 'true' });
     });
 }

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { addGenerateFlags, generateFrom, generatePolicyFrom, type GenerateFlags, type PolicyFlags } from '../generate-flags.ts';
+import { addGenerateFlags, generateFrom, generatePolicyFrom, type GenerateFlags, type PolicyFlags } from '../arguments/generate-flags.ts';
 import { writeData } from '../terminal.ts';
 
 export function registerGenerate(command: Command): void {
@@ -28,7 +28,7 @@ export function registerGenerate(command: Command): void {
     .description('Prints the JSON schema of manifests, with which editors check and complete them (docs/manifests.md).')
     .action(async () => {
       // Loaded here, because no other command needs it.
-      const { printManifestSchema } = await import('../../api/manifest-schema.ts');
+      const { printManifestSchema } = await import('../../api/generate/manifest-schema.ts');
       writeData(printManifestSchema());
     });
 }

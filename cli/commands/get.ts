@@ -2,9 +2,9 @@ import type { Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { UsageError } from '../errors.ts';
 import { collectArgument, durationArgument } from '../flags.ts';
-import type { KubeconfigFlags } from '../get-kubeconfig.ts';
+import type { KubeconfigFlags } from '../kubeconfig/get-kubeconfig.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
-import { parseResources } from '../resources.ts';
+import { parseResources } from '../arguments/resources.ts';
 
 type GetFlags = KubeconfigFlags & {
   readonly output: OutputFormat;
@@ -59,7 +59,7 @@ export function registerGet(command: Command): void {
           next: ['kubectl --kubeconfig FILE config view --raw -o json   (the same as JSON, of a file that -f wrote)'],
         });
       }
-      if (kind === 'kubeconfig') return (await import('../get-kubeconfig.ts')).writeKubeconfig(names, flags);
+      if (kind === 'kubeconfig') return (await import('../kubeconfig/get-kubeconfig.ts')).writeKubeconfig(names, flags);
       if (flags.timeout !== undefined && flags.watch !== true) throw new UsageError({ what: '--timeout goes with --watch' });
       if (flags.blocked === true && kind !== 'operation') throw new UsageError({ what: '--blocked goes with operations' });
       const asked = {

@@ -9,7 +9,7 @@ import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { renderHistory } from '../render/history.ts';
 import { renderWaits } from '../render/waits.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
-import { parseNameOf } from '../resources.ts';
+import { parseNameOf } from '../arguments/resources.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { cliVersion } from '../version.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { callerWith } from '../actor.ts';
-import { parseOneResource } from '../resources.ts';
-import { carryOut } from '../send-command.ts';
+import { parseOneResource } from '../arguments/resources.ts';
+import { carryOut } from '../change/send-command.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 export function registerPause(command: Command): void {

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { parseOrExplain, readManifests } from '../manifest-input.ts';
+import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
 import { outputOption } from '../output.ts';
-import type { PlanFlags } from '../show-plan.ts';
+import type { PlanFlags } from '../change/show-plan.ts';
 import { writeStory } from '../terminal.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, as `apply` does. */
@@ -18,6 +18,6 @@ export function registerPlan(command: Command): void {
     .action(async (flags: PlanFlags) => {
       const { cluster, hosts } = parseOrExplain(await readManifests({ paths: flags.filename }));
       if (hosts.length > 0) writeStory('An apply takes the hosts of the manifest into the inventory first, as far as they are not there.');
-      await (await import('../show-plan.ts')).showPlan(cluster, flags);
+      await (await import('../change/show-plan.ts')).showPlan(cluster, flags);
     });
 }

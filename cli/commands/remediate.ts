@@ -3,8 +3,8 @@ import { defined } from '../../api/defined.ts';
 import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
 import { callerWith } from '../actor.ts';
 import { addFollowFlags, type FollowFlags } from '../flags.ts';
-import { parseNameOf } from '../resources.ts';
-import { carryOut } from '../send-command.ts';
+import { parseNameOf } from '../arguments/resources.ts';
+import { carryOut } from '../change/send-command.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import type { ResumeHow } from '../../domain/commands/resume.ts';
 import { callerWith } from '../actor.ts';
-import { changeAfterPlan, type ChangeFlags } from '../change-after-plan.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { ConflictError, UsageError } from '../errors.ts';
-import { findWaits } from '../find-waits.ts';
+import { findWaits } from '../describe/find-waits.ts';
 import { addFollowFlags } from '../flags.ts';
-import { parseOneResource } from '../resources.ts';
-import { carryOut, sendCommand } from '../send-command.ts';
+import { parseOneResource } from '../arguments/resources.ts';
+import { carryOut, sendCommand } from '../change/send-command.ts';
 import { clusterOfOperation } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';

@@ -1,8 +1,8 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import type { ChangeFlags } from '../change-after-plan.ts';
+import type { ChangeFlags } from '../change/change-after-plan.ts';
 import { addFollowFlags, countArgument, durationArgument } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
-import { ownerHelp, parseOwner, parseRolloutTarget } from '../owner-argument.ts';
+import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
 
 const targetHelp = `${ownerHelp}; or cluster/NAME for all of a cluster`;
 const clusterFlag = ['--cluster <name>', 'the cluster, where two have an owner of that name'] as const;

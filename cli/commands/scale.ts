@@ -1,9 +1,9 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { Owner } from '../../domain/state/owner.ts';
 import { callerWith } from '../actor.ts';
-import { changeAfterPlan, type ChangeFlags } from '../change-after-plan.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { addFollowFlags } from '../flags.ts';
-import { ownerHelp, parseOwner } from '../owner-argument.ts';
+import { ownerHelp, parseOwner } from '../arguments/owner-argument.ts';
 import { findOwnerCluster } from '../temporal/owners.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { MachineAccessInput } from '../../workflows/contracts/request-contracts.ts';
-import { accessTo } from '../get-kubeconfig.ts';
-import { machineWithShell } from '../machine-reference.ts';
-import { requireName } from '../resources.ts';
-import { askSealed } from '../sealed-answers.ts';
-import { parseMachineAccess, runSsh } from '../ssh-session.ts';
+import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
+import { machineWithShell } from '../machine/machine-reference.ts';
+import { requireName } from '../arguments/resources.ts';
+import { askSealed } from '../temporal/sealed-answers.ts';
+import { parseMachineAccess, runSsh } from '../machine/ssh-session.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -3,7 +3,7 @@ import { describeDateTime } from '../../api/validation/dates.ts';
 import { CliError, NotFoundError, PartialError } from '../errors.ts';
 import { countArgument } from '../flags.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { parseNameOf } from '../resources.ts';
+import { parseNameOf } from '../arguments/resources.ts';
 import { askPart } from '../support/ask-part.ts';
 import { Bundle } from '../support/bundle.ts';
 import { collectLocal } from '../support/collect-local.ts';

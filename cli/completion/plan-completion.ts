@@ -1,7 +1,6 @@
 import type { Argument, Command, Option } from 'commander';
 import { defined } from '../../api/defined.ts';
-import type { Completion } from './completion.ts';
-import { flagCandidates, findFlag, takesValue } from './flags.ts';
+import type { Completion, Candidate } from './completion.ts';
 
 const nothing: Completion = { candidates: [], files: false };
 const kinds = ['clusters', 'machines', 'operations', 'kubeconfig'] as const;
@@ -160,4 +159,30 @@ function kindOf(text: string): 'cluster' | 'machine' | 'operation' | undefined {
   if (/^(cl|clusters?|kubeconfig)$/.test(text)) return 'cluster';
   if (/^(ma|machines?)$/.test(text)) return 'machine';
   return /^(op|operations?)$/.test(text) ? 'operation' : undefined;
+}
+
+/** Returns the flag with a name such as "--output" or "-o" from the first command that has it. */
+function findFlag(commands: readonly Command[], name: string): Option | undefined {
+  return commands.flatMap(({ options }) => options).find(({ long, short }) => long === name || short === name);
+}
+
+function takesValue(flag: Option): boolean {
+  return flag.required;
+}
+
+/** Returns the long names of flags with descriptions: the command's own, and the global ones. */
+function flagCandidates(command: Command, program: Command): readonly Candidate[] {
+  const global = command === program ? [] : program.options.filter(({ long }) => long !== '--version');
+  const found = new Map<string, Candidate>();
+  for (const { long, description, hidden } of [...command.options, ...global]) {
+    if (long !== undefined && long !== null && !hidden && !found.has(long)) {
+      found.set(long, { value: long, description: inShort(description) });
+    }
+  }
+  return [...found.values(), { value: '--help', description: 'show help' }];
+}
+
+/** Shortens a description, because shells have only half a line for it. */
+function inShort(description: string): string {
+  return description.split(/;| \(/, 1)[0] ?? '';
 }

@@ -1,7 +1,7 @@
 import type { Operation } from '../../domain/state/operation.ts';
 import { sortRemovals } from '../../domain/progress/take-back.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
-import { nextForWaiting } from '../waiting-next.ts';
+import { nextForWaiting } from '../describe/waiting-next.ts';
 import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../errors.ts';
 import { formatDuration } from '../render/age.ts';
 import { renderTimings } from '../render/timings.ts';

@@ -4,7 +4,7 @@ import { asTyped } from '../render/next.ts';
 import { stepLabel } from '../render/step-label.ts';
 import { describeWaits } from './activity-text.ts';
 import type { Progress } from './progress.ts';
-import { nextForWaiting } from '../waiting-next.ts';
+import { nextForWaiting } from '../describe/waiting-next.ts';
 import { describePause } from '../../domain/state/pause-cluster.ts';
 
 /** Milliseconds after which a wait is reported. Most waits end sooner. */

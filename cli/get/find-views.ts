@@ -1,5 +1,5 @@
 import { NotFoundError } from '../errors.ts';
-import { uncountable, type ResourceKind } from '../resources.ts';
+import { uncountable, type ResourceKind } from '../arguments/resources.ts';
 import { clusterOfOperation, fetchCluster, listClusters } from '../temporal/clusters.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';

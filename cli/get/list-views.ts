@@ -1,6 +1,6 @@
 import { renderClusters, renderMachines, renderOperations, type ListingOptions } from '../render/listings.ts';
 import { renderBreakfix, renderRemediations } from '../render/remediations.ts';
-import { uncountable } from '../resources.ts';
+import { uncountable } from '../arguments/resources.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { NotFoundError } from '../errors.ts';
 import { withTemporal } from '../temporal/session.ts';

@@ -7,7 +7,7 @@ import { NotFoundError } from '../errors.ts';
 import { fetchProgress, type Progress } from '../follow/progress.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
-import { allWaits } from '../waiting-next.ts';
+import { allWaits } from '../describe/waiting-next.ts';
 import { assembleHistory } from './assemble-history.ts';
 import type { ClusterHistory } from './history.ts';
 

@@ -2,7 +2,7 @@ import { currentActor } from '../actor.ts';
 import { ConflictError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
-import { replaceMachine } from '../change-after-plan.ts';
+import { replaceMachine } from '../change/change-after-plan.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 import { askInventory } from './ask-inventory.ts';

@@ -1,4 +1,4 @@
-import { requireName } from '../resources.ts';
+import { requireName } from '../arguments/resources.ts';
 
 /**
  * Parses NAME or host/NAME.

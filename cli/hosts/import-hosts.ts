@@ -1,6 +1,6 @@
 import { PartialError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { nameFiles, readManifests } from '../manifest-input.ts';
+import { nameFiles, readManifests } from '../change/manifest-input.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { readHosts, type HostDefaults } from './read-hosts.ts';
 import { sendHosts } from './send-hosts.ts';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { decodeManifest } from '../../api/decode-manifest.ts';
+import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import { checkPrivateKey, readKeyFile } from '../../api/validation/ssh-private-keys.ts';
 import { shellWord } from '../render/shell-word.ts';
 

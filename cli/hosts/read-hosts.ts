@@ -1,12 +1,12 @@
 import { defined } from '../../api/defined.ts';
 import type { WantedHost } from '../../api/host-pool.ts';
-import { parseHostPools } from '../../api/parse-host-pools.ts';
-import type { ManifestText } from '../../api/yaml-documents.ts';
+import { parseHostPools } from '../../api/read/parse-host-pools.ts';
+import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
 import type { DescribedHost } from '../../domain/hosts/match-host.ts';
 import { InvalidManifestError } from '../errors.ts';
-import { explainProblems } from '../manifest-input.ts';
+import { explainProblems } from '../change/manifest-input.ts';
 import { renderProblems } from '../render/problems.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';

@@ -1,4 +1,4 @@
-import { sealText } from '../../api/sealed-text.ts';
+import { sealText } from '../../api/secrets/sealed-text.ts';
 import { describeInstallation } from '../local/worker.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 

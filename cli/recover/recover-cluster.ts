@@ -13,7 +13,7 @@ import { ConflictError, DeletedClusterError, NotFoundError } from '../errors.ts'
 import type { FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
 import { formatAge } from '../render/age.ts';
-import { sendCommand } from '../send-command.ts';
+import { sendCommand } from '../change/send-command.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';

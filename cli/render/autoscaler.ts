@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
-import { writeAmount } from '../../domain/autoscaler/explain.ts';
-import type { LedgerEntry } from '../../domain/autoscaler/ledger-entry.ts';
-import type { AutoscalerView, NodeStatus, WaitingPods } from '../../domain/autoscaler/view.ts';
+import { writeAmount } from '../../domain/autoscaler/explain/explain.ts';
+import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
+import type { AutoscalerView, NodeStatus, WaitingPods } from '../../domain/autoscaler/explain/view.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { formatAge } from './age.ts';
 import { renderTable } from './table.ts';

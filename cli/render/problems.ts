@@ -1,4 +1,4 @@
-import { sortProblems, type ManifestProblem } from '../../api/manifest-problem.ts';
+import { sortProblems, type ManifestProblem } from '../../api/read/manifest-problem.ts';
 import type { Colors } from '../terminal.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { Owner } from '../../domain/state/owner.ts';
-import type { RolloutTarget } from '../owner-argument.ts';
+import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { findOwnerCluster } from '../temporal/owners.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 

@@ -1,6 +1,6 @@
 import type { Owner } from '../../domain/state/owner.ts';
 import { callerWith } from '../actor.ts';
-import { changeAfterPlan, type ChangeFlags } from '../change-after-plan.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { findOwnerCluster } from '../temporal/owners.ts';
 import { withTemporal } from '../temporal/session.ts';
 

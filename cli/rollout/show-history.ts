@@ -1,7 +1,7 @@
 import { describeOwner } from '../../domain/state/owner.ts';
 import { NotFoundError } from '../errors.ts';
 import { writeValue } from '../output.ts';
-import type { RolloutTarget } from '../owner-argument.ts';
+import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { renderRevision, renderRevisions } from '../render/revisions.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';

@@ -1,7 +1,7 @@
 import { callerWith } from '../actor.ts';
-import { changeAfterPlan, type ChangeFlags } from '../change-after-plan.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { NotFoundError } from '../errors.ts';
-import type { RolloutTarget } from '../owner-argument.ts';
+import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';

@@ -4,7 +4,7 @@ import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { SupportInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { GeneralError } from '../errors.ts';
-import { askSealedBytes } from '../sealed-answers.ts';
+import { askSealedBytes } from '../temporal/sealed-answers.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 const TIMEOUT_MS = 90_000;

@@ -1,4 +1,4 @@
-import type { AutoscalerView } from '../../domain/autoscaler/view.ts';
+import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
 
 const time = (at: number): string => new Date(at).toISOString();
 

@@ -5,7 +5,7 @@ import {
   HEALTH_CHECK_FIELDS,
   type ChangeEffect,
   type Field,
-} from '../../api/change-effects.ts';
+} from '../../api/compare/change-effects.ts';
 import { apiVersionsOf, KIND_NAMES, type Kind } from '../../api/kinds.ts';
 import { LIMITS, NAME_LENGTHS } from '../../api/limits.ts';
 import { REMOVED_FIELDS, RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';

@@ -1,4 +1,4 @@
-import { printManifestSchema } from '../../api/manifest-schema.ts';
+import { printManifestSchema } from '../../api/generate/manifest-schema.ts';
 import { printCommands } from './commands.ts';
 import { printEnvironment } from './environment.ts';
 import { printFields } from './fields.ts';

@@ -1,6 +1,6 @@
-import type { JsonSchema } from '../../api/json-schema.ts';
-import { isMap } from '../../api/manifest-document.ts';
-import { makeManifestSchema } from '../../api/manifest-schema.ts';
+import type { JsonSchema } from '../../api/generate/json-schema.ts';
+import { isMap } from '../../api/read/manifest-document.ts';
+import { makeManifestSchema } from '../../api/generate/manifest-schema.ts';
 import { cell, code } from './markdown.ts';
 
 export type SchemaRow = {

@@ -31,7 +31,7 @@ export type BackupHeader = {
   readonly recipient: {
     /** ID of the backup key that opens the backup: 16 hexadecimal digits. */
     readonly keyId: string;
-    /** The AES-256 key of this object, encrypted with the backup key (api/sealed-box.ts). */
+    /** The AES-256 key of this object, encrypted with the backup key (api/secrets/sealed-box.ts). */
     readonly sealedKey: string;
   };
 };

@@ -1,4 +1,4 @@
-import { compareDesired, type DesiredChange } from '../../api/compare-desired.ts';
+import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';

@@ -1,4 +1,4 @@
-import { compareDesired } from '../../api/compare-desired.ts';
+import { compareDesired } from '../../api/compare/compare-desired.ts';
 import { acceptRecovery, lostWrites, type Restorable } from '../recovery/accept-recovery.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { describeChange } from './change-cluster.ts';

@@ -1,4 +1,4 @@
-import { compareDesired } from '../../api/compare-desired.ts';
+import { compareDesired } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';

@@ -1,4 +1,4 @@
-import { compareDesired } from '../../api/compare-desired.ts';
+import { compareDesired } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeChange } from './change-cluster.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';

@@ -1,6 +1,6 @@
 import type { BackupSchedule } from '../../api/backup-schedule.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { findDifferences } from '../../api/find-differences.ts';
+import { findDifferences } from '../../api/compare/find-differences.ts';
 import type { ScheduleRequest } from '../backup/backup-view.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { bump } from '../state/update-state.ts';

@@ -1,4 +1,4 @@
-import { compareDesired } from '../../api/compare-desired.ts';
+import { compareDesired } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';

@@ -1,4 +1,4 @@
-import { withoutEmpty } from '../../api/without-empty.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Owner } from '../state/owner.ts';
 import { limitsFor } from './pool-health.ts';

@@ -1,4 +1,4 @@
-import { compareDesired, type DesiredChange } from '../../api/compare-desired.ts';
+import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
 import { kindOf, type Owner } from './owner.ts';

@@ -1,5 +1,5 @@
 import { describeOwner, type Owner, kindOf } from './owner.ts';
-import type { DesiredChange } from '../../api/compare-desired.ts';
+import type { DesiredChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 
 /** An owner of Machines, or one Machine of it. The add-ons and the endpoint belong to the control plane. */

@@ -1,10 +1,10 @@
 import { electLeader, updateMembers } from './elect.ts';
 import { nextChecks, updateReadyz } from './endpoint.ts';
-import { logMembership } from './membership-log.ts';
 import { nextKubeadmTimes, runKubeadm } from './kubeadm.ts';
+import { isConnected, voters } from './members.ts';
 import { nextNodeTimes, updateNodes } from './nodes.ts';
 import { nextPodTimes, updatePods } from './pods.ts';
-import type { SimulatedCluster } from './state.ts';
+import type { SimulatedCluster, MembershipEntry } from './state.ts';
 
 /** Rules in the order of cause and effect. Each changes only what is not up to date at the cluster's time. */
 const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
@@ -53,4 +53,25 @@ export function nextTime(cluster: SimulatedCluster): number | undefined {
     if (time !== undefined && time > cluster.at && time !== Infinity && (next === undefined || time < next)) next = time;
   }
   return next;
+}
+
+/**
+ * Records every change of etcd's voting members, learners and connections, so that tests can check states which existed
+ * only briefly.
+ */
+function logMembership(cluster: SimulatedCluster): SimulatedCluster {
+  const { members, memberships = [] } = cluster.etcd;
+  const entry: MembershipEntry = {
+    at: cluster.at,
+    voters: voters(cluster).map(({ id }) => id),
+    learners: members.filter(({ learner }) => learner).map(({ id }) => id),
+    connected: voters(cluster).filter((member) => isConnected(cluster, member)).length,
+  };
+  const last = memberships.at(-1);
+  const isNews = last === undefined ? members.length > 0 : describe(last) !== describe(entry);
+  return isNews ? { ...cluster, etcd: { ...cluster.etcd, memberships: [...memberships, entry] } } : cluster;
+}
+
+function describe({ at: _at, ...entry }: MembershipEntry): string {
+  return JSON.stringify(entry);
 }

@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import { findMachine, reachMachine, replaceMachine } from './machines.ts';
 import { refuse, type Outcome } from './outcome.ts';
 import type { EtcdSnapshot, SimulatedCluster } from './state.ts';
-import { parseSnapshot } from './parse-snapshot.ts';
 
 /** A snapshot is stored on the Machine whose member it was taken from, and is deleted with it. */
 
@@ -50,4 +49,24 @@ export function discardSnapshot(cluster: SimulatedCluster, machineName: string, 
   if (machine?.snapshots === undefined) return { cluster, value: null };
   const { [id]: _gone, ...snapshots } = machine.snapshots;
   return { cluster: replaceMachine(cluster, { ...machine, snapshots }), value: null };
+}
+
+/** Parses a snapshot that takeSnapshot returned. Returns undefined for any other text. */
+function parseSnapshot(text: string): EtcdSnapshot | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return isSnapshot(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Checks only for the expected fields, to distinguish it from a snapshot of a real etcd. Its checksum was verified
+ * before.
+ */
+function isSnapshot(value: unknown): value is EtcdSnapshot {
+  return (
+    typeof value === 'object' && value !== null && 'revision' in value && 'values' in value && 'nodes' in value && 'workloads' in value
+  );
 }

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import type { KubernetesContainer, KubernetesPod } from '../../domain/autoscaler/kubernetes-pod.ts';
+import type { KubernetesContainer, KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 
 type Spec = KubernetesPod['spec'];
 type Constraint = NonNullable<Spec['topologySpreadConstraints']>[number];

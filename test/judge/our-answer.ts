@@ -1,14 +1,14 @@
 import type { AutoscalerInput, NodeFacts } from '../../domain/autoscaler/input.ts';
 import { NO_MEMORY } from '../../domain/autoscaler/memory.ts';
-import { placePods } from '../../domain/autoscaler/place-pods.ts';
-import { placedPods } from '../../domain/autoscaler/placed-pods.ts';
-import { PodTable } from '../../domain/autoscaler/pod-table.ts';
-import { readClaims } from '../../domain/autoscaler/read-claims.ts';
-import { readNode } from '../../domain/autoscaler/read-node.ts';
-import { refusePlace } from '../../domain/autoscaler/refuse-place.ts';
+import { placePods } from '../../domain/autoscaler/place/place-pods.ts';
+import { placedPods } from '../../domain/autoscaler/place/placed-pods.ts';
+import { PodTable } from '../../domain/autoscaler/read/pod-table.ts';
+import { readClaims } from '../../domain/autoscaler/read/read-claims.ts';
+import { readNode } from '../../domain/autoscaler/read/read-node.ts';
+import { refusePlace } from '../../domain/autoscaler/place/refuse-place.ts';
 import type { Refusal } from '../../domain/autoscaler/refusal.ts';
 import { DEFAULT_SETTINGS } from '../../domain/autoscaler/settings.ts';
-import { Snapshot } from '../../domain/autoscaler/snapshot.ts';
+import { Snapshot } from '../../domain/autoscaler/place/snapshot.ts';
 import type { Question } from './questions.ts';
 
 /** The autoscaler's reason against the Pod on each Node, and whether it placed the Pod. */

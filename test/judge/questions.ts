@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
-import type { KubernetesPod } from '../../domain/autoscaler/kubernetes-pod.ts';
-import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read-claims.ts';
-import type { KubernetesNode } from '../../domain/autoscaler/read-node.ts';
+import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
+import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
+import type { KubernetesNode } from '../../domain/autoscaler/read/read-node.ts';
 import { anyPlacement } from './any-placement.ts';
 import { often, seldom, sometimes } from './chance.ts';
 import { anyBound, anyKinds, anyMadeByHand, makeStorage, type Mount, volumesOf } from './storage.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import type { KubernetesPod } from '../../domain/autoscaler/kubernetes-pod.ts';
-import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read-claims.ts';
+import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
+import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
 
 const driver = 'disk.example.com';
 const zone = 'topology.kubernetes.io/zone';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createLedger } from '../../activities/autoscaler/ledger.ts';
 import { openFileStore } from '../../activities/store/file-store.ts';
-import { inputOf } from '../../domain/autoscaler/input-of.ts';
+import { inputOf } from '../../domain/autoscaler/read/input-of.ts';
 import { NO_MEMORY } from '../../domain/autoscaler/memory.ts';
 import { hostTaskQueue, workflowTypes, type AutoscaleInput, type AutoscaleResult } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { createSealingKeyPair, seal, unseal } from '../../api/sealed-box.ts';
+import { createSealingKeyPair, seal, unseal } from '../../api/secrets/sealed-box.ts';
 import { DEFAULT_BACKUP_SCHEDULE } from '../../api/backup-schedule.ts';
 import { backupCondition, type BackupFacts } from '../../domain/backup/backup-health.ts';
 import type {

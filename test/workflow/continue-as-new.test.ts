@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { sendCommand } from '../../cli/send-command.ts';
+import { sendCommand } from '../../cli/change/send-command.ts';
 import { openSession, type TemporalSession } from '../../cli/temporal/session.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';

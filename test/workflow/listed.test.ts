@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { findViews } from '../../cli/get/find-views.ts';
-import { sendCommand } from '../../cli/send-command.ts';
+import { sendCommand } from '../../cli/change/send-command.ts';
 import { findClusters } from '../../cli/temporal/clusters.ts';
 import { findOwnerCluster } from '../../cli/temporal/owners.ts';
 import { openSession, type TemporalSession } from '../../cli/temporal/session.ts';

@@ -13,7 +13,7 @@ import { z } from 'zod';
 import type { AlertTaker } from '../../activities/alerts/take-alerts.ts';
 import type { ControlPlaneWatch } from '../../activities/watch/watch-control-planes.ts';
 import { createSimulatorClient, type SimulatorClient } from '../../activities/simulator/client.ts';
-import { parseManifest } from '../../api/parse-manifest.ts';
+import { parseManifest } from '../../api/read/parse-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { ActivityGuard } from '../../workers/activity-interceptor.ts';

@@ -1,5 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ObjectsSeen } from '../../domain/autoscaler/input-of.ts';
+import type { ObjectsSeen } from '../../domain/autoscaler/read/input-of.ts';
 
 const size = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-';
 

@@ -1,6 +1,6 @@
 import type { DeletionPolicy, DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
-import type { LedgerEntry } from '../../domain/autoscaler/ledger-entry.ts';
+import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { GroupChange } from '../../domain/commands/autoscale.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';

@@ -1,6 +1,6 @@
 import type { DesiredAutoscaler } from '../../api/autoscaler.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ExtraPods } from '../../domain/autoscaler/add-pods.ts';
+import type { ExtraPods } from '../../domain/autoscaler/read/add-pods.ts';
 import type { ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
@@ -52,7 +52,7 @@ export type PlanInput = { readonly cluster: string } & (
   | { readonly command: Exclude<CommandName, 'apply'>; readonly request: Requests[Exclude<CommandName, 'apply'>] }
 );
 
-/** An encrypted answer. Only the CLI that sent the one-time public key can read it (api/sealed-box.ts). */
+/** An encrypted answer. Only the CLI that sent the one-time public key can read it (api/secrets/sealed-box.ts). */
 export type SealedAnswer = { readonly sealed: string };
 
 /**

@@ -1,6 +1,6 @@
 import { onHost } from '../contracts/host-activities.ts';
-import type { AutoscalerView } from '../../domain/autoscaler/view.ts';
-import type { LedgerEntry } from '../../domain/autoscaler/ledger-entry.ts';
+import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
+import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { LedgerInput, SimulateAutoscalingInput } from '../contracts/request-contracts.ts';
 
 /** These activities run on the cluster's provider host, because its autoscaler runs there. */

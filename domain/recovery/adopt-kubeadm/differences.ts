@@ -1,5 +1,5 @@
-import { isMap } from '../../../api/manifest-document.ts';
-import type { ManifestProblem } from '../../../api/manifest-problem.ts';
+import { isMap } from '../../../api/read/manifest-document.ts';
+import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { partOf } from './endpoint.ts';
 import type { KubeadmCluster, KubeadmHost } from './facts.ts';
 import { flagsByHand } from './flags-by-hand.ts';

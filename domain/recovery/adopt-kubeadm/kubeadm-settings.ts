@@ -1,7 +1,7 @@
-import type { Fields } from '../../../api/generated-forms.ts';
-import { isMap } from '../../../api/manifest-document.ts';
+import type { Fields } from '../../../api/generate/generated-forms.ts';
+import { isMap } from '../../../api/read/manifest-document.ts';
 import { parseDuration } from '../../../api/validation/durations.ts';
-import { withoutEmpty } from '../../../api/without-empty.ts';
+import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import type { HostAndPort } from '../../network/reach.ts';
 import { partOf } from './endpoint.ts';
 

@@ -1,4 +1,4 @@
-import { isMap } from '../../../api/manifest-document.ts';
+import { isMap } from '../../../api/read/manifest-document.ts';
 import type { Flags } from './facts.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { defined } from '../../../api/defined.ts';
-import type { Fields } from '../../../api/generated-forms.ts';
+import type { Fields } from '../../../api/generate/generated-forms.ts';
 import { apiVersionOf, KINDS, type Kind } from '../../../api/kinds.ts';
 import { NETWORK_ADDON_ANNOTATION } from '../../../api/network-addon.ts';
-import { withoutEmpty } from '../../../api/without-empty.ts';
+import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import type { HostAndPort } from '../../network/reach.ts';
 import { apiServerPort, partOf } from './endpoint.ts';
 import type { KubeadmCluster, KubeadmHost } from './facts.ts';

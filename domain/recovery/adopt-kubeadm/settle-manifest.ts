@@ -1,8 +1,8 @@
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import type { Fields } from '../../../api/generated-forms.ts';
-import { isMap } from '../../../api/manifest-document.ts';
-import type { ManifestProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import type { Fields } from '../../../api/generate/generated-forms.ts';
+import { isMap } from '../../../api/read/manifest-document.ts';
+import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { renderDocuments } from '../../kubeadm/render-documents.ts';
 
 export type SettledManifest = {

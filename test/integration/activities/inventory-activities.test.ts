@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
-import { sealText } from '../../../api/sealed-text.ts';
+import { sealText } from '../../../api/secrets/sealed-text.ts';
 import type { DescribedHost } from '../../../domain/hosts/match-host.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
 import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';

@@ -12,7 +12,7 @@ import { createRecoveryRequestActivities } from '../../../activities/recovery-re
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
-import { seal } from '../../../api/sealed-box.ts';
+import { seal } from '../../../api/secrets/sealed-box.ts';
 import { etcdSnapshot, sampleId, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
 
 const mine = createBackupKey(1);

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
-import { generateManifest } from '../../../api/generate-manifest.ts';
+import { generateManifest } from '../../../api/generate/manifest.ts';
 import type { TemporalSession } from '../../../cli/temporal/session.ts';
 import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';
 import { openInventory, type OpenInventory } from '../hosts/support/open-inventory.ts';

@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { generateManifest } from '../../../api/generate-manifest.ts';
+import { generateManifest } from '../../../api/generate/manifest.ts';
 import { InvalidManifestError, UsageError } from '../../../cli/errors.ts';
-import { nameFiles, parseOrExplain, readManifests } from '../../../cli/manifest-input.ts';
+import { nameFiles, parseOrExplain, readManifests } from '../../../cli/change/manifest-input.ts';
 
 let folder: string;
 beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'slipway-manifest-'))));

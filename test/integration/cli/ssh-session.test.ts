@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createSshKey } from '../../../activities/store/ssh-keys.ts';
-import { runSsh } from '../../../cli/ssh-session.ts';
+import { runSsh } from '../../../cli/machine/ssh-session.ts';
 
 let folder: string;
 

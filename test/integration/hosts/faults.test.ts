@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
 import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
-import { sealText } from '../../../api/sealed-text.ts';
+import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
 import { lendHost, type LentHost } from './support/lent-host.ts';

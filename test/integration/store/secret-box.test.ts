@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { seal, SealedBoxError } from '../../../api/sealed-box.ts';
+import { seal, SealedBoxError } from '../../../api/secrets/sealed-box.ts';
 import { SecretBoxError } from '../../../activities/store/errors.ts';
 import { createSecretBox, type SecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { toTemporalCron } from '../../../api/cron-times.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { checkCron } from '../../../api/validation/cron.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';

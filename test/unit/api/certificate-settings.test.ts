@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { clusterConfiguration } from '../../../domain/kubeadm/cluster-configuration.ts';
 import { controlPlaneTemplate } from '../../../domain/rollout/machine-template.ts';
 import { checkCoreDns } from '../../../domain/version/check-coredns.ts';

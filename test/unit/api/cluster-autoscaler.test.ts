@@ -1,12 +1,12 @@
 import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { AUTOSCALER_SETTINGS, GROUP_ANNOTATIONS } from '../../../api/autoscaler.ts';
-import { readAutoscalerFields } from '../../../api/convert-autoscaler.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { readAutoscalerFields } from '../../../api/convert/autoscaler.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { cores, gibibytes } from '../../../api/quantity.ts';
 import { usualReplicas } from '../../../api/usual-replicas.ts';
 import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
-import { settingsOf } from '../../../domain/autoscaler/settings-of.ts';
+import { settingsOf } from '../../../domain/autoscaler/read/settings-of.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 

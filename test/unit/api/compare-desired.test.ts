@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import { mapSecrets } from '../../../api/secrets.ts';
+import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { decodeManifest } from '../../../api/decode-manifest.ts';
+import { decodeManifest } from '../../../api/read/decode-manifest.ts';
 
 const TEXT = 'kind: Cluster\nmetadata:\n  name: süd # Größe\n';
 

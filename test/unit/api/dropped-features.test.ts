@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { kubernetesMinors } from '../../../api/kubernetes-releases.mjs';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { findDropped } from '../../../api/validation/versions.ts';
 import { writeManifest } from './support/small-manifest.ts';
 import { toV1Beta2, withField } from './support/to-v1beta2.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isMap } from '../../../api/manifest-document.ts';
+import { isMap } from '../../../api/read/manifest-document.ts';
 import type { Kind } from '../../../api/kinds.ts';
 import { clusterSchema } from '../../../api/schema/cluster.ts';
 import { dockerClusterSchema, dockerMachineTemplateSchema } from '../../../api/schema/docker.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { compareDesired } from '../../../api/compare-desired.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { apiVersionsOf, KIND_NAMES, withArticle } from '../../../api/kinds.ts';
-import { collectSecrets } from '../../../api/secrets.ts';
+import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
 import { formatPath } from '../../../api/validation/hidden.ts';
 import { EXAMPLES, listFields, readPath, type FieldExample } from './support/field-examples.ts';
 import { bareCluster, parseFields, parseGoodFields } from './support/parse-good.ts';

@@ -1,7 +1,7 @@
 import { assert, integer, property, record, stringMatching, constantFrom } from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { generateManifest, InvalidGenerateOptionsError, type GenerateOptions } from '../../../api/generate-manifest.ts';
-import { describeProblem } from '../../../api/manifest-problem.ts';
+import { generateManifest, InvalidGenerateOptionsError, type GenerateOptions } from '../../../api/generate/manifest.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseGood } from './support/parse-good.ts';
 import { howMany } from '../../how-many.ts';
 

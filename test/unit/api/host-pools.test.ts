@@ -1,9 +1,9 @@
 import ssh2 from 'ssh2';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseHostPools } from '../../../api/parse-host-pools.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { secret } from './support/provided-documents.ts';
 import { writeManifest } from './support/small-manifest.ts';
 

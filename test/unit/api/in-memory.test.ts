@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 
 const example = readFileSync(new URL('../../../examples/in-memory.yaml', import.meta.url), 'utf8');
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { edit, FULL } from './support/edit-manifest.ts';
 
 const SPACE = '\u00A0';

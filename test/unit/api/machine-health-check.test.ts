@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import type { HealthCheckedOwner } from '../../../api/remediation.ts';
 import { parseGood } from './support/parse-good.ts';
 import { bare, writeManifest, type Setting } from './support/small-manifest.ts';

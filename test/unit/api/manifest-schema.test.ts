@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { makeManifestSchema, printManifestSchema } from '../../../api/manifest-schema.ts';
+import { makeManifestSchema, printManifestSchema } from '../../../api/generate/manifest-schema.ts';
 import { FULL, FULL_V1BETA2, readFixture } from './support/edit-manifest.ts';
 import { isEverywhere, listFields } from './support/field-examples.ts';
 import { writeManifest } from './support/small-manifest.ts';

@@ -1,7 +1,7 @@
 import { array, assert, constantFrom, nat, oneof, property, string, tuple } from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { describeProblem, type ManifestProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { describeProblem, type ManifestProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL, FULL_V1BETA2 } from './support/edit-manifest.ts';
 import { anyCharacter } from '../../any-character.ts';
 import { howMany } from '../../how-many.ts';

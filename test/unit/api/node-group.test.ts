@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeGroup } from '../../../api/node-group.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { writeManifest } from './support/small-manifest.ts';
 
 const sizes = (min: string, max: string) => ({

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { readSigningKey } from '../../../api/openpgp-key.ts';
-import { parseHostPools } from '../../../api/parse-host-pools.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { readSigningKey } from '../../../api/read/openpgp-key.ts';
+import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
 
 /** A signing key as gpg exports it. */
 const KEY = readFileSync(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8');

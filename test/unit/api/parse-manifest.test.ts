@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 

@@ -6,9 +6,9 @@ import {
   type CertificateAndKey,
 } from '../../../activities/pki/certificate-authority.ts';
 import { signClientCertificate } from '../../../activities/pki/client-certificate.ts';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
-import { collectSecrets } from '../../../api/secrets.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
 import { parseGood } from './support/parse-good.ts';
 import { secret, writeWith } from './support/provided-documents.ts';
 

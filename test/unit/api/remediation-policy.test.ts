@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
-import { generateRemediationPolicy } from '../../../api/generate-remediation-policy.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { generateRemediationPolicy } from '../../../api/generate/remediation-policy.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { BUILT_IN_RULES } from '../../../api/remediation.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
-import { collectSecrets } from '../../../api/secrets.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
 import { parseGood } from './support/parse-good.ts';
 import { configMap, NAMESPACE, NETWORK, resourceSet, secret, SET_TYPE, writeWith } from './support/provided-documents.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { approvalGates } from '../../../api/approval-gates.ts';
-import { compareDesired } from '../../../api/compare-desired.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { parseDateTime } from '../../../api/validation/dates.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest, type Setting } from './support/small-manifest.ts';

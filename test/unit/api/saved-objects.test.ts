@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { isMap } from '../../../api/manifest-document.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { isMap } from '../../../api/read/manifest-document.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 

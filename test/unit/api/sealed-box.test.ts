@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createSealingKeyPair, seal, SealedBoxError, sealingPublicKey, unseal } from '../../../api/sealed-box.ts';
+import { createSealingKeyPair, seal, SealedBoxError, sealingPublicKey, unseal } from '../../../api/secrets/sealed-box.ts';
 
 const keys = createSealingKeyPair();
 const CANARY = 'canary-51e0b7';

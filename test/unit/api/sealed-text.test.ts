@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { createSealingKeyPair, unseal } from '../../../api/sealed-box.ts';
-import { readSealedText, sealText } from '../../../api/sealed-text.ts';
+import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
+import { readSealedText, sealText } from '../../../api/secrets/sealed-text.ts';
 
 const { publicKey, privateKey } = createSealingKeyPair();
 const roundTrip = (text: string): string => readSealedText(unseal(privateKey, sealText(publicKey, text, 'manifest'), 'manifest'));

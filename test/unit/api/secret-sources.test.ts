@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
-import { collectSecrets, mapSecrets } from '../../../api/secrets.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { collectSecrets, mapSecrets } from '../../../api/secrets/map-secrets.ts';
 import { parseGood } from './support/parse-good.ts';
 import { secret, writeWith } from './support/provided-documents.ts';
 import { readFixture } from './support/edit-manifest.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { collectSecrets, mapSecrets, mapSecretsAsync } from '../../../api/secrets.ts';
+import { collectSecrets, mapSecrets, mapSecretsAsync } from '../../../api/secrets/map-secrets.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 

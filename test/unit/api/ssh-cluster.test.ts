@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare-desired.ts';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { providerOf } from '../../../api/provider-name.ts';
 import { parseGood } from './support/parse-good.ts';
 import { bare, writeManifest, type Setting } from './support/small-manifest.ts';

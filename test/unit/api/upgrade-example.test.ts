@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { approvalGates } from '../../../api/approval-gates.ts';
-import { compareDesired } from '../../../api/compare-desired.ts';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { decideClusterVersions } from '../../../domain/version/decide-cluster-versions.ts';
 import { knownReleases, newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { parseGood } from './support/parse-good.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { describeProblem } from '../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL, FULL_V1BETA2, readFixture } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { readDocuments } from '../../../api/yaml-documents.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
+import { readDocuments } from '../../../api/read/yaml-documents.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';

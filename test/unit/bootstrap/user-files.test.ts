@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { userFiles } from '../../../activities/kubeadm/bootstrap-files.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import { parseManifest } from '../../../api/parse-manifest.ts';
-import { mapSecrets } from '../../../api/secrets.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
 import { machine } from '../domain/support/clusters.ts';
 
 /** A manifest after admission: secrets are replaced with references, which `resolve` looks up. */

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, test } from 'vitest';
-import { parseManifest } from '../../../api/parse-manifest.ts';
-import { otherNames } from '../../../cli/other-names.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { otherNames } from '../../../cli/arguments/other-names.ts';
 import { verbs } from '../../../cli/verbs.ts';
 import { slipwayIn } from './support/run-slipway.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { joinNames } from '../../../cli/joined-names.ts';
-import { machineWithShell } from '../../../cli/machine-reference.ts';
+import { joinNames } from '../../../cli/arguments/joined-names.ts';
+import { machineWithShell } from '../../../cli/machine/machine-reference.ts';
 import { firstLine } from '../../../cli/render/text.ts';
 import { acceptedCluster, machine } from '../domain/support/clusters.ts';
 

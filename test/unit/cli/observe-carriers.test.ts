@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { observeCarriers } from '../../../cli/observe-carriers.ts';
+import { observeCarriers } from '../../../cli/describe/observe-carriers.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { machine } from '../domain/support/clusters.ts';
 import { openInventory } from '../../integration/hosts/support/open-inventory.ts';

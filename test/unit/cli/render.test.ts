@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import { describe, expect, it } from 'vitest';
-import { parseManifest } from '../../../api/parse-manifest.ts';
-import { generateManifest } from '../../../api/generate-manifest.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { generateManifest } from '../../../api/generate/manifest.ts';
 import { ConflictError } from '../../../cli/errors.ts';
 import { renderStatus } from '../../../cli/commands/status.ts';
 import { renderError } from '../../../cli/render/error.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Progress } from '../../../cli/follow/progress.ts';
-import { nextForWaiting } from '../../../cli/waiting-next.ts';
+import { nextForWaiting } from '../../../cli/describe/waiting-next.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { condition } from '../../../domain/state/conditions.ts';
 import type { LostMachine } from '../../../domain/state/control-plane-health.ts';

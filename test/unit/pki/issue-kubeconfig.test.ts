@@ -5,7 +5,7 @@ import { createKubeconfigActivities } from '../../../activities/kubeconfig-activ
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 import { IdentityRefusedError } from '../../../activities/request-errors.ts';
-import { createSealingKeyPair, unseal } from '../../../api/sealed-box.ts';
+import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 
 const HOUR = 3_600_000;
 const now = Math.floor(Date.now() / 1000) * 1000;

@@ -9,7 +9,7 @@ import { createClusterSecrets, type ClusterSecrets } from '../../../activities/s
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
-import { createSealingKeyPair, unseal } from '../../../api/sealed-box.ts';
+import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 import { unknownObservation } from '../../../domain/state/observation.ts';
 import type { SupportAnswer, SupportPart } from '../../../domain/status/support.ts';
 import { createCanaries } from '../../e2e/harness/canaries.ts';

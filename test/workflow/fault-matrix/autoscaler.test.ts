@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createLedger } from '../../../activities/autoscaler/ledger.ts';
-import { decideAutoscaling } from '../../../domain/autoscaler/decide-autoscaling.ts';
-import { inputOf } from '../../../domain/autoscaler/input-of.ts';
-import { toLedgerEntry } from '../../../domain/autoscaler/ledger-entry.ts';
+import { decideAutoscaling } from '../../../domain/autoscaler/decide/decide-autoscaling.ts';
+import { inputOf } from '../../../domain/autoscaler/read/input-of.ts';
+import { toLedgerEntry } from '../../../domain/autoscaler/explain/ledger-entry.ts';
 import { NO_MEMORY } from '../../../domain/autoscaler/memory.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { autoscaler } from '../../../domain/state/operation.ts';

@@ -5,7 +5,7 @@ import { followOperation, type Followed } from '../../../cli/follow/follow-opera
 import { fetchProgress } from '../../../cli/follow/progress.ts';
 import { findViews, type View } from '../../../cli/get/find-views.ts';
 import { followViews } from '../../../cli/get/watch-views.ts';
-import { sendCommand } from '../../../cli/send-command.ts';
+import { sendCommand } from '../../../cli/change/send-command.ts';
 import { openSession, type TemporalSession } from '../../../cli/temporal/session.ts';
 import { currentOperation } from '../../../domain/state/cluster-state.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';

@@ -1,8 +1,8 @@
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
-import { isMap } from '../../../../api/manifest-document.ts';
-import { describeProblem } from '../../../../api/manifest-problem.ts';
-import type { ManifestResult } from '../../../../api/parse-manifest.ts';
-import { parseDocuments, parseManifest } from '../../../../api/parse-manifest.ts';
+import { isMap } from '../../../../api/read/manifest-document.ts';
+import { describeProblem } from '../../../../api/read/manifest-problem.ts';
+import type { ManifestResult } from '../../../../api/read/parse-manifest.ts';
+import { parseDocuments, parseManifest } from '../../../../api/read/parse-manifest.ts';
 import { bare, makeManifest } from './small-manifest.ts';
 
 type Good = { readonly cluster: DesiredCluster; readonly warnings: readonly string[] };

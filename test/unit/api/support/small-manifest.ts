@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { apiVersionOf, isKind, type Kind } from '../../../../api/kinds.ts';
-import { isMap } from '../../../../api/manifest-document.ts';
+import { isMap } from '../../../../api/read/manifest-document.ts';
 
 type Fields = { [key: string]: unknown };
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ManifestProblem } from '../../../../api/manifest-problem.ts';
-import { parseManifest } from '../../../../api/parse-manifest.ts';
+import type { ManifestProblem } from '../../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../../api/read/parse-manifest.ts';
 import { edit, FULL } from './edit-manifest.ts';
 
 export type BadValue = Pick<ManifestProblem, 'document' | 'path' | 'message' | 'expected'> & {

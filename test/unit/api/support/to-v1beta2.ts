@@ -1,5 +1,5 @@
 import { parseAllDocuments, stringify } from 'yaml';
-import { isMap } from '../../../../api/manifest-document.ts';
+import { isMap } from '../../../../api/read/manifest-document.ts';
 import type { Setting } from './small-manifest.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
-import { generateManifest } from '../../../../api/generate-manifest.ts';
+import { generateManifest } from '../../../../api/generate/manifest.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
-import { parseManifest } from '../../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../../api/read/parse-manifest.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine, MachinePhase } from '../../../../domain/state/machine.ts';
 import type { ClusterObservation } from '../../../../domain/state/observation.ts';

@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { howMany } from '../../../how-many.ts';
-import { decideAutoscaling } from '../../../../domain/autoscaler/decide-autoscaling.ts';
+import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
 import type { AutoscalerInput, PodRow } from '../../../../domain/autoscaler/input.ts';
-import { viewGroups } from '../../../../domain/autoscaler/group-views.ts';
-import { placedPods } from '../../../../domain/autoscaler/placed-pods.ts';
-import { placePods } from '../../../../domain/autoscaler/place-pods.ts';
-import { Snapshot, type Pool } from '../../../../domain/autoscaler/snapshot.ts';
+import { viewGroups } from '../../../../domain/autoscaler/decide/group-views.ts';
+import { placedPods } from '../../../../domain/autoscaler/place/placed-pods.ts';
+import { placePods } from '../../../../domain/autoscaler/place/place-pods.ts';
+import { Snapshot, type Pool } from '../../../../domain/autoscaler/place/snapshot.ts';
 import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now } from './support/inputs.ts';
 

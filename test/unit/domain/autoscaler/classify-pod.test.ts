@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { parseQuantity } from '../../../../api/quantity.ts';
-import { classifyPod } from '../../../../domain/autoscaler/classify-pod.ts';
-import type { KubernetesContainer, KubernetesPod } from '../../../../domain/autoscaler/kubernetes-pod.ts';
-import { PodTable } from '../../../../domain/autoscaler/pod-table.ts';
-import { parseTime } from '../../../../domain/autoscaler/parse-time.ts';
+import { classifyPod } from '../../../../domain/autoscaler/read/classify-pod.ts';
+import type { KubernetesContainer, KubernetesPod } from '../../../../domain/autoscaler/read/kubernetes-pod.ts';
+import { PodTable } from '../../../../domain/autoscaler/read/pod-table.ts';
+import { parseTime } from '../../../../domain/autoscaler/read/parse-time.ts';
 import { kubernetesPod } from './support/pods.ts';
 
 const asks = (cpu: string, restartPolicy?: string): KubernetesContainer => ({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { cores, gibibytes } from '../../../../api/quantity.ts';
-import { explainNoScaleUp, explainRefusal, explainStay } from '../../../../domain/autoscaler/explain.ts';
+import { explainNoScaleUp, explainRefusal, explainStay } from '../../../../domain/autoscaler/explain/explain.ts';
 
 test.each([
   [explainRefusal({ code: 'Insufficient', resource: 'cpu', requested: 64_000, free: 3900 }, 0), 'too little cpu: 64 requested, 3900m free'],

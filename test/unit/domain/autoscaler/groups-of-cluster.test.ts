@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { groupsOfCluster } from '../../../../domain/autoscaler/groups-of-cluster.ts';
+import { groupsOfCluster } from '../../../../domain/autoscaler/read/groups-of-cluster.ts';
 import { whyNotScaled } from '../../../../domain/commands/autoscale.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';

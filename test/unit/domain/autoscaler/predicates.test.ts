@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Taint } from '../../../../api/taint.ts';
-import { decideAutoscaling } from '../../../../domain/autoscaler/decide-autoscaling.ts';
+import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
 import type { VolumeClaim } from '../../../../domain/autoscaler/input.ts';
 import type { NodeSelectorRequirement, PodClass, Toleration } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, group, input, node, now, pods } from './support/inputs.ts';

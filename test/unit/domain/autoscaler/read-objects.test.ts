@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { whyNoPods, workloadSchema } from '../../../../api/schema/workloads.ts';
-import { readClaims } from '../../../../domain/autoscaler/read-claims.ts';
-import { readNode } from '../../../../domain/autoscaler/read-node.ts';
-import { podsOf } from '../../../../domain/autoscaler/read-workloads.ts';
+import { readClaims } from '../../../../domain/autoscaler/read/read-claims.ts';
+import { readNode } from '../../../../domain/autoscaler/read/read-node.ts';
+import { podsOf } from '../../../../domain/autoscaler/read/read-workloads.ts';
 
 const claim = (name: string, spec: object) => ({ metadata: { name, namespace: 'default' }, spec });
 

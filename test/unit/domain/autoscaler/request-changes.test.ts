@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { AutoscalerDecision } from '../../../../domain/autoscaler/decision.ts';
 import { NO_MEMORY } from '../../../../domain/autoscaler/memory.ts';
-import { confirmChanges } from '../../../../domain/autoscaler/request-changes.ts';
+import { confirmChanges } from '../../../../domain/autoscaler/decide/request-changes.ts';
 
 const decision = (facts: Partial<AutoscalerDecision>): AutoscalerDecision => ({
   giveUp: [],

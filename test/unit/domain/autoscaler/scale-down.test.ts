@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { cores } from '../../../../api/quantity.ts';
-import { decideAutoscaling } from '../../../../domain/autoscaler/decide-autoscaling.ts';
+import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
 import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now, orphan, pods, size, unreadyNode } from './support/inputs.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { readAutoscalerFields } from '../../../../api/convert-autoscaler.ts';
+import { readAutoscalerFields } from '../../../../api/convert/autoscaler.ts';
 import { cores } from '../../../../api/quantity.ts';
-import { decideAutoscaling } from '../../../../domain/autoscaler/decide-autoscaling.ts';
+import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
 import type { AutoscalerInput, NodeFacts } from '../../../../domain/autoscaler/input.ts';
 import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now, pods, size, unreadyNode } from './support/inputs.ts';

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
-import { parseManifest } from '../../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../../api/read/parse-manifest.ts';
 import { extraArgs } from '../../../../domain/kubeadm/extra-args.ts';
 import { patchesFolder } from '../../../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../../../domain/kubeadm/render-config.ts';

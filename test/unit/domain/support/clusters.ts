@@ -1,6 +1,6 @@
-import { generateManifest } from '../../../../api/generate-manifest.ts';
+import { generateManifest } from '../../../../api/generate/manifest.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
-import { parseManifest } from '../../../../api/parse-manifest.ts';
+import { parseManifest } from '../../../../api/read/parse-manifest.ts';
 import type { Decision } from '../../../../domain/commands/command.ts';
 import { newCluster, startOperation } from '../../../../domain/state/accept-command.ts';
 import { addMachines } from '../../../../domain/state/update-state.ts';

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { APPROVAL_GATES } from '../../../../api/approval-gates.ts';
-import { selectWaits } from '../../../../cli/find-waits.ts';
+import { selectWaits } from '../../../../cli/describe/find-waits.ts';
 import type { Progress } from '../../../../cli/follow/progress.ts';
-import { parseOwner } from '../../../../cli/owner-argument.ts';
+import { parseOwner } from '../../../../cli/arguments/owner-argument.ts';
 import { buildProgram } from '../../../../cli/program.ts';
-import { parseNameOf, parseOneResource } from '../../../../cli/resources.ts';
+import { parseNameOf, parseOneResource } from '../../../../cli/arguments/resources.ts';
 import { clusterOfOperation } from '../../../../cli/temporal/clusters.ts';
 import { breakfixEnds } from '../../../../domain/commands/breakfix.ts';
 import { resultOf, type Decision } from '../../../../domain/commands/command.ts';

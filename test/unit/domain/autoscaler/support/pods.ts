@@ -1,4 +1,4 @@
-import type { KubernetesPod } from '../../../../../domain/autoscaler/kubernetes-pod.ts';
+import type { KubernetesPod } from '../../../../../domain/autoscaler/read/kubernetes-pod.ts';
 
 type Parts = {
   readonly metadata?: Partial<KubernetesPod['metadata']>;

@@ -1,0 +1,148 @@
+import { writeSeconds } from '../validation/durations.ts';
+
+/**
+ * What a changed field does to an existing cluster.
+ * - immutable: the change is refused
+ * - rollout: existing Machines are replaced
+ * - nodes: existing Machines and their Nodes are updated in place
+ * - machines: Machines are added or removed; the others are not touched
+ * - record: only stored settings change, such as how Machines are made, replaced and removed, or an object's own labels
+ */
+export type ChangeEffect = 'immutable' | 'rollout' | 'nodes' | 'machines' | 'record';
+
+/** A field of a DesiredCluster, and its name in a manifest. */
+export type Field = {
+  readonly path: readonly string[];
+  /** Kind of the object that holds the field, when it differs from the compared object. */
+  readonly kind?: string;
+  readonly field: string;
+  /** What a change of the field does to an existing cluster. Default: 'rollout'. */
+  readonly effect?: ChangeEffect;
+  /** Converts a value to the form that manifests use. Default: the value is shown unchanged. */
+  readonly show?: (value: unknown) => unknown;
+};
+
+const showTime = (value: unknown): unknown => (typeof value === 'number' ? new Date(value).toISOString() : value);
+const showSeconds = (value: unknown): unknown => (typeof value === 'number' ? writeSeconds(value) : value);
+const showMilliseconds = (value: unknown): unknown => (typeof value === 'number' ? `${value / 1000}s` : value);
+
+const NETWORK = 'spec.clusterNetwork';
+
+/** Fields of a cluster, by the beginning of their path. The first entry that matches a path applies. */
+export const CLUSTER_FIELDS: readonly Field[] = [
+  { path: ['name'], field: 'metadata.name', effect: 'immutable' },
+  { path: ['namespace'], field: 'metadata.namespace', effect: 'immutable' },
+  { path: ['metadata'], field: 'metadata', effect: 'record' },
+  { path: ['network', 'podCIDR'], field: `${NETWORK}.pods.cidrBlocks`, effect: 'immutable' },
+  { path: ['network', 'serviceCIDR'], field: `${NETWORK}.services.cidrBlocks`, effect: 'immutable' },
+  { path: ['network', 'serviceDomain'], field: `${NETWORK}.serviceDomain`, effect: 'immutable' },
+  { path: ['network', 'apiServerPort'], field: `${NETWORK}.apiServerPort`, effect: 'immutable' },
+  { path: ['controlPlane', 'name'], field: 'spec.controlPlaneRef.name', effect: 'immutable' },
+  { path: ['backend'], kind: 'DevCluster', field: 'spec.backend', effect: 'immutable' },
+  { path: ['infrastructureKind'], field: 'spec.infrastructureRef.kind', effect: 'immutable' },
+  { path: ['endpoint', 'loadBalancer'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
+  { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'immutable' },
+  { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
+  { path: ['failureDomains'], kind: 'DockerCluster', field: 'spec.failureDomains', effect: 'record' },
+  { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },
+  { path: ['resourceSets'], kind: 'ClusterResourceSet', field: 'spec', effect: 'immutable' },
+  { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable' },
+  { path: ['backupSchedule'], kind: 'BackupSchedule', field: 'spec', effect: 'record' },
+  { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
+  { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
+  { path: ['autoscaler'], kind: 'ClusterAutoscaler', field: 'spec', effect: 'record' },
+];
+
+/** Fields of a MachineHealthCheck. All are 'record', because they are read at every check of the Machines. */
+export const HEALTH_CHECK_FIELDS: readonly Field[] = [
+  { path: ['owners'], field: 'spec.selector', effect: 'record' },
+  { path: ['nodeConditions'], field: 'spec.unhealthyConditions', effect: 'record' },
+  { path: ['nodeStartupTimeoutSeconds'], field: 'spec.nodeStartupTimeout', effect: 'record', show: showSeconds },
+  { path: ['maxUnhealthy'], field: 'spec.maxUnhealthy', effect: 'record' },
+  { path: ['unhealthyRange'], field: 'spec.unhealthyRange', effect: 'record' },
+];
+
+/** Fields that are read only when a Machine is removed, so changing them needs no other work. */
+const deletionFields = (owner: string): readonly Field[] => [
+  { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.nodeDrainTimeout`, effect: 'record', show: showMilliseconds },
+  { path: ['deletion', 'volumeDetachTimeoutMs'], field: `${owner}.nodeVolumeDetachTimeout`, effect: 'record', show: showMilliseconds },
+];
+
+const CONFIG = 'spec.kubeadmConfigSpec';
+const INIT = `${CONFIG}.initConfiguration`;
+const JOIN = `${CONFIG}.joinConfiguration`;
+const MACHINE: readonly Field[] = [
+  { path: ['infrastructure', 'ssh'], kind: 'SSHMachineTemplate', field: 'spec.template.spec' },
+  { path: ['infrastructure'], kind: 'DockerMachineTemplate', field: 'spec.template.spec' },
+];
+
+/**
+ * Fields of a KubeadmControlPlane. Effects follow Cluster API's KubeadmControlPlane controller (filters.go). Settings
+ * of `kubeadm init` have no effect once the first Machine exists.
+ */
+export const CONTROL_PLANE_FIELDS: readonly Field[] = [
+  ...MACHINE,
+  { path: ['metadata'], field: 'metadata', effect: 'record' },
+  { path: ['replicas'], field: 'spec.replicas', effect: 'machines' },
+  { path: ['version'], field: 'spec.version' },
+  { path: ['machineMetadata'], field: 'spec.machineTemplate.metadata', effect: 'nodes' },
+  { path: ['taints'], field: 'spec.machineTemplate.taints', effect: 'nodes' },
+  { path: ['rollout', 'maxSurge'], field: 'spec.rolloutStrategy.rollingUpdate.maxSurge', effect: 'record' },
+  { path: ['rollout', 'after'], field: 'spec.rolloutAfter', effect: 'record', show: showTime },
+  { path: ['rollout', 'certificatesExpiryDays'], field: 'spec.rolloutBefore.certificatesExpiryDays', effect: 'record' },
+  { path: ['remediation', 'maxRetry'], field: 'spec.remediationStrategy.maxRetry', effect: 'record' },
+  { path: ['remediation', 'retryPeriodSeconds'], field: 'spec.remediationStrategy.retryPeriod', effect: 'record', show: showSeconds },
+  {
+    path: ['remediation', 'minHealthyPeriodSeconds'],
+    field: 'spec.remediationStrategy.minHealthyPeriod',
+    effect: 'record',
+    show: showSeconds,
+  },
+  ...deletionFields('spec.machineTemplate'),
+  { path: ['authorityDays'], field: `${CONFIG}.clusterConfiguration.caCertificateValidityPeriodDays`, effect: 'immutable' },
+  { path: ['clusterConfiguration', 'etcd'], field: `${CONFIG}.clusterConfiguration.etcd.local` },
+  { path: ['clusterConfiguration'], field: `${CONFIG}.clusterConfiguration` },
+  { path: ['initNodeRegistration'], field: `${INIT}.nodeRegistration`, effect: 'record' },
+  { path: ['init'], field: INIT, effect: 'record' },
+  { path: ['joinNodeRegistration'], field: `${JOIN}.nodeRegistration` },
+  {
+    path: ['join', 'timeouts', 'controlPlaneComponentHealthCheck'],
+    field: `${JOIN}.timeouts.controlPlaneComponentHealthCheckSeconds`,
+    effect: 'record',
+  },
+  { path: ['join'], field: JOIN },
+  { path: ['bootstrap'], field: CONFIG },
+];
+
+const TEMPLATE = 'spec.template.spec';
+const ROLLING_UPDATE = 'spec.strategy.rollingUpdate';
+
+/**
+ * Fields of a MachineDeployment. Effects follow Cluster API's MachineDeployment controller (mdutil,
+ * MachineTemplateUpToDate).
+ */
+export const DEPLOYMENT_FIELDS: readonly Field[] = [
+  ...MACHINE,
+  { path: ['metadata'], field: 'metadata', effect: 'record' },
+  { path: ['replicas'], field: 'spec.replicas', effect: 'machines' },
+  { path: ['version'], field: `${TEMPLATE}.version` },
+  { path: ['machineMetadata'], field: 'spec.template.metadata', effect: 'nodes' },
+  { path: ['taints'], field: `${TEMPLATE}.taints`, effect: 'nodes' },
+  { path: ['failureDomain'], field: `${TEMPLATE}.failureDomain` },
+  { path: ['rollout', 'strategy'], field: 'spec.strategy.type', effect: 'record' },
+  { path: ['rollout', 'maxSurge'], field: `${ROLLING_UPDATE}.maxSurge`, effect: 'record' },
+  { path: ['rollout', 'maxUnavailable'], field: `${ROLLING_UPDATE}.maxUnavailable`, effect: 'record' },
+  { path: ['rollout', 'after'], field: 'spec.rolloutAfter', effect: 'record', show: showTime },
+  { path: ['maxInFlight'], field: 'spec.strategy.remediation.maxInFlight', effect: 'record' },
+  { path: ['minReadySeconds'], field: 'spec.minReadySeconds', effect: 'record' },
+  { path: ['progressDeadlineSeconds'], field: 'spec.progressDeadlineSeconds', effect: 'record' },
+  ...deletionFields(TEMPLATE),
+  { path: ['deletePolicy'], field: `${ROLLING_UPDATE}.deletePolicy`, effect: 'record' },
+  {
+    path: ['nodeRegistration'],
+    kind: 'KubeadmConfigTemplate',
+    field: `${TEMPLATE}.joinConfiguration.nodeRegistration`,
+  },
+  { path: ['join'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.joinConfiguration` },
+  { path: ['bootstrap'], kind: 'KubeadmConfigTemplate', field: TEMPLATE },
+];

@@ -1,0 +1,174 @@
+import {
+  CLUSTER_FIELDS,
+  CONTROL_PLANE_FIELDS,
+  DEPLOYMENT_FIELDS,
+  HEALTH_CHECK_FIELDS,
+  type ChangeEffect,
+  type Field,
+} from './change-effects.ts';
+import type { DesiredCluster, DesiredMachineDeployment, ProvidedPki } from '../desired-cluster.ts';
+import { findDifferences, hideSecrets } from './find-differences.ts';
+import { defined } from '../defined.ts';
+import { BUILT_IN_RULES, type DesiredRemediation, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
+import { writeSeconds } from '../validation/durations.ts';
+
+/** A field that differs between two versions of a cluster, with its name in the manifest. */
+export type DesiredChange = {
+  /**
+   * For example "Cluster/demo.spec.clusterNetwork.serviceDomain". A template's field also names the object that refers
+   * to the template: "DockerMachineTemplate(MachineDeployment/demo-md-0).spec.template.spec.customImage"
+   */
+  readonly field: string;
+  /** Previous value; undefined if the field was not set. Secrets are shown as "(hidden)". */
+  readonly from: unknown;
+  /** New value; undefined if the field is no longer set. */
+  readonly to: unknown;
+  readonly effect: ChangeEffect;
+};
+
+/**
+ * Returns the fields that differ between two versions of a cluster; empty if there are none. Ignores the order of keys
+ * and of objects of one kind. Secrets are compared as stored, so both versions must hold them in the same form (plain,
+ * sealed or ref).
+ */
+export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): readonly DesiredChange[] => [
+  ...compareFields({
+    previous: selectClusterFields(previous),
+    next: selectClusterFields(next),
+    fields: CLUSTER_FIELDS,
+    owner: `Cluster/${next.name}`,
+  }),
+  ...compareFields({
+    previous: selectControlPlaneFields(previous),
+    next: selectControlPlaneFields(next),
+    fields: CONTROL_PLANE_FIELDS,
+    owner: `KubeadmControlPlane/${next.controlPlane.name}`,
+  }),
+  ...compareNamed({
+    previous: previous.machineDeployments,
+    next: next.machineDeployments,
+    kind: 'MachineDeployment',
+    fields: DEPLOYMENT_FIELDS,
+    view: fillIn,
+    summarise: ({ replicas, version }) => ({ replicas, version }),
+    effect: 'machines',
+  }),
+  ...compareNamed({
+    previous: previous.remediation?.healthChecks ?? [],
+    next: next.remediation?.healthChecks ?? [],
+    kind: 'MachineHealthCheck',
+    fields: HEALTH_CHECK_FIELDS,
+    view: viewHealthCheck,
+    summarise: viewHealthCheck,
+    effect: 'record',
+  }),
+];
+
+const selectClusterFields = ({
+  machineDeployments: _deployments,
+  controlPlane,
+  pki,
+  remediation,
+  failureDomains,
+  ...fields
+}: DesiredCluster) => ({
+  ...fields,
+  ...(controlPlane.infrastructure.ssh === undefined
+    ? { failureDomains, infrastructureKind: 'DockerCluster' }
+    : { hostFailureDomains: failureDomains, infrastructureKind: 'SSHCluster' }),
+  ...selectProvided(pki),
+  remediation: viewPolicy(remediation),
+  controlPlane: { name: controlPlane.name },
+  // All Machines of a cluster have the same backend, so the control plane's shows it. `inMemory` may be an empty map.
+  backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
+});
+
+/** Leaves out validityDays, because manifests set it in the KubeadmControlPlane and not in the Cluster. */
+const selectProvided = ({ validityDays: _days, ...pki }: ProvidedPki = {}): Pick<DesiredCluster, 'pki'> =>
+  Object.keys(pki).length === 0 ? {} : { pki };
+
+const selectControlPlaneFields = ({ controlPlane: { name: _name, ...fields }, pki }: DesiredCluster) =>
+  fillIn({ ...fields, authorityDays: pki?.validityDays });
+
+type Owner = Pick<DesiredMachineDeployment, 'deletion' | 'join'> & { readonly rollout?: object; readonly remediation?: object };
+
+/** Fills in empty maps for groups of fields, so that a group that is added or removed as a whole is listed field by field. */
+const fillIn = <T extends Owner>(owner: T) => ({
+  ...owner,
+  rollout: owner.rollout ?? {},
+  deletion: owner.deletion ?? {},
+  remediation: owner.remediation ?? {},
+  join: { ...owner.join, timeouts: owner.join?.timeouts ?? {} },
+});
+
+/** Compares objects of one kind by name: MachineDeployments, for example. An object in only one of the lists is one change. */
+const compareNamed = <T extends { readonly name: string }>(request: {
+  readonly previous: readonly T[];
+  readonly next: readonly T[];
+  readonly kind: string;
+  readonly fields: readonly Field[];
+  readonly view: (object: T) => unknown;
+  /** Returns what is shown of an object that was added or removed. */
+  readonly summarise: (object: T) => unknown;
+  readonly effect: ChangeEffect;
+}): readonly DesiredChange[] => {
+  const { previous, next, kind, fields, view, summarise, effect } = request;
+  const names = [...new Set([...previous, ...next].map(({ name }) => name))].toSorted();
+  return names.flatMap((name): readonly DesiredChange[] => {
+    const [before, after] = [previous, next].map((list) => list.find((object) => object.name === name));
+    const field = `${kind}/${name}`;
+    if (before !== undefined && after !== undefined) {
+      return compareFields({ previous: view(before), next: view(after), fields, owner: field });
+    }
+    const [from, to] = [before, after].map((object) => (object === undefined ? undefined : summarise(object)));
+    return [{ field, from, to, effect }];
+  });
+};
+
+const compareFields = ({
+  previous,
+  next,
+  fields,
+  owner,
+}: {
+  readonly previous: unknown;
+  readonly next: unknown;
+  readonly fields: readonly Field[];
+  readonly owner: string;
+}): readonly DesiredChange[] =>
+  findDifferences(previous, next).map(({ path, from, to }) => {
+    // A field that the tables do not list is shown by its path, so no change is hidden.
+    const known = fields.find((field) => field.path.every((part, index) => path[index] === part));
+    const { path: prefix, kind, field, effect = 'rollout', show = asItIs } = known ?? { path: [], field: '' };
+    const rest = path.slice(prefix.length).map((part) => (/^[\w-]+$/.test(part) ? `.${part}` : `[${part}]`));
+    const object = kind === undefined ? owner : `${kind}(${owner})`;
+    return {
+      field: `${object}.${field}${rest.join('')}`.replace('..', '.'),
+      from: show(hideSecrets(from)),
+      to: show(hideSecrets(to)),
+      effect,
+    };
+  });
+
+const asItIs = (value: unknown): unknown => value;
+
+/** Returns all rules of a RemediationPolicy with the built-in ones, so that adding or removing a policy shows what changes. */
+const viewPolicy = ({ off, rules = [], problemDetector }: DesiredRemediation = {}) => ({
+  remediation: off === true ? 'off' : 'on',
+  rules: Object.fromEntries([...BUILT_IN_RULES, ...rules].map((rule) => [rule.signal, viewRule(rule)])),
+  ...defined({ nodeProblemDetector: problemDetector }),
+});
+
+const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
+  action,
+  after: writeSeconds(afterSeconds),
+  ...defined({ taint }),
+});
+
+/** Returns a MachineHealthCheck with owners, conditions and range written as texts. */
+const viewHealthCheck = ({ name: _name, owners, nodeConditions, unhealthyRange, ...rest }: MachineHealthCheck) => ({
+  ...rest,
+  owners: owners.map(({ role, name }) => `${role === 'worker' ? 'MachineDeployment' : 'KubeadmControlPlane'}/${name}`),
+  nodeConditions: nodeConditions.map(({ type, status, timeoutSeconds }) => `${type}=${status} for ${writeSeconds(timeoutSeconds)}`),
+  ...(unhealthyRange === undefined ? {} : { unhealthyRange: `[${unhealthyRange.min}-${unhealthyRange.max}]` }),
+});

@@ -1,0 +1,201 @@
+import { DEFAULT_BACKUP_SCHEDULE, inTimeZone, usualLimits, type BackupSchedule } from '../backup-schedule.ts';
+import { DEFAULT_NETWORK, DEFAULT_REPLICAS, DEFAULT_ROLLOUT } from '../defaults.ts';
+import { defined } from '../defined.ts';
+import type {
+  ClusterNetwork,
+  DeletionPolicy,
+  DesiredCluster,
+  DesiredControlPlane,
+  DesiredMachineDeployment,
+  MachineTaint,
+  Metadata,
+} from '../desired-cluster.ts';
+import { withoutEmpty, unless } from '../generate/without-empty.ts';
+import { findManifest } from '../read/find-manifest.ts';
+import { isOfKind, type Resource, ofKind } from '../read/read-resources.ts';
+import type { ClusterManifest } from '../schema/cluster.ts';
+import type { KubeadmControlPlaneManifest } from '../schema/kubeadm-control-plane.ts';
+import type { MachineDeploymentManifest } from '../schema/machine-deployment.ts';
+import { usualReplicas } from '../usual-replicas.ts';
+import { readCron } from '../validation/cron.ts';
+import { parseDateTime } from '../validation/dates.ts';
+import { parseDuration } from '../validation/durations.ts';
+import { convertAutoscaler } from './autoscaler.ts';
+import { convertClusterConfiguration, convertCommand, convertNodeRegistration } from './bootstrap.ts';
+import { convertBootstrap } from './files-and-users.ts';
+import { convertEndpoint, convertFailureDomains, convertMachine } from './infrastructure.ts';
+import { convertProvided } from './provided.ts';
+import { convertControlPlaneRemediation, convertRemediation } from './remediation.ts';
+
+const readTime = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDateTime(text));
+
+/** Returns how the Machines of a control plane are replaced. */
+const convertControlPlaneRollout = (spec: KubeadmControlPlaneManifest['spec']): Pick<DesiredControlPlane, 'rollout'> =>
+  withoutEmpty({
+    rollout: withoutEmpty({
+      maxSurge: unless<0 | 1>(DEFAULT_ROLLOUT.maxSurge, spec.rolloutStrategy?.rollingUpdate?.maxSurge),
+      after: readTime(spec.rolloutAfter),
+      certificatesExpiryDays: spec.rolloutBefore?.certificatesExpiryDays,
+    }),
+  });
+
+/** Returns how the Machines of a MachineDeployment are replaced. The strategy OnDelete has no maxSurge and maxUnavailable. */
+const convertDeploymentRollout = (
+  spec: MachineDeploymentManifest['spec'],
+): Pick<DesiredMachineDeployment, 'rollout' | 'maxInFlight' | 'minReadySeconds' | 'progressDeadlineSeconds'> => {
+  const { type, rollingUpdate, remediation } = spec.strategy ?? {};
+  const amounts =
+    type === 'OnDelete'
+      ? { strategy: type }
+      : {
+          maxSurge: unless(DEFAULT_ROLLOUT.maxSurge, rollingUpdate?.maxSurge),
+          maxUnavailable: unless(DEFAULT_ROLLOUT.maxUnavailable, rollingUpdate?.maxUnavailable),
+        };
+  return withoutEmpty({
+    rollout: withoutEmpty({ ...amounts, after: readTime(spec.rolloutAfter) }),
+    maxInFlight: remediation?.maxInFlight,
+    minReadySeconds: unless(DEFAULT_ROLLOUT.minReadySeconds, spec.minReadySeconds),
+    progressDeadlineSeconds: unless(DEFAULT_ROLLOUT.progressDeadlineSeconds, spec.progressDeadlineSeconds),
+  });
+};
+
+/** Returns the manifest's BackupSchedule with all defaults filled in, so that equal schedules compare as equal. */
+const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredCluster, 'backupSchedule'> => {
+  const manifest = ofKind(resources, 'BackupSchedule')[0]?.manifest;
+  if (manifest === undefined) return {};
+  const { schedule, timeZone, keep, maxAge, catchupWindow, paused } = manifest.spec;
+  const defaults = DEFAULT_BACKUP_SCHEDULE;
+  const { cron, ...written } = readCron(schedule ?? defaults.cron);
+  const limits = usualLimits(cron);
+  const backupSchedule: BackupSchedule = {
+    name: manifest.metadata.name,
+    cron,
+    ...inTimeZone(timeZone ?? written.timeZone),
+    keep: {
+      last: keep?.last ?? defaults.keep.last,
+      hourly: keep?.hourly ?? defaults.keep.hourly,
+      daily: keep?.daily ?? defaults.keep.daily,
+    },
+    maxAgeMs: parseDuration(maxAge ?? '') ?? limits.maxAgeMs,
+    catchupWindowMs: parseDuration(catchupWindow ?? '') ?? limits.catchupWindowMs,
+    ...(paused === true ? { paused } : {}),
+  };
+  return { backupSchedule };
+};
+
+type TaintsManifest = NonNullable<Resource<'MachineDeployment'>['manifest']>['spec']['template']['spec']['taints'];
+
+type MetaManifest = {
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
+};
+
+const convertMetadata = (manifest: MetaManifest | undefined): Metadata => ({
+  labels: manifest?.labels ?? {},
+  annotations: manifest?.annotations ?? {},
+});
+
+/** Returns the labels and annotations of the object itself; an empty object if it has none. */
+const ownMetadata = (manifest: MetaManifest): { readonly metadata?: Metadata } => {
+  const metadata = convertMetadata(manifest);
+  const isEmpty = Object.keys(metadata.labels).length + Object.keys(metadata.annotations).length === 0;
+  return isEmpty ? {} : { metadata };
+};
+
+const convertNetwork = ({ spec }: ClusterManifest): ClusterNetwork => ({
+  podCIDR: spec.clusterNetwork?.pods?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.podCIDR,
+  serviceCIDR: spec.clusterNetwork?.services?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.serviceCIDR,
+  serviceDomain: spec.clusterNetwork?.serviceDomain ?? DEFAULT_NETWORK.serviceDomain,
+  apiServerPort: spec.clusterNetwork?.apiServerPort ?? DEFAULT_NETWORK.apiServerPort,
+});
+
+const convertControlPlane = (resources: readonly Resource[], name: string): DesiredControlPlane => {
+  const { metadata, spec } = findManifest(resources, 'KubeadmControlPlane', name);
+  const config = spec.kubeadmConfigSpec;
+  const { timeoutForControlPlane } = config.clusterConfiguration?.apiServer ?? {};
+  return {
+    name: metadata.name,
+    ...ownMetadata(metadata),
+    replicas: spec.replicas ?? DEFAULT_REPLICAS,
+    ...(spec.replicas === undefined ? { replicasLeftOut: true as const } : {}),
+    version: spec.version,
+    machineMetadata: convertMetadata(spec.machineTemplate.metadata),
+    ...convertControlPlaneRollout(spec),
+    ...convertControlPlaneRemediation(spec),
+    ...convertDeletion(spec.machineTemplate),
+    ...convertTaints(spec.machineTemplate.taints),
+    infrastructure: convertMachine(resources, spec.machineTemplate.infrastructureRef),
+    clusterConfiguration: convertClusterConfiguration(config.clusterConfiguration),
+    initNodeRegistration: convertNodeRegistration(config.initConfiguration?.nodeRegistration),
+    joinNodeRegistration: convertNodeRegistration(config.joinConfiguration?.nodeRegistration),
+    ...withoutEmpty({
+      init: convertCommand(config.initConfiguration, timeoutForControlPlane),
+      join: convertCommand(config.joinConfiguration),
+    }),
+    bootstrap: convertBootstrap(resources, config),
+  };
+};
+
+const convertDeployment = (resources: readonly Resource[], name: string): DesiredMachineDeployment => {
+  const { metadata, spec } = findManifest(resources, 'MachineDeployment', name);
+  const { bootstrap, infrastructureRef, version } = spec.template.spec;
+  const config = findManifest(resources, 'KubeadmConfigTemplate', bootstrap.configRef.name).spec.template.spec;
+  return {
+    name: metadata.name,
+    ...ownMetadata(metadata),
+    replicas: spec.replicas ?? usualReplicas(metadata.annotations),
+    ...(spec.replicas === undefined ? { replicasLeftOut: true as const } : {}),
+    version,
+    machineMetadata: convertMetadata(spec.template.metadata),
+    ...convertDeploymentRollout(spec),
+    ...convertDeletion(spec.template.spec),
+    ...convertDeletePolicy(spec.strategy?.rollingUpdate?.deletePolicy),
+    ...convertTaints(spec.template.spec.taints),
+    infrastructure: convertMachine(resources, infrastructureRef),
+    nodeRegistration: convertNodeRegistration(config.joinConfiguration?.nodeRegistration),
+    ...withoutEmpty({ join: convertCommand(config.joinConfiguration), failureDomain: spec.template.spec.failureDomain }),
+    bootstrap: convertBootstrap(resources, config),
+  };
+};
+
+/** Converts the timeouts for removing a Machine. 0 means "no limit" in Kubernetes and is left out. */
+const convertDeletion = ({
+  nodeDrainTimeout,
+  nodeVolumeDetachTimeout,
+}: {
+  readonly nodeDrainTimeout?: string | undefined;
+  readonly nodeVolumeDetachTimeout?: string | undefined;
+}): { readonly deletion?: DeletionPolicy } => {
+  const [drain, detach] = [nodeDrainTimeout, nodeVolumeDetachTimeout].map((text) => parseDuration(text ?? '') ?? 0);
+  const deletion = { ...(drain ? { drainTimeoutMs: drain } : {}), ...(detach ? { volumeDetachTimeoutMs: detach } : {}) };
+  return Object.keys(deletion).length === 0 ? {} : { deletion };
+};
+
+const convertDeletePolicy = (policy: '' | 'Random' | 'Newest' | 'Oldest' | undefined): { readonly deletePolicy?: 'Newest' | 'Oldest' } =>
+  policy === 'Newest' || policy === 'Oldest' ? { deletePolicy: policy } : {};
+
+const convertTaints = (taints: TaintsManifest): { readonly taints?: readonly MachineTaint[] } =>
+  taints === undefined || taints.length === 0
+    ? {}
+    : { taints: taints.map(({ key, value, effect, propagation }) => ({ key, ...withoutEmpty({ value }), effect, propagation })) };
+
+/** Converts checked documents to the cluster that they describe. MachineDeployments are sorted by name. */
+export const convertCluster = (resources: readonly Resource[]): DesiredCluster => {
+  const cluster = findManifest(resources, 'Cluster');
+  const network = convertNetwork(cluster);
+  const deployments = resources.filter((resource) => isOfKind(resource, 'MachineDeployment')).map(({ name }) => name);
+  return {
+    name: cluster.metadata.name,
+    namespace: cluster.metadata.namespace ?? 'default',
+    metadata: convertMetadata(cluster.metadata),
+    network,
+    controlPlane: convertControlPlane(resources, cluster.spec.controlPlaneRef.name),
+    machineDeployments: deployments.toSorted().map((name) => convertDeployment(resources, name)),
+    ...defined({ endpoint: convertEndpoint(resources, cluster.spec.infrastructureRef, network) }),
+    ...withoutEmpty({ failureDomains: convertFailureDomains(resources, cluster.spec.infrastructureRef) }),
+    ...convertProvided(resources, cluster),
+    ...convertBackupSchedule(resources),
+    ...convertRemediation(resources),
+    ...convertAutoscaler(resources),
+  };
+};

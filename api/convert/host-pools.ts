@@ -1,0 +1,66 @@
+import { DEFAULT_HOST } from '../defaults.ts';
+import { defined } from '../defined.ts';
+import type { SecretValue } from '../desired-cluster.ts';
+import { nameHost, SSH_KEY_SECRET, type HostPower, type PackageRepository, type WantedHost } from '../host-pool.ts';
+import type { SSHHostPoolManifest } from '../schema/ssh-host-pool.ts';
+import { readSigningKey } from '../read/openpgp-key.ts';
+import { decodeText, readSecretData } from '../read/provided-data.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
+import { readHostKey } from '../validation/hosts.ts';
+import { readKeyFile } from '../validation/ssh-private-keys.ts';
+
+/** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
+export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
+  ofKind(resources, 'SSHHostPool').flatMap(({ name: pool, manifest }) => {
+    if (manifest === undefined) return [];
+    const { hosts, user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, sshKeySecretRef, power } = manifest.spec;
+    const packageRepository = convertRepository(manifest.spec.packageRepository);
+    return hosts.map((host): WantedHost => ({
+      pool,
+      name: nameHost(host),
+      address: host.address.toLowerCase(),
+      port: host.port ?? port,
+      user: host.user ?? user,
+      ...defined({
+        hostKey: host.hostKey === undefined ? undefined : readHostKey(host.hostKey),
+        hostKeyFingerprint: host.hostKeyFingerprint?.replace(/=$/, ''),
+        failureDomain: host.failureDomain,
+        power: powerOf(host, host.power ?? power),
+        packageRepository,
+      }),
+      labels: host.labels ?? {},
+      privateKey: findKey(resources, (host.sshKeySecretRef ?? sshKeySecretRef)?.name),
+    }));
+  });
+
+const findKey = (resources: readonly Resource[], name: string | undefined): SecretValue | undefined => {
+  const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name)?.manifest;
+  const key = secret === undefined ? undefined : readSecretData(secret).get(SSH_KEY_SECRET.key);
+  return key === undefined ? undefined : { plain: readKeyFile(decodeText(key) ?? '') };
+};
+
+type Commands = {
+  readonly on: readonly string[];
+  readonly off?: readonly string[] | undefined;
+  readonly status?: readonly string[] | undefined;
+};
+
+const powerOf = (
+  host: { readonly name?: string | undefined; readonly address: string },
+  commands: Commands | undefined,
+): HostPower | undefined => {
+  if (commands === undefined) return undefined;
+  const fill = (words: readonly string[] | undefined): readonly string[] | undefined =>
+    words?.map((word) => word.replaceAll('{name}', nameHost(host)).replaceAll('{address}', host.address));
+  return { on: fill(commands.on) ?? [], ...defined({ off: fill(commands.off), status: fill(commands.status) }) };
+};
+
+/** Returns a package repository in one canonical form, because the inventory of hosts is compared with it. */
+const convertRepository = (repository: SSHHostPoolManifest['spec']['packageRepository']): PackageRepository | undefined => {
+  if (repository === undefined) return undefined;
+  const { uri, suites, components, signingKey } = repository;
+  return {
+    uri: new URL(uri).href,
+    ...defined({ suites, components, signingKey: signingKey === undefined ? undefined : readSigningKey(signingKey) }),
+  };
+};

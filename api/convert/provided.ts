@@ -1,0 +1,77 @@
+import { selects } from '../label-selector.ts';
+import { bringsNetwork, readObjects } from '../delivered-objects.ts';
+import type { DeliveredResource, DesiredCluster, ProvidedKeyPair, ProvidedPki, ResourceSet } from '../desired-cluster.ts';
+import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
+import { PKI_PURPOSES } from '../pki-purposes.ts';
+import { decodeText, listTexts, readSecretData } from '../read/provided-data.ts';
+import { CERTIFICATE_KEY, PRIVATE_KEY_KEY } from '../read/provided-pki.ts';
+import { AUTHORITY_DAYS } from '../defaults.ts';
+import { numberAt } from '../read/manifest-document.ts';
+import { CA_VALIDITY } from '../validation/certificate-rules.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
+import type { ClusterManifest } from '../schema/cluster.ts';
+
+/**
+ * Converts ClusterResourceSets, the choice of network add-on and certificates. What the manifest leaves out adds no
+ * field, so that small manifests stay equal to those stored earlier.
+ */
+export const convertProvided = (
+  resources: readonly Resource[],
+  { metadata }: ClusterManifest,
+): Pick<DesiredCluster, 'resourceSets' | 'networkAddon' | 'pki'> => {
+  const resourceSets = convertSets(resources, metadata.labels ?? {});
+  const pki = convertPki(resources, metadata.name);
+  const chosen = metadata.annotations?.[NETWORK_ADDON_ANNOTATION];
+  const isProvided = chosen === undefined ? resourceSets.some(deliversNetwork) : chosen === 'provided';
+  return {
+    ...(resourceSets.length === 0 ? {} : { resourceSets }),
+    ...(isProvided ? { networkAddon: 'provided' as const } : {}),
+    ...(Object.keys(pki).length === 0 ? {} : { pki }),
+  };
+};
+
+const convertSets = (resources: readonly Resource[], labels: Readonly<Record<string, string>>): readonly ResourceSet[] =>
+  ofKind(resources, 'ClusterResourceSet')
+    .flatMap(({ manifest }) => (manifest !== undefined && selects(manifest.spec.clusterSelector, labels) ? [manifest] : []))
+    .map(({ metadata, spec }): ResourceSet => ({
+      name: metadata.name,
+      strategy: spec.strategy === 'Reconcile' ? 'Reconcile' : 'ApplyOnce',
+      resources: (spec.resources ?? []).map(({ kind, name }) => convertResource(resources, kind, name)),
+    }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+
+const convertResource = (resources: readonly Resource[], kind: DeliveredResource['kind'], name: string): DeliveredResource => {
+  const found = ofKind(resources, kind).find((resource) => resource.name === name)?.manifest;
+  if (found === undefined) throw new Error(`The checked manifest has no ${kind} ${name}`);
+  return {
+    kind,
+    name,
+    content: {
+      plain: listTexts(found)
+        .map(([, text]) => text.trimEnd())
+        .join('\n---\n'),
+    },
+  };
+};
+
+const deliversNetwork = (set: ResourceSet): boolean =>
+  set.resources.some(({ content }) => 'plain' in content && (readObjects(content.plain) ?? []).some(bringsNetwork));
+
+const convertPki = (resources: readonly Resource[], cluster: string): ProvidedPki => ({
+  ...convertValidity(resources),
+  ...Object.fromEntries(
+    PKI_PURPOSES.flatMap((purpose): readonly (readonly [string, ProvidedKeyPair])[] => {
+      const secret = ofKind(resources, 'Secret').find(({ name }) => name === `${cluster}-${purpose}`)?.manifest;
+      if (secret === undefined) return [];
+      const data = readSecretData(secret);
+      const read = (key: string) => ({ plain: decodeText(data.get(key) ?? new Uint8Array()) ?? '' });
+      return [[purpose, { certificate: read(CERTIFICATE_KEY), privateKey: read(PRIVATE_KEY_KEY) }]];
+    }),
+  ),
+});
+
+const convertValidity = (resources: readonly Resource[]): Pick<ProvidedPki, 'validityDays'> => {
+  const controlPlane = ofKind(resources, 'KubeadmControlPlane')[0];
+  const days = controlPlane === undefined ? undefined : numberAt(controlPlane.document, CA_VALIDITY);
+  return days === undefined || days === AUTHORITY_DAYS ? {} : { validityDays: days };
+};

@@ -1,0 +1,56 @@
+import { apiVersionOf, KINDS, type Kind } from '../kinds.ts';
+
+export type Fields = Readonly<Record<string, unknown>>;
+export type ClusterKind = Exclude<Kind, 'ConfigMap' | 'Secret'>;
+
+type Target = { readonly kind: ClusterKind; readonly name: string; readonly namespace: string };
+
+/** The parts of a generated manifest that depend on who provides the machines. */
+type Infrastructure = {
+  readonly infrastructureCluster: ClusterKind;
+  readonly machineTemplate: ClusterKind;
+  readonly infrastructureSpec?: Fields;
+  readonly machineSpec: Fields;
+};
+
+/** The parts of a generated manifest that depend on the version of Cluster API's kinds. Machines are Docker containers. */
+type Form = Infrastructure & {
+  /** Fields of the control plane's kubeadmConfigSpec. */
+  readonly initAndJoin: Fields;
+  /** The spec of the workers' KubeadmConfigTemplate. */
+  readonly joinSpec?: Fields;
+  readonly refer: (target: Target) => Fields;
+  readonly wrapMachine: (machine: Fields) => Fields;
+};
+
+const NODE_REGISTRATION = { nodeRegistration: {} };
+
+/** Follows Cluster API's own templates for Docker: v1beta1 uses the Docker kinds, v1beta2 the Dev kinds. */
+export const FORMS: Readonly<Record<'v1beta1' | 'v1beta2', Form>> = {
+  v1beta1: {
+    infrastructureCluster: 'DockerCluster',
+    machineTemplate: 'DockerMachineTemplate',
+    machineSpec: { template: { spec: {} } },
+    initAndJoin: { initConfiguration: NODE_REGISTRATION, joinConfiguration: NODE_REGISTRATION },
+    joinSpec: { template: { spec: { joinConfiguration: NODE_REGISTRATION } } },
+    refer: ({ kind, name, namespace }) => ({ apiVersion: apiVersionOf(kind), kind, name, namespace }),
+    wrapMachine: (machine) => machine,
+  },
+  // v1beta2 refuses empty maps, except where an empty map is itself the choice, as in `docker: {}`.
+  v1beta2: {
+    infrastructureCluster: 'DevCluster',
+    machineTemplate: 'DevMachineTemplate',
+    infrastructureSpec: { backend: { docker: {} } },
+    machineSpec: { template: { spec: { backend: { docker: {} } } } },
+    initAndJoin: {},
+    refer: ({ kind, name }) => ({ apiGroup: KINDS[kind].group, kind, name }),
+    wrapMachine: (machine) => ({ spec: machine }),
+  },
+};
+
+/** The parts for machines that are hosts from the inventory. They are the same in both versions. */
+export const HOSTS: Infrastructure = {
+  infrastructureCluster: 'SSHCluster',
+  machineTemplate: 'SSHMachineTemplate',
+  machineSpec: { template: { spec: {} } },
+};

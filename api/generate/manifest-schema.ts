@@ -1,0 +1,73 @@
+import { z } from 'zod';
+import { cleanSchema, printJson, type JsonSchema } from './json-schema.ts';
+import { apiVersionsOf, KIND_NAMES, type Kind } from '../kinds.ts';
+import { SCHEMAS } from '../schema/manifests.ts';
+
+/**
+ * Returns the JSON schema (draft 7) of one document of a manifest, for use in editors. It is derived from the schemas
+ * that check manifests, and covers fields, their types and which are required. Formats of texts and rules across
+ * documents are checked only by `slipway plan` and `slipway apply`, so these can refuse a document that the schema
+ * accepts.
+ */
+export const makeManifestSchema = (): JsonSchema => {
+  const { properties, definitions } = convertSchemas();
+  return {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    title: 'A document of a manifest of Slipway',
+    type: 'object',
+    required: ['apiVersion', 'kind'],
+    properties: { kind: { enum: KIND_NAMES }, apiVersion: { type: 'string' } },
+    allOf: KIND_NAMES.flatMap(listCases),
+    definitions: { ...properties, ...definitions },
+  };
+};
+
+/** Returns the schema as text, as `slipway generate schema` prints it and docs/manifest.schema.json holds it. */
+export const printManifestSchema = (): string => `${printJson(makeManifestSchema())}\n`;
+
+/** Converts the schemas of all kinds and versions, named for example "Cluster.v1beta2", and the parts that they share. */
+const convertSchemas = () => {
+  const shapes = Object.fromEntries(
+    Object.entries(SCHEMAS).flatMap(([kind, versions]) =>
+      Object.entries(versions).map(([version, schema]): [string, z.ZodType] => [`${kind}.${version}`, schema]),
+    ),
+  );
+  const converted = z.toJSONSchema(z.object(shapes), {
+    io: 'input',
+    target: 'draft-7',
+    reused: 'ref',
+    unrepresentable: 'any',
+    override: ({ zodSchema, jsonSchema }) => {
+      // zod omits the default of a field that it transforms.
+      const usual = z.globalRegistry.get(zodSchema)?.['default'];
+      if (usual !== undefined) jsonSchema.default = usual;
+      // zod loses "required" for fields that it transforms, so each field is tested with undefined instead.
+      if (!(zodSchema instanceof z.ZodObject)) return;
+      const required = listRequired(zodSchema);
+      delete jsonSchema.required;
+      if (required.length > 0) jsonSchema.required = required;
+    },
+  });
+  return cleanSchema(converted);
+};
+
+const listRequired = ({ shape }: z.ZodObject): string[] =>
+  Object.entries<z.ZodType>(shape).flatMap(([name, field]) => (field.safeParse(undefined).success ? [] : [name]));
+
+/** Returns the conditions that tie a kind to its apiVersions, and each apiVersion to its schema. */
+const listCases = (kind: Kind): readonly JsonSchema[] => {
+  const isKind = { properties: { kind: { const: kind } }, required: ['kind'] };
+  const versions = apiVersionsOf(kind);
+  return [
+    when(isKind, { properties: { apiVersion: { enum: versions } } }),
+    ...versions.map((apiVersion) =>
+      when(
+        { properties: { kind: { const: kind }, apiVersion: { const: apiVersion } }, required: ['kind', 'apiVersion'] },
+        { $ref: `#/definitions/${kind}.${apiVersion.split('/').at(-1)}` },
+      ),
+    ),
+  ];
+};
+
+// oxlint-disable-next-line unicorn/no-thenable -- a keyword of JSON schema
+const when = (condition: JsonSchema, consequence: JsonSchema): JsonSchema => ({ if: condition, then: consequence });

@@ -1,0 +1,146 @@
+import { Document, visit } from 'yaml';
+import { defined } from '../defined.ts';
+import { DEFAULT_NETWORK } from '../defaults.ts';
+import { FORMS, HOSTS, type ClusterKind, type Fields } from './generated-forms.ts';
+import { apiVersionOf } from '../kinds.ts';
+import { parseManifest } from '../read/parse-manifest.ts';
+import { describeProblem, type ManifestProblem } from '../read/manifest-problem.ts';
+
+export type GenerateOptions = {
+  readonly name: string;
+  /** Kubernetes version of the cluster, for example "v1.34.4". */
+  readonly kubernetesVersion: string;
+  readonly controlPlaneMachineCount: number;
+  readonly workerMachineCount: number;
+  /** Namespace of all objects in the manifest. Default: "default". */
+  readonly namespace?: string;
+  /** Version of Cluster API's kinds. Default: v1beta2, as in the templates of Cluster API since v1.11. */
+  readonly apiVersion?: 'v1beta1' | 'v1beta2';
+  /** Who provides the machines. Default: docker. ssh: hosts from the inventory. */
+  readonly infrastructure?: 'docker' | 'ssh';
+  /** Only for hosts; required if there are several control-plane Machines. */
+  readonly controlPlaneEndpoint?: { readonly host: string; readonly port?: number };
+};
+
+/**
+ * Thrown when the options would produce an invalid manifest. Each problem names the manifest field that an option is
+ * written to.
+ */
+export class InvalidGenerateOptionsError extends Error {
+  override readonly name = 'InvalidGenerateOptionsError';
+  readonly problems: readonly ManifestProblem[];
+
+  constructor(problems: readonly ManifestProblem[]) {
+    super(`No manifest can be generated from these options:\n${problems.map(describeProblem).join('\n')}`);
+    this.problems = problems;
+  }
+}
+
+/**
+ * Returns a manifest in the form that `clusterctl generate cluster` prints for the Docker provider. Fields are sorted,
+ * so the same options give the same text.
+ * @throws InvalidGenerateOptionsError
+ */
+export const generateManifest = (options: GenerateOptions): string => {
+  const text = makeDocuments(options).map(printDocument).join('---\n');
+  const parsed = parseManifest(text, { source: 'generated' });
+  if (!parsed.ok) throw new InvalidGenerateOptionsError(selectOwn(parsed.problems));
+  return text;
+};
+
+/**
+ * Fields that hold an option unchanged. Problems in other fields only repeat these, because those fields are built from
+ * them.
+ */
+const OWN_FIELDS = new Set(['metadata.name', 'metadata.namespace', 'spec.replicas', 'spec.version']);
+
+const isOwn = (path: string): boolean => OWN_FIELDS.has(path) || path.startsWith('spec.controlPlaneEndpoint');
+
+/** Returns one problem for each option. spec.replicas counts once for the control plane and once for the workers. */
+const selectOwn = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => {
+  const found = new Map<string, ManifestProblem>();
+  for (const problem of problems.filter(({ path }) => isOwn(path))) {
+    const field = problem.path === 'spec.replicas' ? `${problem.kind} ${problem.path}` : problem.path;
+    if (!found.has(field)) found.set(field, problem);
+  }
+  return found.size === 0 ? problems : [...found.values()];
+};
+
+/**
+ * Returns the networks of clusterctl's template. With a /24 for each Node, its /16 for Pods has room for 255 Machines
+ * and one replacement during a rollout.
+ */
+const networkFor = (machines: number, isOfHosts: boolean) => ({
+  // Hosts get Flannel's network, because the template's 192.168.0.0/16 is the network of many homes.
+  pods: { cidrBlocks: [machines < 256 ? (isOfHosts ? FLANNEL_NETWORK : DEFAULT_NETWORK.podCIDR) : LARGE_POD_NETWORK] },
+  serviceDomain: DEFAULT_NETWORK.serviceDomain,
+  services: { cidrBlocks: ['10.128.0.0/12'] },
+});
+
+const FLANNEL_NETWORK = '10.244.0.0/16';
+/** Flannel's usual network and the three after it. It has room for 1024 Nodes with a /24 each. */
+const LARGE_POD_NETWORK = '10.244.0.0/14';
+
+const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
+  const { name, kubernetesVersion: version, controlPlaneMachineCount, workerMachineCount } = options;
+  const { apiVersion = 'v1beta2', namespace = 'default', controlPlaneEndpoint: endpoint } = options;
+  const form = FORMS[apiVersion];
+  const { infrastructureCluster, machineTemplate, machineSpec, infrastructureSpec } = options.infrastructure === 'ssh' ? HOSTS : form;
+  const controlPlaneEndpoint = endpoint === undefined ? undefined : { port: DEFAULT_NETWORK.apiServerPort, ...endpoint };
+  const [controlPlane, workers] = [`${name}-control-plane`, `${name}-md-0`];
+  const make = (kind: ClusterKind, ownName: string, spec?: Fields): Fields => ({
+    apiVersion: apiVersionOf(kind, apiVersion),
+    kind,
+    metadata: { name: ownName, namespace },
+    ...defined({ spec }),
+  });
+  const refer = (kind: ClusterKind, target: string): Fields => form.refer({ kind, name: target, namespace });
+  return [
+    make('Cluster', name, {
+      clusterNetwork: networkFor(controlPlaneMachineCount + workerMachineCount, options.infrastructure === 'ssh'),
+      controlPlaneRef: refer('KubeadmControlPlane', controlPlane),
+      infrastructureRef: refer(infrastructureCluster, name),
+    }),
+    make(
+      infrastructureCluster,
+      name,
+      controlPlaneEndpoint === undefined ? infrastructureSpec : { ...infrastructureSpec, controlPlaneEndpoint },
+    ),
+    make(machineTemplate, controlPlane, machineSpec),
+    make('KubeadmControlPlane', controlPlane, {
+      kubeadmConfigSpec: {
+        clusterConfiguration: { apiServer: { certSANs: ['localhost', '127.0.0.1', '0.0.0.0'] } },
+        ...form.initAndJoin,
+      },
+      machineTemplate: form.wrapMachine({ infrastructureRef: refer(machineTemplate, controlPlane) }),
+      replicas: controlPlaneMachineCount,
+      version,
+    }),
+    make(machineTemplate, workers, machineSpec),
+    make('KubeadmConfigTemplate', workers, form.joinSpec),
+    make('MachineDeployment', workers, {
+      clusterName: name,
+      replicas: workerMachineCount,
+      selector: { matchLabels: null },
+      template: {
+        spec: {
+          bootstrap: { configRef: refer('KubeadmConfigTemplate', workers) },
+          clusterName: name,
+          infrastructureRef: refer(machineTemplate, workers),
+          version,
+        },
+      },
+    }),
+  ];
+};
+
+const printDocument = (fields: Fields): string => {
+  // Options are inserted as values, not as text, so that a name cannot add YAML of its own.
+  const document = new Document(fields, { sortMapEntries: true, aliasDuplicateObjects: false });
+  visit(document, {
+    Map: (_key, map) => {
+      map.flow = map.items.length === 0;
+    },
+  });
+  return document.toString({ indentSeq: false, lineWidth: 0 });
+};

@@ -1,0 +1,79 @@
+import { LIMITS } from '../limits.ts';
+import type { ManifestDocument } from './manifest-document.ts';
+import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
+import { readResources, type Resource } from './read-resources.ts';
+import { checkBackends } from '../validation/backend-rules.ts';
+import { checkClusterConfiguration } from '../validation/certificate-rules.ts';
+import { checkClusterNameRules } from '../validation/cluster-name-rules.ts';
+import { checkDeploymentRules, checkGroupAnnotations } from '../validation/deployment-rules.ts';
+import { checkDroppedFeatures } from '../validation/dropped-features.ts';
+import { checkEndpoint } from '../validation/endpoint-rules.ts';
+import { checkHostPools } from '../validation/host-pool-rules.ts';
+import { checkMachineRules } from '../validation/machine-rules.ts';
+import { checkNetworkRules } from '../validation/network-rules.ts';
+import { checkProvidedReferences } from '../validation/provided-references.ts';
+import { checkProvidedRules } from '../validation/provided-rules.ts';
+import { checkReferences } from '../validation/references.ts';
+import { checkRemediationRules } from '../validation/remediation-rules.ts';
+import { checkRepeatedSettings } from '../validation/repeated-settings.ts';
+import { checkRolloutRules } from '../validation/rollout-rules.ts';
+import type { ReadDocuments } from './yaml-documents.ts';
+
+type CheckedManifest = {
+  readonly documents: readonly ManifestDocument[];
+  readonly resources: readonly Resource[];
+  /** In the order in which the checks found them. {@link listProblems} sorts them. */
+  readonly problems: readonly ManifestProblem[];
+  /** False when a document could not be read. An object that seems to be missing may be in that document. */
+  readonly isComplete: boolean;
+};
+
+/** Applies all rules to the documents of a text, except that a Cluster or an SSHHostPool must exist. */
+export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedManifest => {
+  const { resources, problems: shape, hasUnreadable, hasOtherKinds } = readResources(documents);
+  const isComplete = problems.length === 0 && !hasUnreadable;
+  return {
+    documents,
+    resources,
+    isComplete,
+    problems: [
+      ...problems,
+      ...shape,
+      ...checkReferences({ resources, isComplete, hasOtherKinds }),
+      ...(isComplete ? checkProvidedReferences(resources) : []),
+      ...checkProvidedRules(resources),
+      ...checkBackends(resources),
+      ...checkEndpoint(resources),
+      ...checkClusterNameRules(resources),
+      ...checkNetworkRules(resources),
+      ...checkMachineRules(resources),
+      ...checkDeploymentRules(resources),
+      ...checkGroupAnnotations(resources),
+      ...(isComplete ? checkRemediationRules(resources) : []),
+      ...checkRepeatedSettings(resources),
+      ...checkRolloutRules(resources),
+      ...checkClusterConfiguration(resources),
+      ...checkDroppedFeatures(resources),
+      ...checkHostPools(resources),
+    ],
+  };
+};
+
+/** Removes repeated problems, sorts them by file and line, and keeps at most LIMITS.problems. */
+export const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] =>
+  limit(sortProblems(removeRepeated(problems)));
+
+const limit = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => {
+  const last = problems[LIMITS.problems - 1];
+  if (last === undefined || problems.length === LIMITS.problems) return problems;
+  const { value: _value, ...first } = last;
+  const message = `${problems.length - LIMITS.problems + 1} more problems follow, which are not listed`;
+  const more: ManifestProblem = { ...first, path: '', reason: 'Too long', message, expected: 'correct the first ones' };
+  return [...problems.slice(0, LIMITS.problems - 1), more];
+};
+
+const removeRepeated = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => [
+  ...new Map(
+    problems.map((problem) => [JSON.stringify([problem.source, problem.line, problem.column, problem.path, problem.message]), problem]),
+  ).values(),
+];

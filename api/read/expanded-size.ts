@@ -1,0 +1,48 @@
+import { decodeContent } from './file-content.ts';
+import { LIMITS } from '../limits.ts';
+import { listTexts, readSecretData } from './provided-data.ts';
+import { ofKind, type Resource } from './read-resources.ts';
+
+/**
+ * Returns whether files and delivered objects alone exceed the size limit of a cluster. A manifest can refer to one
+ * compressed Secret many times, so this is checked before the cluster is built in memory.
+ */
+export const expandsTooFar = (resources: readonly Resource[]): boolean => {
+  let bytes = 0;
+  for (const size of listSizes(resources)) {
+    bytes += size;
+    if (bytes > LIMITS.clusterBytes) return true;
+  }
+  return false;
+};
+
+/** Yields the unpacked sizes one by one, so that the caller can stop at its limit before the rest is unpacked. */
+function* listSizes(resources: readonly Resource[]): Generator<number> {
+  const secrets = new Map(
+    ofKind(resources, 'Secret').flatMap(({ name, manifest }) =>
+      manifest === undefined ? [] : [[name, readSecretData(manifest)] as const],
+    ),
+  );
+  for (const { encoding = '', content = '', contentFrom } of listFiles(resources)) {
+    const written =
+      contentFrom === undefined ? new TextEncoder().encode(content) : secrets.get(contentFrom.secret.name)?.get(contentFrom.secret.key);
+    yield written === undefined ? 0 : (decodeContent(written, encoding)?.length ?? 0);
+  }
+  for (const { manifest: set } of ofKind(resources, 'ClusterResourceSet')) {
+    for (const { kind, name } of set?.spec.resources ?? []) {
+      const found = ofKind(resources, kind).find((resource) => resource.name === name)?.manifest;
+      if (found !== undefined) yield listTexts(found).reduce((sum, [, text]) => sum + text.length, 0);
+    }
+  }
+}
+
+/** Returns the files of all Machines. Files of a template are listed again for each MachineDeployment that uses it. */
+const listFiles = (resources: readonly Resource[]) => [
+  ...ofKind(resources, 'KubeadmControlPlane').flatMap(({ manifest }) => manifest?.spec.kubeadmConfigSpec.files ?? []),
+  ...ofKind(resources, 'MachineDeployment').flatMap(({ manifest }) => {
+    const template = ofKind(resources, 'KubeadmConfigTemplate').find(
+      ({ name }) => name === manifest?.spec.template.spec.bootstrap.configRef.name,
+    );
+    return template?.manifest?.spec.template.spec.files ?? [];
+  }),
+];

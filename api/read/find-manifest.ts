@@ -1,0 +1,22 @@
+import type { Manifests } from '../schema/manifests.ts';
+import { isOfKind, type Resource } from './read-resources.ts';
+
+/** Returns the manifest of a kind and name. Throws if it is missing, because validation should have reported that before. */
+export const findManifest = <K extends Resource['kind']>(resources: readonly Resource[], kind: K, name?: string): Manifests[K] => {
+  const found = resources.find(
+    (resource): resource is Resource<K> => isOfKind(resource, kind) && (name === undefined || resource.name === name),
+  );
+  if (found?.manifest === undefined) throw new Error(`The checked manifest has no ${kind} ${name ?? ''}`);
+  return found.manifest;
+};
+
+/** Returns the manifest that a reference names, where the reference may point to several kinds. */
+export const findReferred = <K extends Resource['kind']>(
+  resources: readonly Resource[],
+  kinds: readonly K[],
+  { kind, name }: { readonly kind: string; readonly name: string },
+): Manifests[K] => {
+  const known = kinds.find((one) => one === kind);
+  if (known === undefined) throw new Error(`The checked manifest refers to a ${kind}`);
+  return findManifest(resources, known, name);
+};

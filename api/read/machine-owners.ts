@@ -1,0 +1,29 @@
+import { ofKind, type Resource } from './read-resources.ts';
+import type { HealthCheckedOwner } from '../remediation.ts';
+
+type LabelledOwner = HealthCheckedOwner & { readonly labels: Readonly<Record<string, string>> };
+
+export const CLUSTER_LABEL = 'cluster.x-k8s.io/cluster-name';
+export const DEPLOYMENT_LABEL = 'cluster.x-k8s.io/deployment-name';
+export const CONTROL_PLANE_LABEL = 'cluster.x-k8s.io/control-plane';
+
+/**
+ * Returns the objects that make Machines, and for each the labels that all of its Machines have: those of its template,
+ * and those that Cluster API adds. MachineDeployments are sorted by name.
+ */
+export const listMachineOwners = (resources: readonly Resource[]): readonly LabelledOwner[] => {
+  const cluster = { [CLUSTER_LABEL]: ofKind(resources, 'Cluster')[0]?.name ?? '' };
+  return [
+    ...ofKind(resources, 'KubeadmControlPlane').map(({ name, manifest }): LabelledOwner => {
+      const own = { ...cluster, [CONTROL_PLANE_LABEL]: '', [`${CONTROL_PLANE_LABEL}-name`]: name };
+      return { role: 'control-plane', name, labels: { ...manifest?.spec.machineTemplate.metadata?.labels, ...own } };
+    }),
+    ...ofKind(resources, 'MachineDeployment')
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+      .map(({ name, manifest }): LabelledOwner => ({
+        role: 'worker',
+        name,
+        labels: { ...manifest?.spec.template.metadata?.labels, ...cluster, [DEPLOYMENT_LABEL]: name },
+      })),
+  ];
+};

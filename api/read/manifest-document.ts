@@ -1,0 +1,101 @@
+import { defined } from '../defined.ts';
+import type { ManifestProblem } from './manifest-problem.ts';
+import { formatPath, looksSecret, showValue, toPrintable } from '../validation/hidden.ts';
+import { findLookalike } from '../validation/lookalikes.ts';
+import type { Wrong } from '../validation/wrong.ts';
+
+export type Position = { readonly line: number; readonly column: number };
+export type Path = readonly (string | number)[];
+
+/** One document of a manifest as plain values, with the position of each value in the file. */
+export type ManifestDocument = {
+  readonly source?: string;
+  /** Position in the file, from 1. Empty documents are not counted. */
+  readonly number: number;
+  readonly value: Readonly<Record<string, unknown>>;
+  /**
+   * Returns where the value at a path begins. If the path does not exist, returns where the key of its nearest ancestor
+   * begins.
+   */
+  readonly locate: (path: Path) => Position;
+  /** Returns where the key at a path begins. */
+  readonly locateKey: (path: Path) => Position;
+};
+
+export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Returns the value at a path; undefined if the path does not exist. */
+export const valueAt = (document: ManifestDocument, path: Path): unknown =>
+  path.reduce<unknown>((value, part) => {
+    if (typeof part === 'number') return Array.isArray(value) ? (value as readonly unknown[])[part] : undefined;
+    return isMap(value) && Object.hasOwn(value, part) ? value[part] : undefined;
+  }, document.value);
+
+/** Returns the string at a path; undefined if there is none. */
+export const textAt = (document: ManifestDocument, path: Path): string | undefined => {
+  const value = valueAt(document, path);
+  return typeof value === 'string' ? value : undefined;
+};
+
+/** Returns the number at a path; undefined if there is none. */
+export const numberAt = (document: ManifestDocument, path: Path): number | undefined => {
+  const value = valueAt(document, path);
+  return typeof value === 'number' ? value : undefined;
+};
+
+/** Returns the string entries of the map at a path; empty if there is no map. */
+export const textsAt = (document: ManifestDocument, path: Path): Readonly<Record<string, string>> => {
+  const value = valueAt(document, path);
+  const entries = isMap(value) ? Object.entries(value) : [];
+  return Object.fromEntries(entries.flatMap(([key, text]) => (typeof text === 'string' ? [[key, text]] : [])));
+};
+
+/** A command-line argument of a component, and its path in the manifest. */
+export type WrittenArgument = { readonly name: string; readonly value: string; readonly path: Path };
+
+/** Returns the extra arguments of a component, which are a map in v1beta1 and a list in v1beta2. Skips malformed entries. */
+export const argumentsAt = (document: ManifestDocument, path: Path): readonly WrittenArgument[] => {
+  const written = valueAt(document, path);
+  if (!Array.isArray(written)) {
+    return Object.entries(textsAt(document, path)).map(([name, value]) => ({ name, value, path: [...path, name] }));
+  }
+  return (written as readonly unknown[]).flatMap((entry, index): readonly WrittenArgument[] => {
+    const { name, value } = isMap(entry) ? entry : {};
+    return typeof name === 'string' && typeof value === 'string' ? [{ name, value, path: [...path, index] }] : [];
+  });
+};
+
+/** Returns a kind or name for use in messages, but only if it is a short word, as valid ones are. */
+const shortWord = (text: string | undefined): string | undefined => (text !== undefined && /^[\w.-]{1,63}$/.test(text) ? text : undefined);
+
+/** Longest text that a message contains. Names from the manifest are part of messages and can have any length. */
+const MESSAGE_LENGTH = 500;
+
+const toSafe = (text: string, fallback: string): string => (looksSecret(text) ? fallback : toPrintable(text, MESSAGE_LENGTH));
+
+/** Returns a problem for the value at a path, with its position in the file. */
+export const problemAt = (
+  document: ManifestDocument,
+  path: Path,
+  { reason = 'Invalid value', message, expected }: Wrong,
+): ManifestProblem => {
+  const kind = shortWord(textAt(document, ['kind']));
+  const name = shortWord(textAt(document, ['metadata', 'name']));
+  const value = reason === 'Unknown field' ? undefined : showValue(path, valueAt(document, path));
+  const isUnfilled = value !== undefined && /\$\{[A-Z_]/.test(value);
+  const lookalike = reason === 'Invalid value' || reason === 'Unsupported value' ? findLookalike(textAt(document, path) ?? '') : undefined;
+  return {
+    ...defined({ source: document.source }),
+    document: document.number,
+    ...defined({ kind, name }),
+    path: formatPath(path),
+    ...(reason === 'Unknown field' ? document.locateKey(path) : document.locate(path)),
+    reason,
+    ...defined({ value }),
+    message: `${toSafe(message, 'is not right')}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}`,
+    expected: isUnfilled
+      ? 'fill in the variables of the template: "clusterctl generate cluster" does so'
+      : (lookalike?.expected ?? toSafe(expected, 'correct the value')),
+  };
+};

@@ -1,0 +1,66 @@
+import { checkManifest, listProblems } from './check-manifest.ts';
+import { convertCluster } from '../convert/cluster.ts';
+import type { DesiredCluster } from '../desired-cluster.ts';
+import { convertHostPools } from '../convert/host-pools.ts';
+import { expandsTooFar } from './expanded-size.ts';
+import type { WantedHost } from '../host-pool.ts';
+import { LIMITS } from '../limits.ts';
+import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
+import { warnOfMade, warnOfWritten } from './saved-objects.ts';
+import { problemOfText } from './text-problem.ts';
+import { findEndingAuthorities } from '../validation/provided-rules.ts';
+import { findWarnings } from '../validation/warnings.ts';
+import { withoutEmpty } from '../generate/without-empty.ts';
+import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
+
+export type ManifestResult =
+  | {
+      readonly ok: true;
+      readonly cluster: DesiredCluster;
+      /** Hosts of the SSHHostPools in the same file. They are not part of the cluster. undefined if there are none. */
+      readonly hosts?: readonly WantedHost[];
+      readonly warnings: readonly ManifestProblem[];
+    }
+  | { readonly ok: false; readonly problems: readonly ManifestProblem[] };
+
+/**
+ * Reads a manifest of one cluster: YAML documents with Cluster API's kinds. Returns all problems at once, in the order
+ * of the file, instead of throwing. Does not check whether this installation has an image for the Kubernetes version.
+ * @param options.source the file's name, for messages
+ */
+export const parseManifest = (text: string, { source }: { readonly source?: string } = {}): ManifestResult =>
+  parseDocuments(readDocuments(text, source), source);
+
+/** Does the same as {@link parseManifest} for documents that are parsed already. */
+export const parseDocuments = (read: ReadDocuments, source?: string): ManifestResult => {
+  const { documents, resources, problems, isComplete } = checkManifest(read);
+  const missing =
+    isComplete && !resources.some(({ kind }) => kind === 'Cluster') ? [describeNoCluster({ source, isEmpty: documents.length === 0 })] : [];
+  if (problems.length + missing.length > 0) return { ok: false, problems: listProblems([...problems, ...missing]) };
+  if (expandsTooFar(resources)) return { ok: false, problems: [describeTooLarge(`more than ${LIMITS.clusterBytes}`, source)] };
+  const cluster = convertCluster(resources);
+  const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
+  if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
+  const warnings = sortProblems([
+    ...findWarnings(resources),
+    ...findEndingAuthorities(resources),
+    ...warnOfWritten(documents),
+    ...warnOfMade(documents),
+  ]);
+  return { ok: true, cluster, ...withoutEmpty({ hosts: convertHostPools(resources) }), warnings };
+};
+
+const describeNoCluster = ({ source, isEmpty }: { readonly source: string | undefined; readonly isEmpty: boolean }): ManifestProblem =>
+  problemOfText({
+    source,
+    wrong: {
+      reason: 'Required value',
+      message: isEmpty ? 'the manifest is empty' : 'the manifest has no Cluster',
+      expected: 'add a document of kind Cluster; "slipway generate cluster NAME" prints a whole manifest',
+    },
+  });
+
+const describeTooLarge = (bytes: string, source: string | undefined): ManifestProblem => {
+  const expected = `use at most ${LIMITS.clusterBytes}: shorten files and annotations`;
+  return problemOfText({ source, wrong: { reason: 'Too long', message: `the cluster takes ${bytes} bytes`, expected } });
+};

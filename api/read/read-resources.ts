@@ -1,0 +1,138 @@
+import { defined } from '../defined.ts';
+import { findVersion, isKind, KIND_NAMES, type Kind, type Version } from '../kinds.ts';
+import { isMap, problemAt, valueAt, type ManifestDocument } from './manifest-document.ts';
+import type { ManifestProblem } from './manifest-problem.ts';
+import { schemaOf, type Manifests } from '../schema/manifests.ts';
+import { isMadeByController, withoutWritten } from './saved-objects.ts';
+import { toProblems, type Issue } from '../schema/issues.ts';
+import { describeWithoutKind, findOtherTool, findReplacement, isForWorkloads } from './unsupported-kinds.ts';
+import { checkApiVersion } from '../validation/api-versions.ts';
+import { showKey } from '../validation/hidden.ts';
+import { findNearest } from '../validation/suggestions.ts';
+import type { Wrong } from '../validation/wrong.ts';
+
+/**
+ * A document of a known kind. If its fields are invalid, `manifest` is undefined, but name and references may still be
+ * readable.
+ */
+export type Resource<K extends Kind = Kind> = {
+  readonly kind: K;
+  /** undefined if Slipway does not read the version that the document names. */
+  readonly version?: Version;
+  readonly name: string;
+  readonly namespace: string;
+  readonly document: ManifestDocument;
+  readonly manifest: Manifests[K] | undefined;
+};
+
+export const isOfKind = <K extends Kind>(resource: Resource, kind: K): resource is Resource<K> => resource.kind === kind;
+
+export const ofKind = <K extends Kind>(resources: readonly Resource[], kind: K): readonly Resource<K>[] =>
+  resources.filter((resource): resource is Resource<K> => isOfKind(resource, kind));
+
+type Read = {
+  readonly resources: readonly Resource[];
+  readonly problems: readonly ManifestProblem[];
+  /** True if the kind of a document could not be determined. An object that seems to be missing may be that document. */
+  readonly hasUnreadable: boolean;
+  /** True if a document has a kind that Slipway does not read. It may refer to objects that otherwise seem to be unused. */
+  readonly hasOtherKinds: boolean;
+};
+
+/** Determines the kind of each document and validates its fields. */
+export const readResources = (documents: readonly ManifestDocument[]): Read => {
+  const [resources, problems]: [Resource[], ManifestProblem[]] = [[], []];
+  let [hasUnreadable, hasOtherKinds] = [false, false];
+  for (const saved of documents) {
+    if (isMadeByController(saved)) {
+      hasOtherKinds = true;
+      continue;
+    }
+    const { document } = withoutWritten(saved);
+    const { kind, version, wrong } = identify(document);
+    if (wrong !== undefined) problems.push(problemAt(document, wrong.path, wrong));
+    if (kind === undefined) {
+      hasUnreadable ||= wrong?.isDoubtful === true;
+      hasOtherKinds = true;
+      continue;
+    }
+    const parsed = version === undefined ? undefined : schemaOf(kind, version).safeParse(document.value);
+    problems.push(...withoutConsequences(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue)));
+    const written = version === undefined ? {} : { version };
+    resources.push({ kind, ...written, ...readIdentity(document), document, manifest: parsed?.data });
+  }
+  return { resources, problems, hasUnreadable, hasOtherKinds };
+};
+
+/**
+ * Fields that a Cluster with a topology does not have. Only the unsupported topology is reported, not that these are
+ * missing.
+ */
+const INSTEAD_OF_TOPOLOGY = ['spec.controlPlaneRef', 'spec.infrastructureRef'];
+
+const withoutConsequences = (issues: readonly Issue[]): readonly Issue[] => {
+  const places = issues.map(({ path }) => path.join('.'));
+  if (!places.includes('spec.topology')) return issues;
+  return issues.filter((_, index) => !INSTEAD_OF_TOPOLOGY.includes(places[index] ?? ''));
+};
+
+const readIdentity = (document: ManifestDocument): { readonly name: string; readonly namespace: string } => {
+  const metadata = valueAt(document, ['metadata']);
+  const { name, namespace } = isMap(metadata) ? metadata : {};
+  return {
+    name: typeof name === 'string' ? name : '',
+    // Default of kubectl for objects without a namespace.
+    namespace: typeof namespace === 'string' ? namespace : 'default',
+  };
+};
+
+type Identity = {
+  readonly kind?: Kind;
+  /** undefined if Slipway does not read the kind in the version that the document names. */
+  readonly version?: Version;
+  readonly wrong?: Wrong & { readonly path: readonly string[]; readonly isDoubtful?: boolean };
+};
+
+const identify = (document: ManifestDocument): Identity => {
+  const [kind, apiVersion] = [document.value['kind'], document.value['apiVersion']];
+  if (typeof kind !== 'string' || kind === '') {
+    return {
+      wrong: {
+        path: ['kind'],
+        isDoubtful: true,
+        ...(describeWithoutKind(document.value) ?? {
+          reason: 'Required value',
+          message: 'is missing',
+          expected: `use one of ${KIND_NAMES.join(', ')}`,
+        }),
+      },
+    };
+  }
+  const [group = ''] = typeof apiVersion === 'string' ? apiVersion.split('/') : [];
+  const otherTool = findOtherTool(group);
+  if (otherTool !== undefined) {
+    return { wrong: { path: ['apiVersion'], reason: 'Unsupported value', message: 'configures another tool', expected: otherTool } };
+  }
+  if (!isKind(kind)) {
+    const instead = findReplacement({ kind, group });
+    const nearest = findNearest(kind, KIND_NAMES);
+    const other = isForWorkloads(typeof apiVersion === 'string' ? apiVersion : '')
+      ? 'leave it out, and apply it to the created cluster with kubectl'
+      : `use one of ${KIND_NAMES.join(', ')}`;
+    const expected = instead ?? (nearest === undefined ? other : `did you mean ${nearest}?`);
+    const isDoubtful = instead === undefined && nearest !== undefined;
+    return {
+      wrong: {
+        path: ['kind'],
+        isDoubtful,
+        reason: 'Unsupported value',
+        message: `Slipway does not read the kind ${showKey([], kind)}`,
+        expected,
+      },
+    };
+  }
+  const wrong = checkApiVersion(kind, apiVersion);
+  if (wrong !== undefined) return { kind, wrong: { path: ['apiVersion'], ...wrong } };
+  const version = findVersion(kind, apiVersion);
+  return { kind, ...defined({ version }) };
+};

@@ -1,0 +1,100 @@
+import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from './manifest-document.ts';
+import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
+import { isUnset } from '../schema/fields.ts';
+import type { Wrong } from '../validation/wrong.ts';
+
+/** Metadata that API servers and controllers add to objects. The output of `kubectl get -o yaml` contains it. */
+const WRITTEN_METADATA = [
+  'uid',
+  'resourceVersion',
+  'generation',
+  'creationTimestamp',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+  'selfLink',
+  'managedFields',
+  'ownerReferences',
+  'finalizers',
+] as const;
+
+const WRITTEN: readonly Path[] = [
+  ['status'],
+  ...WRITTEN_METADATA.map((name) => ['metadata', name]),
+  // In this annotation kubectl stores a copy of the whole object, including the data of a Secret.
+  ['metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'],
+  ['metadata', 'annotations', 'machinedeployment.clusters.x-k8s.io/revision'],
+];
+
+/**
+ * Field that the infrastructure controller fills in if the user has not set it. It is removed only from objects saved
+ * from a server, and never from an SSHCluster, where the user sets it.
+ */
+const ENDPOINT: Path = ['spec', 'controlPlaneEndpoint'];
+
+/** Removes the fields that an API server added, and returns the paths of those that had a value. */
+export const withoutWritten = (document: ManifestDocument): { readonly document: ManifestDocument; readonly written: readonly Path[] } => {
+  const isSaved = typeof valueAt(document, ['metadata', 'uid']) === 'string' && document.value['kind'] !== 'SSHCluster';
+  const written = [...WRITTEN, ...(isSaved ? [ENDPOINT] : [])].filter((path) => valueAt(document, path) !== undefined);
+  const value = written.reduce<Readonly<Record<string, unknown>>>(remove, document.value);
+  return { document: { ...document, value }, written: written.filter((path) => !isUnset(valueAt(document, path))) };
+};
+
+const remove = (value: Readonly<Record<string, unknown>>, [field, ...rest]: Path): Readonly<Record<string, unknown>> => {
+  const { [String(field)]: inner, ...others } = value;
+  return rest.length > 0 && isMap(inner) ? { ...value, [String(field)]: remove(inner, rest) } : others;
+};
+
+/** Kinds that Cluster API's controllers create from other objects. */
+const MADE: ReadonlySet<unknown> = new Set([
+  'Machine',
+  'MachineSet',
+  'KubeadmConfig',
+  'DockerMachine',
+  'DevMachine',
+  'ClusterResourceSetBinding',
+]);
+
+/** Returns whether a controller created the object. An object without an owner was written by a user. */
+export const isMadeByController = (document: ManifestDocument): boolean => {
+  const owners = valueAt(document, ['metadata', 'ownerReferences']);
+  return MADE.has(document.value['kind']) && Array.isArray(owners) && owners.length > 0;
+};
+
+/**
+ * Returns at most one warning for the whole file, at the first object that a controller created, because `kubectl get`
+ * may print many of them.
+ */
+export const warnOfMade = (documents: readonly ManifestDocument[]): readonly ManifestProblem[] => {
+  const first = documents.find(isMadeByController);
+  return first === undefined ? [] : [problemAt(first, ['kind'], ARE_MADE)];
+};
+
+const ARE_MADE: Wrong = {
+  reason: 'Not used',
+  message: 'objects that a controller made of others have no effect, here and in the rest of the file: Slipway makes its own',
+  expected: 'leave them out, or leave them as they are',
+};
+
+/**
+ * Returns at most one warning for the whole file, at the first field that an API server wrote, because a saved object
+ * has many of them.
+ */
+export const warnOfWritten = (documents: readonly ManifestDocument[]): readonly ManifestProblem[] => {
+  for (const document of documents.filter((one) => !isMadeByController(one))) {
+    const [first] = sortProblems(withoutWritten(document).written.map((path) => problemAt(document, toShown(path), HAS_NO_EFFECT)));
+    if (first !== undefined) return [first];
+  }
+  return [];
+};
+
+const HAS_NO_EFFECT: Wrong = {
+  reason: 'Not used',
+  message: 'fields that an API server writes have no effect, here and in the rest of the file',
+  expected: 'leave them out, or leave them as they are',
+};
+
+/**
+ * Returns the path of the annotations instead of one annotation, because kubectl's copy of the last applied object may
+ * contain a Secret that the warning would show.
+ */
+const toShown = (path: Path): Path => (path[1] === 'annotations' ? path.slice(0, 2) : path);

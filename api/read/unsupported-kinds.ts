@@ -1,0 +1,92 @@
+import { GROUPS } from '../kinds.ts';
+import type { Wrong } from '../validation/wrong.ts';
+
+/** Advice for kinds that Slipway knows but does not support. */
+
+const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
+const NO_PROVIDER =
+  'Slipway makes machines with Docker and kubeadm: use DockerCluster, DockerMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
+const NO_POOLS = 'use a MachineDeployment';
+
+const INSTEAD: Readonly<Record<string, string>> = {
+  ClusterClass: WRITE_OUT,
+  KubeadmControlPlaneTemplate: WRITE_OUT,
+  DockerClusterTemplate: WRITE_OUT,
+  DevClusterTemplate: WRITE_OUT,
+  MachinePool: NO_POOLS,
+  DockerMachinePool: NO_POOLS,
+  DockerMachinePoolTemplate: NO_POOLS,
+  DevMachinePool: NO_POOLS,
+  DevMachinePoolTemplate: NO_POOLS,
+  Machine: 'use a KubeadmControlPlane or a MachineDeployment: Slipway makes their Machines',
+  MachineSet: 'use a MachineDeployment',
+  DockerMachine: 'use a DockerMachineTemplate',
+  DevMachine: 'use a DevMachineTemplate',
+  KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
+  MachineDrainRule: 'leave it out',
+  ClusterResourceSetBinding: 'leave it out',
+  HelmChartProxy: 'leave it out, and install the chart into the created cluster with helm',
+  SealedSecret: 'write the Secret that it becomes: what opens it runs inside a cluster',
+  ExternalSecret: 'write the Secret that it becomes: what fetches it runs inside a cluster',
+  Config: 'leave it out: a kubeconfig tells kubectl how to reach a cluster that is there',
+  Namespace: 'leave it out: a namespace only qualifies names here',
+};
+
+const GENERATE = '"slipway generate cluster NAME" prints a manifest to begin with';
+
+/** Advice for files of other tools, by API group. Some of their kinds have the same names as kinds that Slipway reads. */
+const OTHER_TOOLS: Readonly<Record<string, string>> = {
+  'kind.x-k8s.io': GENERATE,
+  'kubeone.k8c.io': GENERATE,
+  'k0sctl.k0sproject.io': GENERATE,
+  'eksctl.io': GENERATE,
+  'anywhere.eks.amazonaws.com': GENERATE,
+  'kubeadm.k8s.io': 'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane',
+  'kubelet.config.k8s.io': 'write its fields as kubeletExtraArgs, below nodeRegistration',
+  'kustomize.config.k8s.io': 'use what it builds: "kubectl kustomize FOLDER" prints that',
+};
+
+/** Returns the advice for a file of another tool; undefined if the API group belongs to no known tool. */
+export const findOtherTool = (group: string): string | undefined => (Object.hasOwn(OTHER_TOOLS, group) ? OTHER_TOOLS[group] : undefined);
+
+/** Files of other tools that have no kind, recognised by one of their top-level fields. */
+const WITHOUT_KIND: readonly (readonly [field: string, message: string, expected: string])[] = [
+  ['resources', 'is missing: this looks like a Kustomization', 'use what it builds: "kubectl kustomize FOLDER" prints that'],
+  ['services', 'is missing: this looks like a file of Docker Compose', GENERATE],
+  ['all', 'is missing: this looks like an Ansible inventory', 'take its hosts into the inventory: slipway host import -f FILE'],
+  ['_meta', 'is missing: this looks like an Ansible inventory', 'take its hosts into the inventory: slipway host import -f FILE'],
+];
+
+/** Returns which tool a document without a kind seems to belong to; undefined if unknown. */
+export const describeWithoutKind = (fields: Readonly<Record<string, unknown>>): Wrong | undefined => {
+  const [, message, expected] = WITHOUT_KIND.find(([field]) => Object.hasOwn(fields, field)) ?? [];
+  return message === undefined || expected === undefined ? undefined : { reason: 'Required value', message, expected };
+};
+
+/**
+ * Advice for kinds of other Cluster API providers, by the end of their names: AWSMachineTemplate, RKE2ControlPlane,
+ * TalosConfigTemplate.
+ */
+const BY_ENDING: readonly (readonly [ending: RegExp, instead: string])[] = [
+  [/MachinePool(Template)?$/, NO_POOLS],
+  [/(Cluster|ControlPlane)Template$/, WRITE_OUT],
+  [/MachineTemplate$/, 'use a DockerMachineTemplate, or an SSHMachineTemplate for machines that you own'],
+  [/ConfigTemplate$/, 'use a KubeadmConfigTemplate: Slipway makes clusters with kubeadm'],
+  [/ControlPlane$/, 'use a KubeadmControlPlane: Slipway makes clusters with kubeadm'],
+  [/Cluster$/, 'use a DockerCluster, or an SSHCluster for machines that you own'],
+];
+
+/**
+ * Returns whether objects of an apiVersion belong inside a cluster. These are all except those of Cluster API and its
+ * providers.
+ */
+export const isForWorkloads = (apiVersion: string): boolean => apiVersion !== '' && !/(^|\.)cluster\.x-k8s\.io\//.test(apiVersion);
+
+/** Returns what to use instead of a kind that is known but not supported; undefined for an unknown kind. */
+export const findReplacement = ({ kind, group }: { readonly kind: string; readonly group: string }): string | undefined => {
+  const instead = Object.hasOwn(INSTEAD, kind) ? INSTEAD[kind] : undefined;
+  if (instead !== undefined) return instead;
+  const isProviders = group === GROUPS.infrastructure || group === GROUPS.bootstrap || group === GROUPS.controlPlane;
+  if (!isProviders) return undefined;
+  return BY_ENDING.find(([ending]) => ending.test(kind))?.[1] ?? NO_PROVIDER;
+};

@@ -1,0 +1,152 @@
+import { LineCounter, type Document } from 'yaml';
+import { defined } from '../defined.ts';
+import { LIMITS } from '../limits.ts';
+import { findEncryption, findTemplateAction } from '../validation/foreign-text.ts';
+import { findLookalikeInLine } from '../validation/lookalikes.ts';
+import type { Wrong } from '../validation/wrong.ts';
+import { isMap, type ManifestDocument, type Position } from './manifest-document.ts';
+import type { ManifestProblem } from './manifest-problem.ts';
+import { problemOfText } from './text-problem.ts';
+import { describeSyntaxError } from './yaml-errors.ts';
+import { composeDocuments } from './yaml-stream.ts';
+import { toValues, type Budget, type Find } from './yaml-values.ts';
+
+/**
+ * Returns the objects of a Kubernetes list as documents of their own; any other document unchanged. Reads a `List`, as
+ * `kubectl get -o yaml` prints it, and lists such as `ClusterList`, as an API server returns them, whose objects may
+ * lack apiVersion and kind.
+ */
+const splitList = (document: ManifestDocument): readonly ManifestDocument[] => {
+  const { kind, apiVersion, items } = document.value;
+  if (typeof kind !== 'string' || !kind.endsWith('List') || !Array.isArray(items)) return [document];
+  const inherited = kind === 'List' ? {} : { apiVersion, kind: kind.slice(0, -'List'.length) };
+  return (items as readonly unknown[]).flatMap((item, index) =>
+    splitList({
+      ...document,
+      value: isMap(item) ? { ...inherited, ...item } : {},
+      locate: (path) => document.locate(['items', index, ...path]),
+      locateKey: (path) => document.locateKey(['items', index, ...path]),
+    }),
+  );
+};
+
+/** Text of a file. `source` is the file's name, for messages. */
+export type ManifestText = { readonly text: string; readonly source: string };
+
+export type ReadDocuments = { readonly documents: readonly ManifestDocument[]; readonly problems: readonly ManifestProblem[] };
+
+export const TOO_LARGE: Wrong = {
+  reason: 'Too long',
+  message: 'the manifest is larger than 2 MiB',
+  expected: 'use a smaller one: a manifest describes one cluster',
+};
+const NOT_A_MAP: Wrong = {
+  reason: 'Syntax error',
+  message: 'the document is not a map of fields',
+  expected: 'begin it with apiVersion and kind',
+};
+const A_LIST: Wrong = {
+  reason: 'Syntax error',
+  message: 'the document is a list, which kubectl does not read either',
+  expected: 'write each object as a document of its own, with --- between them',
+};
+
+/**
+ * Parses YAML documents into plain values. Returns problems instead of throwing: size, syntax, duplicate keys, aliases
+ * that expand too far, types that JSON does not have. `documents` contains only those without such problems.
+ */
+export const readDocuments = (text: string, source?: string, budget: Budget = { nodes: LIMITS.yamlNodes }): ReadDocuments => {
+  const named = source === undefined ? {} : { source };
+  const refuse = (wrong: Wrong, position?: Position): ReadDocuments => ({
+    documents: [],
+    problems: [problemOfText({ source, wrong, ...defined({ position }) })],
+  });
+  if (isTooLarge(text)) return refuse(TOO_LARGE);
+  const lineCounter = new LineCounter();
+  const toPosition = (offset: number): Position => {
+    const { line, col } = lineCounter.linePos(offset);
+    return { line: Math.max(line, 1), column: Math.max(col, 1) };
+  };
+  const unmarked = text.replace(LONE_RETURNS, '\n').replace(MARKS, '');
+  const encryption = findEncryption(unmarked);
+  if (encryption !== undefined) return refuse(encryption);
+  const composed = composeDocuments(unmarked, lineCounter);
+  if ('stopped' in composed) return refuse(composed.stopped.wrong, toPosition(composed.stopped.offset));
+
+  const [documents, problems]: [ManifestDocument[], ManifestProblem[]] = [[], []];
+  let number = 0;
+  for (const one of composed.documents) {
+    if (isEmpty(one)) continue;
+    number += 1;
+    const found: ManifestProblem[] = [];
+    const find: Find = (offset, wrong) => void found.push(problemOfText({ source, document: number, position: toPosition(offset), wrong }));
+    // Only the first error is reported, because the YAML library continues after it and later errors mostly follow from
+    // it.
+    const [first] = [...one.errors, ...one.warnings].toSorted((a, b) => a.pos[0] - b.pos[0]);
+    if (first !== undefined) {
+      const cause = findCause(unmarked, first.pos[0]);
+      find(cause?.offset ?? first.pos[0], cause?.wrong ?? describeSyntaxError(first.code));
+    }
+    if (found.length === 0) {
+      // An unquoted `{{ .Values.name }}` is valid YAML: a map whose key is a map. It is reported as a template instead.
+      const findValue: Find = (offset, wrong) => find(offset, findTemplateAction(lineAt(unmarked, offset)) ?? wrong);
+      const { value, ...places } = toValues({ parsed: one, toPosition, find: findValue, budget });
+      if (found.length === 0 && isMap(value)) documents.push(...splitList({ ...named, number, value, ...places }));
+      else if (found.length === 0 && value !== null) find(one.contents?.range?.[0] ?? 0, Array.isArray(value) ? A_LIST : NOT_A_MAP);
+    }
+    problems.push(...found);
+  }
+  return { documents, problems };
+};
+
+/** Parses a manifest that consists of several files. The limit on the number of values applies to all files together. */
+export const readFiles = (files: readonly ManifestText[]): ReadDocuments => {
+  const budget: Budget = { nodes: LIMITS.yamlNodes };
+  const read = files.map(({ text, source }) => readDocuments(text, source, budget));
+  return { documents: read.flatMap(({ documents }) => documents), problems: read.flatMap(({ problems }) => problems) };
+};
+
+const lineAt = (text: string, offset: number): string => {
+  const [start, end] = [text.lastIndexOf('\n', offset - 1) + 1, text.indexOf('\n', offset)];
+  return text.slice(start, end === -1 ? undefined : end);
+};
+
+/** Number of lines to search before a syntax error, including comments and empty lines. */
+const LINES_BEFORE = 50;
+
+/**
+ * Returns the likely cause of a syntax error: a character that looks like another one, a Markdown fence or a Helm
+ * template in the same line or the one before. YAML reads such a line as text and reports an error only after it.
+ */
+const findCause = (text: string, offset: number): { readonly offset: number; readonly wrong: Wrong } | undefined => {
+  let end = text.indexOf('\n', offset);
+  if (end === -1) end = text.length;
+  for (let [looked, lines] = [0, 0]; looked < LINES_BEFORE && lines < 2 && end >= 0; looked += 1) {
+    const start = end === 0 ? 0 : text.lastIndexOf('\n', end - 1) + 1;
+    const line = text.slice(start, end);
+    const found = findLookalikeInLine(line);
+    if (found !== undefined) return { offset: start + found.at, wrong: found.wrong };
+    const action = findTemplateAction(line);
+    if (action !== undefined) return { offset: start + line.indexOf('{{'), wrong: action };
+    if (!/^\s*(#|$)/.test(line)) lines += 1;
+    end = start - 1;
+  }
+  return undefined;
+};
+
+/**
+ * Line ends of old Macs. They are valid in YAML, but the YAML library treats them as part of the line, for example of a
+ * comment.
+ */
+const LONE_RETURNS = /\r(?!\n)/g;
+
+/** Byte order marks. A file that was joined from several can have one at the beginning of each part. */
+const MARKS = /^\uFEFF/gm;
+
+/** Checks the length in UTF-16 first, because it is known at once and never larger than the length in UTF-8. */
+const isTooLarge = (text: string): boolean =>
+  text.length > LIMITS.manifestBytes || new TextEncoder().encode(text).length > LIMITS.manifestBytes;
+
+/** Returns whether a document contains nothing but comments. */
+const isEmpty = ({ contents, errors }: Document.Parsed): boolean =>
+  errors.length === 0 && (contents === null || ('value' in contents && contents.value === null));

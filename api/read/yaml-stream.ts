@@ -1,0 +1,154 @@
+import { Composer, Lexer, Parser, type CST, type Document, type LineCounter } from 'yaml';
+import { LIMITS } from '../limits.ts';
+import { describeSyntaxError } from './yaml-errors.ts';
+import type { Wrong } from '../validation/wrong.ts';
+
+export const TOO_DEEP: Wrong = {
+  reason: 'Too long',
+  message: 'the YAML is nested too deeply',
+  expected: `use at most ${LIMITS.yamlDepth} levels`,
+};
+export const TOO_MANY: Wrong = {
+  reason: 'Too long',
+  message: `the manifest holds more than ${LIMITS.yamlNodes} values, aliases expanded`,
+  expected: 'use a smaller one',
+};
+const TOO_MANY_DOCUMENTS: Wrong = {
+  reason: 'Too long',
+  message: `the manifest has more than ${LIMITS.documents} documents`,
+  expected: 'use a smaller one: a manifest describes one cluster',
+};
+
+const TOO_MANY_TOKENS: Wrong = {
+  reason: 'Too long',
+  message: `the manifest has more than ${LIMITS.yamlTokens} names, values, signs and comments`,
+  expected: 'use a smaller one: a manifest describes one cluster',
+};
+
+type Stopped = { readonly offset: number; readonly wrong: Wrong };
+
+// Options of the YAML library. uniqueKeys is off, because its search takes quadratic time; findRepeatedKey does it
+// instead.
+const OPTIONS = { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const;
+
+/** Lexemes that begin a value. The library emits the first one before each unquoted value. */
+const BEGIN_VALUES: ReadonlySet<string> = new Set(['\u001F', '-', '[', '{']);
+
+/**
+ * Limits of a YAML text. The allowed number of tokens is proportional to `values`. `schema` decides how plain values
+ * are typed.
+ */
+export type StreamLimits = { readonly depth: number; readonly values: number; readonly schema?: 'core' | 'failsafe' };
+
+const OF_MANIFESTS: StreamLimits = { depth: LIMITS.yamlDepth, values: LIMITS.yamlNodes };
+
+/**
+ * Lexemes that do not stand for characters of the text. The library emits them before plain values, before documents
+ * and after broken lists.
+ */
+const WIDTHLESS: ReadonlySet<string> = new Set(['\u001F', '\u0002', '\u0018']);
+
+/** Number of lexemes of an oversized text that are parsed anyway, to report a more precise error such as too deep nesting. */
+const BEGINNING = 20_000;
+
+type Counted = { readonly lexemes: readonly string[]; readonly excess?: Stopped };
+
+/** Splits a text into lexemes, which is much cheaper than parsing, and stops at the first one beyond a limit. */
+const countLexemes = (text: string, values: number): Counted => {
+  const lexemes: string[] = [];
+  const most = (values / LIMITS.yamlNodes) * LIMITS.yamlTokens;
+  // Number of further lexemes that may begin a value. At most two lexemes belong to one value, for example a key and
+  // its value.
+  let left = 2 * values;
+  let [offset, documents] = [0, 0];
+  const findExcess = (): Wrong | undefined => {
+    // The lexer emits a document start before each document, and perhaps one after the last.
+    if (documents > LIMITS.documents + 1) return TOO_MANY_DOCUMENTS;
+    if (left < 0) return TOO_MANY;
+    return lexemes.length < most ? undefined : TOO_MANY_TOKENS;
+  };
+  for (const lexeme of new Lexer().lex(text)) {
+    if (BEGIN_VALUES.has(lexeme)) left -= 1;
+    if (lexeme === '---') documents += 1;
+    const wrong = findExcess();
+    if (wrong !== undefined) return { lexemes, excess: { offset, wrong } };
+    lexemes.push(lexeme);
+    if (!WIDTHLESS.has(lexeme)) offset += lexeme.length;
+  }
+  return { lexemes };
+};
+
+const SEPARATOR = '---';
+/** Matches lexemes that can stand between two JSON objects: spaces, line ends and comments. */
+const BETWEEN = /^(\s*|#.*)$/;
+
+/**
+ * Returns a function that detects the start of a further JSON object without `---` before it, as `jq` prints them and
+ * kubectl reads them. In other YAML a `{` after a complete `{…}` is an error.
+ */
+const findJsonInARow = (): ((lexeme: string) => boolean) => {
+  let depth = 0;
+  // 'start': at the start of a document. 'behind': after a complete JSON object.
+  let place: 'start' | 'json' | 'behind' | 'other' = 'start';
+  return (lexeme) => {
+    if (lexeme === SEPARATOR || lexeme === '...' || lexeme === '\u0002') place = 'start';
+    else if (place === 'other' || (depth === 0 && BETWEEN.test(lexeme))) return false;
+    else if (place === 'json') {
+      if (lexeme === '{' || lexeme === '[') depth += 1;
+      if (lexeme === '}' || lexeme === ']') depth -= 1;
+      if (depth === 0) place = 'behind';
+    } else if (lexeme === '{') {
+      const isNext = place === 'behind';
+      [place, depth] = ['json', 1];
+      return isNext;
+    } else place = 'other';
+    return false;
+  };
+};
+
+/**
+ * Parses the documents of a text token by token. Stops at the first token beyond a limit, so that the rest of a huge
+ * text costs nothing.
+ */
+export const composeDocuments = (
+  text: string,
+  lineCounter: LineCounter,
+  { depth, values, schema = 'core' }: StreamLimits = OF_MANIFESTS,
+): { readonly documents: readonly Document.Parsed[] } | { readonly stopped: Stopped } => {
+  const [parser, composer] = [new Parser(lineCounter.addNewLine), new Composer({ ...OPTIONS, schema })];
+  const documents: Document.Parsed[] = [];
+  let directives = 0;
+  const findExcess = (lexeme: string): Wrong | undefined => {
+    // The parser's stack also contains the document, and the value that is being read.
+    if (parser.stack.length > depth + 3) return TOO_DEEP;
+    if (documents.length > LIMITS.documents) return TOO_MANY_DOCUMENTS;
+    // YAML has two directives, and each may appear once in a document.
+    if (parser.stack.length === 0 && lexeme.startsWith('%')) directives += 1;
+    return directives > 2 * (documents.length + 2) ? describeSyntaxError('BAD_DIRECTIVE') : undefined;
+  };
+  const compose = (parsed: Iterable<CST.Token>): void => {
+    for (const token of parsed) documents.push(...composer.next(token));
+  };
+  const isNextJson = findJsonInARow();
+  lineCounter.addNewLine(0);
+  const { lexemes, excess } = countLexemes(text, values);
+  for (const lexeme of excess === undefined ? lexemes : lexemes.slice(0, BEGINNING)) {
+    const wrong = findExcess(lexeme);
+    if (wrong !== undefined) return { stopped: { offset: parser.offset, wrong } };
+    if (isNextJson(lexeme)) {
+      compose(parser.next(SEPARATOR));
+      // Corrects the offset, because the inserted separator is not part of the text.
+      parser.offset -= SEPARATOR.length;
+    }
+    compose(parser.next(lexeme));
+  }
+  if (excess !== undefined) {
+    for (let at = text.indexOf('\n', parser.offset); at !== -1 && at < excess.offset; at = text.indexOf('\n', at + 1)) {
+      lineCounter.addNewLine(at + 1);
+    }
+    return { stopped: excess };
+  }
+  compose(parser.end());
+  documents.push(...composer.end());
+  return { documents };
+};

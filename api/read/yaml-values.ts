@@ -1,0 +1,201 @@
+import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
+import { LIMITS } from '../limits.ts';
+import { isMap as isFields, type ManifestDocument, type Path, type Position } from './manifest-document.ts';
+import { showKey } from '../validation/hidden.ts';
+import { describeLookalike, findLookalike } from '../validation/lookalikes.ts';
+import type { Wrong } from '../validation/wrong.ts';
+import { describeSyntaxError } from './yaml-errors.ts';
+import { TOO_DEEP, TOO_MANY } from './yaml-stream.ts';
+
+/** Reports a problem at an offset of the text. */
+export type Find = (offset: number, wrong: Wrong) => void;
+
+/** Number of values that may still be created, for all documents of a text together. */
+export type Budget = { nodes: number };
+
+/** Offsets at which a value and its key begin, and the same for the values inside it. */
+type Place = { readonly value: number; readonly key: number; readonly below: Places };
+type Places = Map<string | number, Place>;
+
+/** Where a value is in the document. Its offsets are stored in `siblings`, together with those of the values beside it. */
+type Where = { readonly path: Path; readonly keyOffset: number; readonly siblings: Places };
+
+const KEY_NOT_TEXT: Wrong = { reason: 'Syntax error', ...describeSyntaxError('NON_STRING_KEY') };
+const MERGES_NO_MAP: Wrong = {
+  reason: 'Syntax error',
+  message: 'a merge key (<<) has no map to merge',
+  expected: 'write "<<: *NAME" with the anchor of a map, or a list of these',
+};
+
+const PROTO_KEY: Wrong = { reason: 'Forbidden', message: 'no field is called __proto__', expected: 'leave it out' };
+
+const START: Position = { line: 1, column: 1 };
+
+/** Matches a value that SOPS has encrypted. SOPS leaves field names unencrypted, so its files look like normal manifests. */
+const SOPS_VALUE = /^ENC\[AES256_GCM,/;
+const ENCRYPTED: Wrong = {
+  reason: 'Unsupported value',
+  message: 'the document is encrypted with SOPS',
+  expected: 'decrypt it first: sops -d FILE | slipway plan -f -',
+};
+
+/**
+ * Converts a parsed document to plain values, with the position of each. Expands aliases within the budget, because the
+ * YAML library would expand them without limit.
+ */
+export const toValues = ({
+  parsed,
+  toPosition,
+  find,
+  budget,
+}: {
+  readonly parsed: Document.Parsed;
+  readonly toPosition: (offset: number) => Position;
+  readonly find: Find;
+  readonly budget: Budget;
+}): { readonly value: unknown } & Pick<ManifestDocument, 'locate' | 'locateKey'> => {
+  const root: Places = new Map();
+  const anchors = new Map<string, unknown>();
+
+  const isAffordable = (path: Path, offset: number): boolean => {
+    if (!Number.isFinite(budget.nodes)) return false;
+    budget.nodes -= 1;
+    if (budget.nodes >= 0 && path.length <= LIMITS.yamlDepth) return true;
+    find(offset, budget.nodes < 0 ? TOO_MANY : TOO_DEEP);
+    // Stops all further visits, so that the limit is reported only once.
+    budget.nodes = Number.NEGATIVE_INFINITY;
+    return false;
+  };
+
+  /**
+   * Kinds of problems that are reported only once, because they usually affect every line: indentation with wrong
+   * characters, and encryption.
+   */
+  const told = new Set<string>();
+  const findOnce = (kind: 'lookalike' | 'encrypted', offset: number, wrong: Wrong): void => {
+    if (!told.has(kind)) find(offset, wrong);
+    told.add(kind);
+  };
+
+  const visitMap = (
+    items: readonly { readonly key: unknown; readonly value: unknown }[],
+    { path, offset, below }: { readonly path: Path; readonly offset: number; readonly below: Places },
+  ) => {
+    const entries = new Map<string, unknown>();
+    const merged = new Map<string, Field>();
+    for (const { key: node, value } of items) {
+      const key: unknown = isScalar(node) ? node.value : undefined;
+      const at = isScalar(node) ? (node.range?.[0] ?? offset) : offset;
+      const lookalike = typeof key === 'string' ? describeKey(key) : undefined;
+      if (typeof key !== 'string') find(at, KEY_NOT_TEXT);
+      else if (key === '<<' && isScalar(node) && node.type === 'PLAIN') {
+        const own: Places = new Map();
+        const maps = listMaps(visit(value, { path: [...path, key], keyOffset: at, siblings: own }), own.get(key));
+        if (maps === undefined) find(at, MERGES_NO_MAP);
+        for (const [name, field] of maps ?? []) {
+          // A merged field is also set before the merge key. YAML uses the map's own value, but kubectl's library uses
+          // the merged one.
+          if (entries.has(name)) find(at, describeMergedTwice(path, name));
+          else if (!merged.has(name)) merged.set(name, field);
+        }
+      }
+      // Reported, because YAML libraries silently ignore this key.
+      else if (key === '__proto__') find(at, PROTO_KEY);
+      else if (lookalike !== undefined) findOnce('lookalike', at, lookalike);
+      else if (entries.has(key)) find(at, describeRepeated(path, key));
+      else entries.set(key, visit(value, { path: [...path, key], keyOffset: at, siblings: below }));
+    }
+    for (const [name, { value, place }] of merged) {
+      if (entries.has(name)) continue;
+      entries.set(name, value);
+      if (place !== undefined) below.set(name, place);
+    }
+    return Object.fromEntries(entries);
+  };
+
+  const visit = (node: unknown, where: Where): unknown => {
+    const { path, keyOffset, siblings } = where;
+    if (!isAffordable(path, keyOffset)) return undefined;
+    const offset = offsetOf(node) ?? keyOffset;
+    const below: Places = new Map();
+    siblings.set(path.at(-1) ?? '', { value: offset, key: keyOffset, below });
+    if (node === null || node === undefined) return null;
+    if (isAlias(node)) {
+      // Reported here, because the YAML library reports a missing anchor only when it creates the values itself.
+      if (anchors.has(node.source)) return visit(anchors.get(node.source), where);
+      find(offset, describeSyntaxError('UNRESOLVED_ALIAS'));
+      return undefined;
+    }
+    if (!isMap(node) && !isSeq(node) && !isScalar(node)) return undefined;
+    if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    if (isSeq(node)) {
+      return node.items.map((item, index) => visit(item, { path: [...path, index], keyOffset: offsetOf(item) ?? offset, siblings: below }));
+    }
+    if (isMap(node)) return visitMap(node.items, { path, offset, below });
+    const value: unknown = node.value;
+    if (typeof value === 'string' && SOPS_VALUE.test(value)) findOnce('encrypted', offset, ENCRYPTED);
+    if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return value;
+    find(offset, describeSyntaxError('TAG_RESOLVE_FAILED'));
+    return undefined;
+  };
+
+  const value = visit(parsed.contents, { path: [], keyOffset: offsetOf(parsed.contents) ?? 0, siblings: root });
+  // Computes line and column only when they are requested, because that is slow.
+  const positionOf = (offset: number | undefined): Position => (offset === undefined ? START : toPosition(offset));
+  return {
+    value,
+    locate: (path) => positionOf(findPlace(root, path, 'value')),
+    locateKey: (path) => positionOf(findPlace(root, path, 'key')),
+  };
+};
+
+/**
+ * Returns a problem if a key begins with a character that only looks like a space. YAML reads such indentation as part
+ * of the key, and the parent of the key stays empty.
+ */
+const describeKey = (key: string): Wrong | undefined => {
+  const lookalike = findLookalike(key.slice(0, 1));
+  return lookalike === undefined ? undefined : describeLookalike(lookalike);
+};
+
+type Field = { readonly value: unknown; readonly place: Place | undefined };
+
+/** Returns the fields that a merge key adds, those of the first map first; undefined if one of its values is not a map. */
+const listMaps = (value: unknown, place: Place | undefined): readonly (readonly [name: string, field: Field])[] | undefined => {
+  if (Array.isArray(value)) {
+    const maps = (value as readonly unknown[]).map((one, index) =>
+      Array.isArray(one) ? undefined : listMaps(one, place?.below.get(index)),
+    );
+    return maps.every((map) => map !== undefined) ? maps.flat() : undefined;
+  }
+  if (!isFields(value)) return undefined;
+  return Object.entries(value).map(([name, field]) => [name, { value: field, place: place?.below.get(name) }]);
+};
+
+const describeMergedTwice = (path: Path, key: string): Wrong => ({
+  reason: 'Duplicate value',
+  message: `the field ${showKey(path, key)} stands before a merge key (<<) that brings it, too`,
+  expected: 'write the merge key first: fields behind it count',
+});
+
+const describeRepeated = (path: Path, key: string): Wrong => ({
+  reason: 'Duplicate value',
+  message: `the field ${showKey(path, key)} is there twice`,
+  expected: 'keep one of them',
+});
+
+const offsetOf = (node: unknown): number | undefined => {
+  if (!isMap(node) && !isSeq(node) && !isScalar(node) && !isAlias(node)) return undefined;
+  return node.range?.[0];
+};
+
+/** Returns the offset of a value or key; for a path that does not exist, that of the key of its nearest ancestor. */
+const findPlace = (root: Places, path: Path, pick: 'value' | 'key'): number | undefined => {
+  let place = root.get('');
+  for (const part of path) {
+    const next = place?.below.get(part);
+    if (next === undefined) return place?.key;
+    place = next;
+  }
+  return place?.[pick];
+};

@@ -1,0 +1,25 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { LIMITS } from '../limits.ts';
+import { seal } from './sealed-box.ts';
+
+/**
+ * Bytes from which texts are compressed. Manifests of network add-ons have hundreds of KiB and shrink to a tenth, which
+ * keeps them within Temporal's limit of 2 MiB.
+ */
+const COMPRESS_FROM = 8 * 1024;
+/** First bytes of compressed data. No UTF-8 text begins with them, so they show whether a text was compressed. */
+const GZIP = Buffer.from([0x1f, 0x8b]);
+
+/** Encrypts a text as `seal` does, and compresses long ones first. */
+export const sealText = (publicKey: string, text: string, context: string): string =>
+  seal(publicKey, Buffer.byteLength(text) < COMPRESS_FROM ? text : gzipSync(text), context);
+
+/**
+ * Returns the text that `sealText` encrypted, from the decrypted bytes.
+ * @throws RangeError if it is larger than a manifest may be
+ */
+export const readSealedText = (bytes: Uint8Array): string => {
+  const opened = Buffer.from(bytes);
+  const isCompressed = opened.subarray(0, GZIP.length).equals(GZIP);
+  return (isCompressed ? gunzipSync(opened, { maxOutputLength: LIMITS.manifestBytes }) : opened).toString('utf8');
+};

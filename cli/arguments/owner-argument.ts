@@ -1,0 +1,39 @@
+import type { Owner } from '../../domain/state/owner.ts';
+import { UsageError } from '../errors.ts';
+import { requireName } from './resources.ts';
+
+const roles: Readonly<Record<string, Owner['role']>> = {
+  kubeadmcontrolplane: 'control-plane',
+  kubeadmcontrolplanes: 'control-plane',
+  kcp: 'control-plane',
+  machinedeployment: 'worker',
+  machinedeployments: 'worker',
+  md: 'worker',
+};
+
+/** Describes in the help of commands how to name an owner. */
+export const ownerHelp = 'kubeadmcontrolplane/NAME (kcp/NAME) or machinedeployment/NAME (md/NAME)';
+
+/**
+ * Parses an owner such as "md/demo-md-0".
+ * @throws UsageError, with `usage` as advice
+ */
+export function parseOwner(argument: string, usage: readonly string[]): Owner {
+  const [kind = '', name = '', ...rest] = argument.split('/');
+  const role = roles[kind.toLowerCase()];
+  if (role !== undefined && name !== '' && rest.length === 0) return { role, name };
+  throw new UsageError({ what: `unknown resource "${argument}"`, unchanged: 'nothing was sent', next: usage });
+}
+
+/** Owner or cluster whose rollout a command is about. */
+export type RolloutTarget = { readonly owner: Owner } | { readonly cluster: string };
+
+/**
+ * Parses "md/demo-md-0" or "cluster/demo".
+ * @throws UsageError
+ */
+export function parseRolloutTarget(argument: string, usage: readonly string[]): RolloutTarget {
+  const [kind = '', name = '', ...rest] = argument.split('/');
+  if (/^(cl|clusters?)$/.test(kind.toLowerCase()) && rest.length === 0) return { cluster: requireName(name) };
+  return { owner: parseOwner(argument, usage) };
+}

@@ -1,0 +1,97 @@
+import { UsageError } from '../errors.ts';
+
+export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig';
+
+/** Kinds of objects whose plural equals the singular. */
+export const uncountable: readonly ResourceKind[] = ['kubeconfig', 'breakfix'];
+
+export type ResourceArgument = { readonly kind: ResourceKind; readonly names: readonly string[] };
+
+/** Accepted names of kinds. As in kubectl: singular, plural, Cluster API's short names and full group names. */
+const spellings: Readonly<Record<string, ResourceKind>> = {
+  cluster: 'cluster',
+  clusters: 'cluster',
+  cl: 'cluster',
+  'clusters.cluster.x-k8s.io': 'cluster',
+  machine: 'machine',
+  machines: 'machine',
+  ma: 'machine',
+  'machines.cluster.x-k8s.io': 'machine',
+  operation: 'operation',
+  operations: 'operation',
+  op: 'operation',
+  remediation: 'remediation',
+  remediations: 'remediation',
+  breakfix: 'breakfix',
+  breakfixes: 'breakfix',
+  kubeconfig: 'kubeconfig',
+};
+
+/**
+ * Parses `cluster NAME`, `cluster/NAME`, `clusters`, and several as `cluster/A cluster/B`.
+ * @throws UsageError that names the kinds that the command accepts
+ */
+export function parseResources(args: readonly string[], allowed: readonly ResourceKind[]): ResourceArgument {
+  const [first = '', ...rest] = args;
+  if (!first.includes('/')) return { kind: resolveKind(first, allowed), names: rest.map(requireName) };
+  const pairs = args.map((arg) => {
+    const [kind = '', name, ...more] = arg.split('/');
+    if (name === undefined || more.length > 0) {
+      throw new UsageError({ what: `"${arg}": once one argument is KIND/NAME, all of them must be` });
+    }
+    return { kind: resolveKind(kind, allowed), name: requireName(name) };
+  });
+  const kinds = new Set(pairs.map(({ kind }) => kind));
+  const [kind] = kinds;
+  if (kind === undefined || kinds.size > 1) throw new UsageError({ what: 'one kind at a time, please' });
+  return { kind, names: pairs.map(({ name }) => name) };
+}
+
+/**
+ * Parses `cluster NAME` or `cluster/NAME` for commands that need exactly one name.
+ * @throws UsageError
+ */
+export function parseOneResource(
+  args: readonly string[],
+  allowed: readonly ResourceKind[],
+): { readonly kind: ResourceKind; readonly name: string } {
+  const { kind, names } = parseResources(args, allowed);
+  const [name, ...more] = names;
+  if (name === undefined || more.length > 0) {
+    throw new UsageError({ what: `name one ${kind}: ${kind} NAME or ${kind}/NAME` });
+  }
+  return { kind, name };
+}
+
+/** Parses `NAME`, `cluster NAME` or `cluster/NAME` for a command that accepts only this kind. */
+export function parseNameOf(kind: ResourceKind, args: readonly string[]): string {
+  return parseNameOrResource(args, [kind]).name;
+}
+
+/**
+ * Parses `NAME`, `KIND NAME` or `KIND/NAME` for a command that accepts several kinds. A name without a kind means the
+ * first of them.
+ */
+export function parseNameOrResource(
+  args: readonly string[],
+  allowed: readonly [ResourceKind, ...ResourceKind[]],
+): { readonly kind: ResourceKind; readonly name: string } {
+  const [only, ...more] = args;
+  if (only !== undefined && more.length === 0 && !only.includes('/')) return { kind: allowed[0], name: requireName(only) };
+  return parseOneResource(args, allowed);
+}
+
+function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKind {
+  const kind = spellings[text.toLowerCase()];
+  if (kind !== undefined && allowed.includes(kind)) return kind;
+  throw new UsageError({
+    what: `"${text}" is no kind that this command takes`,
+    next: [`use one of: ${allowed.map((each) => (uncountable.includes(each) ? each : `${each}s`)).join(', ')}`],
+  });
+}
+
+/** Checks a name, because it becomes part of workflow IDs. */
+export function requireName(name: string): string {
+  if (/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(name)) return name;
+  throw new UsageError({ what: `"${name}" is no name: lower-case letters, digits, "-" and "." only` });
+}

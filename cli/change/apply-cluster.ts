@@ -1,0 +1,203 @@
+import { WithStartWorkflowOperation } from '@temporalio/client';
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../../workflows/contracts/contracts.ts';
+import type { AdmissionInput, AdmissionResult } from '../../workflows/contracts/request-contracts.ts';
+import type { ApplyRequest } from '../../domain/commands/apply.ts';
+import type { CommandAccepted } from '../../domain/commands/command.ts';
+import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
+import { callerWith } from '../actor.ts';
+import { confirmOrRefuse } from '../confirm.ts';
+import { ConflictError } from '../errors.ts';
+import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
+import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { exitCodeOf } from '../exit-codes.ts';
+import { bringHosts, findNewHosts, type HostsOfFile } from '../hosts/bring-hosts.ts';
+import { renderPlan } from '../render/plan.ts';
+import { requestPlan } from './change-after-plan.ts';
+import { followAnswer } from './send-command.ts';
+import { sealSecrets } from './seal-secrets.ts';
+import { deliverToCluster } from '../temporal/deliver-update.ts';
+import { isManaged } from '../temporal/is-managed.ts';
+import { requestMetadata } from '../temporal/request-metadata.ts';
+import { runWorkflow } from '../temporal/run-workflow.ts';
+import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { canAsk, colorsFor, writeStory } from '../terminal.ts';
+import { providerOf } from '../../api/provider-name.ts';
+import { localHome, prepareHome } from '../local/home.ts';
+import { withHomeLock } from '../local/lock.ts';
+import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
+
+const ADMISSION_TIMEOUT_MS = 60_000;
+
+/** The state that the user saw before the change, and whether the change may overrule other commands. */
+type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan'>;
+
+/** Answer of the cluster workflow; undefined if the user saw the plan and declined. */
+export type Applied = CommandAccepted | undefined;
+
+/**
+ * Shows what an apply would do, asks for confirmation, sends the apply and follows the work.
+ * @throws UsageError without a terminal and without --yes
+ */
+export async function applyAfterPlan(
+  desired: DesiredCluster,
+  flags: ConfirmedApplyFlags,
+  { hosts, source }: HostsOfFile,
+): Promise<Applied> {
+  return withTemporal(async (session) => {
+    const coming = hosts.length === 0 ? [] : await findNewHosts(session, { hosts, source });
+    await startSimulatorFor(session, desired);
+    const sealed = await sealSecrets(session, desired);
+    const force = flags.force === true ? { force: true as const } : {};
+    const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } });
+    if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
+      throw otherPlan(desired.name, { wanted: flags.plan, now: plan.order?.hash });
+    }
+    if (hasChanges(plan) || coming.length > 0) {
+      writeStory(renderPlan(plan, colorsFor(process.stderr)));
+      if (coming.length > 0) {
+        writeStory(`Hosts that come into the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`);
+      }
+      const confirmed = await confirmOrRefuse({
+        yes: flags.yes,
+        question: 'Do this?',
+        what: hasChanges(plan) ? `cluster ${desired.name} would change` : 'the inventory would change',
+      });
+      if (!confirmed) {
+        writeStory('nothing was changed');
+        return undefined;
+      }
+    }
+    if (coming.length > 0) await bringHosts(session, { coming, source });
+    const applied = await carryOut(session, {
+      desired: sealed,
+      flags,
+      changeRequest: { ...force, ...agreedTo(plan) },
+      drifted: hasDrifted(plan),
+    });
+    if (applied.result === 'unchanged' && hasDrifted(plan)) {
+      writeStory(renderPlan(plan, colorsFor(process.stderr)));
+      process.exitCode = exitCodeOf('differs');
+    }
+    return applied;
+  });
+}
+
+function otherPlan(cluster: string, { wanted, now }: { readonly wanted: string; readonly now: string | undefined }): ConflictError {
+  return new ConflictError({
+    what: `the plan is ${now ?? 'one without a hash: not all of it can be foreseen, or there is nothing to do'}, not ${wanted}`,
+    where: `cluster ${cluster}`,
+    unchanged: 'nothing was changed',
+    next: ['slipway plan -f FILE   (shows what would be done now, and its hash)'],
+  });
+}
+
+/**
+ * Creates a cluster without asking, and follows the work unless --detach is set. If a cluster of that name exists,
+ * flags that were left out could remove Machines from it. The user then sees the changes first, and a script needs
+ * --yes.
+ * @throws UsageError without a terminal and without --yes
+ */
+export async function createCluster(desired: DesiredCluster, flags: CreateFlags): Promise<Applied> {
+  return withTemporal(async (session) => {
+    await startSimulatorFor(session, desired);
+    const sealed = await sealSecrets(session, desired);
+    const plan = (await isManaged(session, desired.name))
+      ? await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed } })
+      : undefined;
+    if (plan?.action !== 'change') return carryOut(session, { desired: sealed, flags, changeRequest: {} });
+    writeStory(`There is a cluster ${desired.name} already.\n${renderPlan(plan, colorsFor(process.stderr))}`);
+    const mayLose = mayLoseMachines(plan);
+    const agreed =
+      (!mayLose && !canAsk()) ||
+      (await confirmOrRefuse({
+        yes: flags.yes,
+        question: 'Do this?',
+        what: `cluster ${desired.name} is there already${mayLose ? ' and may lose Machines' : ''}`,
+      }));
+    if (!agreed) {
+      writeStory('nothing was changed');
+      return undefined;
+    }
+    return carryOut(session, { desired: sealed, flags, changeRequest: agreedTo(plan) });
+  });
+}
+
+/** Ties the apply to the plan that the user saw, so that the cluster workflow refuses any other. */
+function agreedTo({ revision, order }: ClusterPlan): ChangeRequest {
+  return defined({ seenRevision: revision, plan: order });
+}
+
+async function carryOut(
+  session: TemporalSession,
+  request: {
+    readonly desired: DesiredCluster;
+    readonly flags: ApplyFlags;
+    readonly changeRequest: ChangeRequest;
+    readonly drifted?: boolean;
+  },
+): Promise<CommandAccepted> {
+  const { desired, flags, changeRequest, drifted = false } = request;
+  const admitted = await admit(session, desired);
+  const accepted = await sendApply(session, admitted, { flags, changeRequest });
+  // Without changes there is no message if Machines are missing, because the plan has already reported them.
+  if (accepted.result !== 'unchanged') writeStory(accepted.message);
+  else if (!drifted) writeStory(`${colorsFor(process.stderr).green('✓')} ${accepted.message}`);
+  await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);
+  return accepted;
+}
+
+async function admit(session: TemporalSession, desired: DesiredCluster): Promise<AdmissionResult> {
+  const input: AdmissionInput = { desired };
+  return runWorkflow<AdmissionResult>(session, {
+    type: workflowTypes.admission,
+    idPrefix: `${clusterWorkflowId(desired.name)}/admission`,
+    input,
+    timeoutMs: ADMISSION_TIMEOUT_MS,
+    where: `cluster ${desired.name}`,
+    unchanged: 'nothing was created',
+  });
+}
+
+async function sendApply(
+  session: TemporalSession,
+  admitted: AdmissionResult,
+  { flags, changeRequest }: { readonly flags: ApplyFlags; readonly changeRequest: ChangeRequest },
+): Promise<CommandAccepted> {
+  const { desired, placement } = admitted;
+  const input: ClusterWorkflowInput = { name: desired.name };
+  // Returns a new object each time, because every attempt needs its own.
+  const startOperation = () =>
+    new WithStartWorkflowOperation(workflowTypes.cluster, {
+      workflowId: clusterWorkflowId(desired.name),
+      taskQueue: controlTaskQueue,
+      args: [input],
+      workflowIdConflictPolicy: 'USE_EXISTING',
+      workflowIdReusePolicy: 'ALLOW_DUPLICATE',
+      ...requestMetadata(clusterWorkflowId(desired.name)),
+    });
+  const request = { desired, placement, ...onFailureOrDefault(flags), ...callerWith(flags), ...changeRequest };
+  return deliverToCluster(session, {
+    cluster: desired.name,
+    next: [`slipway describe cluster ${desired.name}`],
+    send: (updateId) =>
+      session.client.executeUpdateWithStart(commandUpdate('apply'), {
+        args: [request],
+        updateId,
+        startWorkflowOperation: startOperation(),
+      }),
+  });
+}
+
+/**
+ * Starts a simulator for the first cluster with backend.inMemory, if Slipway's processes run on this host. Workers
+ * elsewhere have their own simulator.
+ */
+async function startSimulatorFor(session: TemporalSession, desired: DesiredCluster): Promise<void> {
+  if (providerOf(desired.controlPlane.infrastructure) !== 'simulator' || session.target.origin !== 'local') return;
+  const home = localHome();
+  prepareHome(home);
+  const { record, started } = await withHomeLock(home, () => ensureSimulator(home, defaultSimulatorSpeed));
+  if (started) writeStory(`${colorsFor(process.stderr).green('✓')} simulator started: ${record.address}, process ${record.pid}`);
+}

@@ -1,0 +1,114 @@
+import { defined } from '../../api/defined.ts';
+import type { RefusalType } from '../../domain/commands/command.ts';
+import type { CommandName } from '../../domain/commands/commands.ts';
+import { confirmOrRefuse } from '../confirm.ts';
+import type { FollowFlags } from '../flags.ts';
+import { renderPlan } from '../render/plan.ts';
+import { carryOut, type SentCommand } from './send-command.ts';
+import { type TemporalSession, withTemporal } from '../temporal/session.ts';
+import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { workflowTypes } from '../../workflows/contracts/contracts.ts';
+import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { ConflictError, InvalidManifestError, NotFoundError, NotSupportedError } from '../errors.ts';
+import { runWorkflow } from '../temporal/run-workflow.ts';
+import { callerWith } from '../actor.ts';
+import { findMachineCluster } from '../temporal/clusters.ts';
+
+/** Flags of commands that change an existing cluster. */
+export type ChangeFlags = FollowFlags & {
+  readonly cluster?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+  readonly reason?: string;
+};
+
+/**
+ * Shows what a command would do, asks before it removes Machines, carries it out and follows the work.
+ * @throws UsageError without a terminal and without --yes; CliError by kind of refusal
+ */
+export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>>(
+  session: TemporalSession,
+  change: SentCommand<Name> & {
+    /** Name of the change in messages about removing Machines, for example "scaling down". */
+    readonly what: string;
+    /** True if the cluster must stop when its steps differ from those that were shown. */
+    readonly holdsToPlan?: true;
+  },
+  flags: ChangeFlags,
+): Promise<void> {
+  const { cluster, command, request, what, holdsToPlan } = change;
+  const plan = await requestPlan(session, { cluster, command, request });
+  const text = renderPlan(plan, colorsFor(flags.dryRun === true ? process.stdout : process.stderr));
+  if (flags.dryRun === true) return writeData(text);
+  writeStory(text);
+  const removes = plan.steps.some(({ kind }) => kind === 'RemoveMachine');
+  const agreed =
+    !removes ||
+    (await confirmOrRefuse({ yes: flags.yes, question: `Remove Machines of cluster ${cluster}?`, what: `${what} removes Machines` }));
+  if (!agreed) return writeStory(`cluster ${cluster} stays as it is`);
+  const seen = defined({ seenRevision: plan.revision, plan: holdsToPlan === true ? plan.order : undefined });
+  await carryOut(session, { cluster, command, request: { ...request, ...seen } }, flags);
+}
+
+const PLAN_TIMEOUT_MS = 60_000;
+
+/**
+ * Asks the worker what a command would do, and prints warnings about the cluster.
+ * @throws CliError by kind of refusal, with all reasons
+ */
+export async function requestPlan(session: TemporalSession, input: PlanInput): Promise<ClusterPlan> {
+  const plan = await runWorkflow<ClusterPlan>(session, {
+    type: workflowTypes.plan,
+    idPrefix: `${clusterWorkflowId(input.cluster)}/plan`,
+    input,
+    timeoutMs: PLAN_TIMEOUT_MS,
+    where: `cluster ${input.cluster}`,
+    unchanged: 'nothing was changed',
+  });
+  const colors = colorsFor(process.stderr);
+  for (const warning of plan.warnings ?? []) writeStory(`${colors.yellow('Warning')}: ${warning}`);
+  if (plan.action !== 'refuse') return plan;
+  throw new errorOf[plan.refusal ?? 'Conflict']({
+    what: plan.reasons.join('\n'),
+    where: `cluster ${plan.cluster}`,
+    unchanged: 'nothing was changed',
+    next: [`slipway describe cluster ${plan.cluster}`],
+  });
+}
+
+const errorOf = {
+  Conflict: ConflictError,
+  ChangeNotSupported: NotSupportedError,
+  NotFound: NotFoundError,
+  Invalid: InvalidManifestError,
+} as const satisfies Record<RefusalType, unknown>;
+
+/**
+ * Removes a Machine after confirmation; its owner creates another one.
+ * @param first runs after the user has confirmed
+ * @returns whether the user has confirmed
+ */
+export async function replaceMachine(
+  machine: string,
+  flags: FollowFlags & { readonly yes?: true; readonly reason?: string; readonly cluster?: string },
+  first?: (session: TemporalSession) => Promise<void>,
+): Promise<boolean> {
+  return withTemporal(async (session) => {
+    const state = await findMachineCluster(session, { machine, cluster: flags.cluster });
+    const cluster = state.identity.name;
+    const replacement = { cluster, command: 'replace', request: { machine, ...callerWith(flags) } } as const;
+    // The plan may contain more than this Machine, because it also continues what a cancelled operation left
+    // unfinished.
+    writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));
+    const question = `Delete Machine ${machine} of cluster ${cluster}? Its owner brings up another.`;
+    if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} moves what runs there` }))) {
+      writeStory(`Machine ${machine} stays`);
+      return false;
+    }
+    await first?.(session);
+    await carryOut(session, replacement, flags);
+    return true;
+  });
+}

@@ -1,0 +1,54 @@
+import { defined } from '../../api/defined.ts';
+import type { CommandAccepted } from '../../domain/commands/command.ts';
+import type { CommandName, Requests } from '../../domain/commands/commands.ts';
+import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
+import type { FollowFlags } from '../flags.ts';
+import { noSuchCluster } from '../temporal/clusters.ts';
+import { deliverToCluster } from '../temporal/deliver-update.ts';
+import type { TemporalSession } from '../temporal/session.ts';
+import { writeStory } from '../terminal.ts';
+
+export type SentCommand<Name extends CommandName> = { readonly cluster: string; readonly command: Name; readonly request: Requests[Name] };
+
+/**
+ * Sends a command to an existing cluster.
+ * @throws CliError by kind of refusal
+ */
+export async function sendCommand<Name extends CommandName>(
+  session: TemporalSession,
+  { cluster, command, request }: SentCommand<Name>,
+): Promise<CommandAccepted> {
+  const handle = session.client.getHandle(clusterWorkflowId(cluster));
+  return deliverToCluster(session, {
+    cluster,
+    notFound: noSuchCluster(session, cluster),
+    send: (updateId) => handle.executeUpdate(commandUpdate(command), { args: [request], updateId }),
+  });
+}
+
+/**
+ * Sends a command, prints the answer, and follows the operation that was started or resumed.
+ * @throws CliError by kind of refusal, or by how the operation ended
+ */
+export async function carryOut<Name extends CommandName>(
+  session: TemporalSession,
+  sent: SentCommand<Name>,
+  flags: FollowFlags,
+): Promise<CommandAccepted> {
+  const answer = await sendCommand(session, sent);
+  writeStory(answer.message);
+  await followAnswer(session, { cluster: sent.cluster, answer }, flags);
+  return answer;
+}
+
+export async function followAnswer(
+  session: TemporalSession,
+  { cluster, answer }: { readonly cluster: string; readonly answer: CommandAccepted },
+  { detach, timeout }: FollowFlags,
+): Promise<void> {
+  const { result, operationId } = answer;
+  if (detach === true || result === 'unchanged' || result === 'changed') return;
+  // Loaded only when needed, because commands that start no operation should be fast.
+  const { runFollowed } = await import('../follow/run-followed.ts');
+  await runFollowed(session, { cluster, operationId, ...defined({ timeoutMs: timeout }) });
+}

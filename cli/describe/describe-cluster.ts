@@ -1,0 +1,92 @@
+import { observeBackups } from '../backup/observe-backups.ts';
+import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
+import { nextForLost } from '../../domain/status/lost-next.ts';
+import { currentOperation } from '../../domain/state/cluster-state.ts';
+import { isOpen } from '../../domain/state/operation.ts';
+import { operationsToTell } from '../../domain/state/operations-of.ts';
+import { renderOperationTree } from '../follow/operation-tree.ts';
+import { fetchProgress, focusProgress, type Progress } from '../follow/progress.ts';
+import { observeCarriers } from './observe-carriers.ts';
+import { observeCluster } from './observe-cluster.ts';
+import { writeValue, type OutputFormat } from '../output.ts';
+import { formatAge } from '../render/age.ts';
+import { renderDescription } from '../render/describe.ts';
+import { renderNext } from '../render/next.ts';
+import { describeNotices } from '../render/notices.ts';
+import { paintLines } from '../render/text.ts';
+import { renderWaits } from '../render/waits.ts';
+import { withTemporal } from '../temporal/session.ts';
+import { colorsFor, writeData, type Colors } from '../terminal.ts';
+import { viewDescription } from '../views/description-view.ts';
+import { allWaits } from './waiting-next.ts';
+
+/** Prints a cluster with its current observed state and running operations. */
+export async function describeCluster(asked: {
+  readonly name: string;
+  readonly output: OutputFormat;
+  /** Which conditions to show: "none", "all" or those of one object as KIND/NAME. */
+  readonly showConditions: string;
+  readonly grouping: boolean;
+}): Promise<void> {
+  const { name, output, showConditions, grouping } = asked;
+  const { progress, observation, backups, carriers } = await withTemporal(async (session) => {
+    const seen = await fetchProgress(session, name);
+    const [observed, condition, own] = await Promise.all([
+      observeCluster(session, seen.state),
+      observeBackups(session, seen.state.identity),
+      observeCarriers(session, seen.state),
+    ]);
+    return {
+      progress: { ...seen, infrastructure: observed.machines, backups: condition },
+      observation: observed,
+      backups: condition,
+      carriers: own,
+    };
+  });
+  const all = clusterConditions(progress.state, observation);
+  const conditions = { ...all, conditions: [...all.conditions, ...carriers] };
+  if (output === 'json' || output === 'yaml') {
+    return writeValue(viewDescription(progress.state, conditions, { backups, waits: allWaits(progress) }), output);
+  }
+  const colors = colorsFor(process.stdout);
+  writeData(paintLines(renderDescription({ name, conditions, backups, show: showConditions, grouping, now: Date.now() }), colors));
+  return writeData(describeOperations(progress, colors));
+}
+
+/**
+ * Lists the operations and the sent notices. What waits and the commands to run come last, because users look at the
+ * end of the output first.
+ */
+function describeOperations(progress: Progress, colors: Colors): string {
+  const { state, at } = progress;
+  const lines = operationsToTell(state).flatMap(({ id }) => describeOperation(focusProgress(progress, id), colors));
+  const waits = allWaits(progress);
+  const told = waits.flatMap(({ next }) => next);
+  const next = nextForLost(progress).flatMap(({ command }) => (told.includes(command) ? [] : [command]));
+  return [
+    ...lines,
+    ...describeNotices(state.notices ?? [], at),
+    ...(waits.length > 0 ? ['', renderWaits(waits, { now: at, colors })] : []),
+    ...(next.length > 0 ? ['', renderNext(next)] : []),
+  ].join('\n');
+}
+
+function describeOperation(progress: Progress, colors: Colors): readonly string[] {
+  const { state, at } = progress;
+  const operation = currentOperation(state, progress.operation);
+  if (operation === undefined) return [];
+  const by = `by ${operation.actor}${operation.reason === undefined ? '' : ` (${operation.reason})`}`;
+  const lines = ['', `Operation ${operation.id}: ${operation.phase}, started ${formatAge(at - operation.startedAt)} ago ${by}`];
+  if (isOpen(operation)) lines.push('', paintLines(renderOperationTree(progress), colors));
+  if (operation.evidence !== undefined) {
+    const { at: where, error, attempts, message } = operation.evidence;
+    lines.push('', `${colors.red('Stopped')} at ${where}: ${error}${attempts === 1 ? '' : ` after ${attempts} attempts`}`);
+    lines.push(
+      ...message
+        .trimEnd()
+        .split('\n')
+        .map((line) => `    ${line}`),
+    );
+  }
+  return lines;
+}

@@ -1,0 +1,41 @@
+import { waitToCut, mayLeaveOutBlocked } from '../../domain/commands/resume.ts';
+import type { SkippedPhase, Step } from '../../domain/state/step.ts';
+import { ConflictError } from '../errors.ts';
+import { fetchProgress, type Progress } from '../follow/progress.ts';
+import type { TemporalSession } from '../temporal/session.ts';
+
+type Asked = { readonly cluster: string; readonly operationId?: string; readonly machine: string | undefined };
+
+/**
+ * Fetches the waits of running removals that `--skip` ends.
+ * @throws ConflictError if `machine` has no wait that can be skipped
+ */
+export async function findWaits(session: TemporalSession, asked: Asked): Promise<readonly SkippedPhase[]> {
+  return selectWaits(await fetchProgress(session, asked.cluster), asked);
+}
+
+/**
+ * Returns the waits of running removals that the user can skip. If an operation is Blocked and can itself be skipped,
+ * returns none, because the user means that operation, unless `machine` names another Machine.
+ * @throws ConflictError if `machine` has no wait that can be skipped
+ */
+export function selectWaits(
+  { state, steps }: Pick<Progress, 'state' | 'steps'>,
+  { cluster, machine, operationId }: Asked,
+): readonly SkippedPhase[] {
+  const blocked = state.operations.filter(({ id, phase }) => phase === 'Blocked' && (operationId === undefined || id === operationId));
+  if (blocked.some((operation) => mayLeaveOutBlocked(state, operation, machine))) return [];
+  const isAsked = (step: Step): boolean =>
+    (machine === undefined || step.machine === machine) && (operationId === undefined || step.operation === operationId);
+  const running = state.steps.filter((step) => step.state === 'Running' && isAsked(step));
+  const waits = running.flatMap(({ id, kind }) => {
+    const phase = kind === 'RemoveMachine' ? waitToCut({ phases: steps[id]?.phases ?? [] }) : undefined;
+    return phase === undefined ? [] : [{ step: id, phase }];
+  });
+  if (machine === undefined || waits.length > 0) return waits;
+  throw new ConflictError({
+    what: `Machine ${machine} waits for no drain and no volume`,
+    unchanged: 'nothing was cut short',
+    next: [`slipway describe cluster ${cluster}`],
+  });
+}

@@ -1,0 +1,63 @@
+import { condition, type Condition } from '../../domain/state/conditions.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { HostEntry } from '../../domain/hosts/host.ts';
+import { CliError } from '../errors.ts';
+import { askInventory } from '../hosts/ask-inventory.ts';
+import { shellWord } from '../render/shell-word.ts';
+import type { TemporalSession } from '../temporal/session.ts';
+
+const ofBalancer = 'LoadBalancerComplete';
+const ofMachines = 'HostsAnswer';
+
+/**
+ * Returns conditions for hosts of a cluster that do not work. They would otherwise stay unnoticed: a load balancer
+ * continues without one of its hosts, and a worker whose address has changed still has a Ready Node. Empty if all hosts
+ * work, or if the cluster has no hosts.
+ */
+export async function observeCarriers(
+  session: TemporalSession,
+  { allocation, identity, machines }: Pick<ClusterState, 'allocation' | 'identity' | 'machines'>,
+): Promise<readonly Condition[]> {
+  const carriers = allocation?.loadBalancer?.hosts;
+  if (carriers === undefined && machines.every(({ ssh }) => ssh === undefined)) return [];
+  try {
+    const entries = await askInventory(session, 'listHosts', {});
+    return [
+      ...describeDown(
+        ofBalancer,
+        entries.filter(({ host }) => carriers?.includes(host.name) === true),
+      ),
+      ...describeDown(
+        ofMachines,
+        entries.filter(({ claim }) => claim?.machine !== undefined && claim.cluster.uid === identity.uid),
+      ),
+    ];
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    const type = carriers === undefined ? ofMachines : ofBalancer;
+    return [condition(type, 'Unknown', { reason: 'NotObserved', message: error.facts.what })];
+  }
+}
+
+function describeDown(type: string, entries: readonly HostEntry[]): readonly Condition[] {
+  const down = entries.flatMap(({ host, claim }) => (host.outage === undefined ? [] : [{ host, claim, outage: host.outage }]));
+  const [first] = down;
+  if (first === undefined) return [];
+  const told = down.map(({ host, claim, outage }) =>
+    claim?.machine === undefined
+      ? `host ${host.name}: ${outage.reason}`
+      : `host ${host.name} of Machine ${claim.machine}: ${outage.reason}`,
+  );
+  const { name, user } = first.host;
+  const next =
+    type === ofMachines
+      ? `. If its address has changed: slipway host add ADDRESS --name ${shellWord(name)} --user ${shellWord(user)} --key-file FILE`
+      : '';
+  return [
+    condition(type, 'False', {
+      reason: 'HostDown',
+      message: `${told.join('; ')}${next}`,
+      since: Math.min(...down.map(({ outage }) => outage.at)),
+    }),
+  ];
+}

@@ -1,0 +1,85 @@
+import { spawn } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { constants, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { MachineAccess } from '../../workflows/contracts/request-contracts.ts';
+import { GeneralError, SetupError } from '../errors.ts';
+import { shellWord } from '../render/shell-word.ts';
+
+/**
+ * Parses the worker's answer with the SSH access to a Machine. Messages never quote it, because it contains a key.
+ * @throws GeneralError if a worker of another version gave an answer of another form
+ */
+export function parseMachineAccess(text: string): MachineAccess {
+  const value: unknown = JSON.parse(text);
+  if (isMachineAccess(value)) return value;
+  throw new GeneralError({ what: "the worker's answer is none that this version understands", next: ['slipway down', 'slipway up'] });
+}
+
+function isMachineAccess(value: unknown): value is MachineAccess {
+  if (typeof value !== 'object' || value === null) return false;
+  const { host, port, user, privateKey, hostKey }: Partial<Record<keyof MachineAccess, unknown>> = value;
+  return [host, user, privateKey, hostKey].every((part) => typeof part === 'string') && Number.isInteger(port);
+}
+
+/** File names relative to the folder in which ssh runs, because ssh would interpret spaces, quotes, % and $ in a full path. */
+const [KEY, KNOWN_HOSTS] = ['key', 'known_hosts'];
+
+/**
+ * Runs the system's ssh with the cluster's key and the stored host key of the machine. Both are in a temporary folder
+ * that only the user can read. Ignores the user's own SSH configuration. Returns ssh's exit code.
+ */
+export async function runSsh(access: MachineAccess, remote: readonly string[]): Promise<number> {
+  const { host, port, user, privateKey, hostKey } = access;
+  const directory = await mkdtemp(join(tmpdir(), 'slipway-ssh-'));
+  try {
+    await writeFile(join(directory, KEY), privateKey.endsWith('\n') ? privateKey : `${privateKey}\n`, { mode: 0o600 });
+    // In known_hosts, a host with port 22 is listed without the port.
+    const known = port === 22 ? host : `[${host}]:${port}`;
+    await writeFile(join(directory, KNOWN_HOSTS), `${known} ${hostKey}\n`, { mode: 0o600 });
+    const options = {
+      IdentityFile: KEY,
+      IdentitiesOnly: 'yes',
+      IdentityAgent: 'none',
+      UserKnownHostsFile: KNOWN_HOSTS,
+      GlobalKnownHostsFile: '/dev/null',
+      StrictHostKeyChecking: 'yes',
+      PasswordAuthentication: 'no',
+      LogLevel: 'ERROR',
+    };
+    const flags = Object.entries(options).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
+    // Quotes each word, because ssh joins them with spaces and a remote shell parses the result.
+    return await spawnSsh(directory, ['-F', '/dev/null', ...flags, '-p', String(port), '-l', user, '--', host, ...remote.map(shellWord)]);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+async function spawnSsh(cwd: string, args: readonly string[]): Promise<number> {
+  // Ignores Ctrl-C, because it is meant for the remote command, and this process must still delete the key.
+  process.on('SIGINT', ignoreSignal);
+  process.on('SIGTERM', ignoreSignal);
+  try {
+    return await new Promise<number>((resolve, reject) => {
+      const child = spawn('ssh', args, { cwd, stdio: 'inherit' });
+      child.once('error', (cause) =>
+        reject(
+          new SetupError({
+            what: `ssh cannot be started: ${cause.message}`,
+            unchanged: 'nothing was run',
+            next: ["install OpenSSH's client (package openssh-client)"],
+            cause,
+          }),
+        ),
+      );
+      child.once('exit', (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));
+    });
+  } finally {
+    process.off('SIGINT', ignoreSignal);
+    process.off('SIGTERM', ignoreSignal);
+  }
+}
+
+function ignoreSignal(): void {
+  // Does nothing, because ssh receives the same signal and reacts to it.
+}

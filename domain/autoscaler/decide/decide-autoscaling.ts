@@ -1,0 +1,84 @@
+import { defined } from '../../../api/defined.ts';
+import { decideScaleDown } from './decide-scale-down.ts';
+import { decideScaleUp } from './decide-scale-up.ts';
+import type { AutoscalerDecision, ScaleUp } from '../decision.ts';
+import { findDifferences, viewGroups, type GroupView } from './group-views.ts';
+import type { AutoscalerInput } from '../input.ts';
+import type { AutoscalerMemory } from '../memory.ts';
+import { findOutage } from '../place/node-standing.ts';
+import { placedPods } from '../place/placed-pods.ts';
+import { findPending } from './pending-pods.ts';
+import { Snapshot } from '../place/snapshot.ts';
+
+/**
+ * Decides which node groups grow for waiting Pods and which unneeded Nodes are removed, and gives the reasons for
+ * everything that stays as it is. Depends on nothing but the input.
+ */
+export function decideAutoscaling(input: AutoscalerInput): AutoscalerDecision {
+  const placed = placedPods(input);
+  const views = viewGroups(input, placed);
+  const { pending, waiting } = findPending(input, placed);
+  const stop = input.held === undefined ? findOutage(input) : ({ code: 'Held', message: input.held } as const);
+  const giveUp = stop === undefined ? views.flatMap(({ progress }) => progress.giveUp ?? []) : [];
+  const differences = findDifferences(views);
+  if (stop !== undefined) {
+    const stopped = pending.map(({ index, pods }) => ({ podClass: index, pods, reason: stop, groups: {} }));
+    const staying = input.nodes.map(({ name }) => ({ node: name, reason: stop })).sort((a, b) => (a.node < b.node ? -1 : 1));
+    // Forgets since when Nodes have been unneeded, because that could not be observed during the stop.
+    const memory = { ...input.memory, unneededSince: {}, unremovable: {} };
+    return { giveUp, waiting: [...waiting, ...stopped], staying, limits: [], differences, memory };
+  }
+  const snapshot = new Snapshot(
+    input,
+    placed,
+    [...new Set(views.flatMap(({ template }) => template?.daemonSets ?? []))].filter((podClass) => !input.classes.includes(podClass)),
+  );
+  const growth = decideScaleUp(input, snapshot, views, pending);
+  const scaleUp = growth.scaleUp ?? liftToMinimum(input, views);
+  const { scaleDown, staying, unneededSince, unremovable } = decideScaleDown(input, snapshot, {
+    views,
+    placed,
+    isGrowing: scaleUp !== undefined,
+  });
+  const memory = {
+    ...remember(input, views, scaleUp),
+    unneededSince,
+    unremovable,
+    lastScaleDown: {
+      ...input.memory.lastScaleDown,
+      ...Object.fromEntries((scaleDown?.nodes ?? []).map(({ group }) => [group, input.now])),
+    },
+  };
+  return {
+    giveUp,
+    waiting: [...waiting, ...growth.waiting],
+    staying,
+    limits: growth.limits,
+    differences,
+    memory,
+    ...defined({ scaleUp, scaleDown }),
+  };
+}
+
+function liftToMinimum({ settings }: AutoscalerInput, views: readonly GroupView[]): ScaleUp | undefined {
+  const below = views.filter(({ group }) => group.target < group.minSize && group.rollingOut !== true && group.busy?.holdsGrowth !== true);
+  if (!settings.enforceNodeGroupMinSize || below.length === 0) return undefined;
+  return { groups: below.map(({ group }) => ({ group: group.name, from: group.target, to: group.minSize })), options: [] };
+}
+
+function remember(input: AutoscalerInput, views: readonly GroupView[], scaleUp: ScaleUp | undefined): AutoscalerMemory {
+  const { memory, now } = input;
+  const grown = Object.fromEntries((scaleUp?.groups ?? []).map(({ group }) => [group, now]));
+  const open = views.flatMap(({ group: { name }, progress }) =>
+    progress.upcoming > 0 && memory.requests[name] !== undefined ? [[name, memory.requests[name]] as const] : [],
+  );
+  return {
+    ...memory,
+    backOffs: Object.fromEntries(
+      views.flatMap(({ group, progress }) => (progress.backOff === undefined ? [] : [[group.name, progress.backOff]])),
+    ),
+    requests: { ...Object.fromEntries(open), ...Object.fromEntries(Object.entries(grown).map(([group, at]) => [group, { at }])) },
+    templates: Object.fromEntries(views.flatMap(({ group, remembered }) => (remembered === undefined ? [] : [[group.name, remembered]]))),
+    lastScaleUp: { ...memory.lastScaleUp, ...grown },
+  };
+}

@@ -1,0 +1,190 @@
+import { defined } from '../../../api/defined.ts';
+import type { ScaleDown, Staying } from '../decision.ts';
+import type { AutoscalerInput, NodeFacts, PodRow } from '../input.ts';
+import type { AutoscalerMemory } from '../memory.ts';
+import type { PlacedPods } from '../place/placed-pods.ts';
+import { setOpen, type Snapshot } from '../place/snapshot.ts';
+import { isOfDaemonSet } from '../pod-class.ts';
+import type { Stay } from '../refusal.ts';
+import { Budgets, askDrainRules } from './drain-rules.ts';
+import { NodeEmptier, type Leaver } from './empty-node.ts';
+import type { GroupView } from './group-views.ts';
+import { standingOf } from '../place/node-standing.ts';
+import { selectLeavers, type Unneeded } from './select-leavers.ts';
+
+type Utilization = { readonly resource: string; readonly share: number };
+
+const longTerminating = 30_000;
+
+type Shrinking = { readonly scaleDown?: ScaleDown; readonly staying: readonly Staying[] } & Pick<
+  AutoscalerMemory,
+  'unneededSince' | 'unremovable'
+>;
+
+/** Decides which Nodes are unneeded, which of them are removed now, and why each other Node stays. */
+export function decideScaleDown(
+  input: AutoscalerInput,
+  snapshot: Snapshot,
+  { views, placed, isGrowing }: { readonly views: readonly GroupView[]; readonly placed: PlacedPods; readonly isGrowing: boolean },
+): Shrinking {
+  const { onNodes } = placed;
+  const { now, memory, settings } = input;
+  const groups = new Map(views.map((view) => [view.group.name, view]));
+  const budgets = new Budgets(input);
+  const stays = new Map<string, Stay>();
+  const unremovable: Record<string, AutoscalerMemory['unremovable'][string]> = {};
+  const candidates: Omit<Unneeded, 'isSlow'>[] = [];
+  for (const [index, node] of input.nodes.entries()) {
+    const [pods = [], view] = [onNodes[index], groups.get(node.group ?? '')];
+    const stay = findEarlyStay(node, pods, { input, view, budgets });
+    const remembered = memory.unremovable[node.name];
+    if (stay !== undefined) stays.set(node.name, stay);
+    if (stay !== undefined && stay === remembered?.stay) unremovable[node.name] = remembered;
+    const leaver = stay === undefined ? findLeaver(input, snapshot, index, pods) : undefined;
+    if (leaver !== undefined && view !== undefined) {
+      candidates.push({ node, view, leaver, moving: movingOf(input, pods), since: memory.unneededSince[node.name] ?? now });
+    }
+  }
+
+  // Closes Nodes that do not exist yet, so that no Pod of a removed Node is planned onto them.
+  for (const { slots } of snapshot.pools) for (const slot of slots) if (slot.like.name === undefined) slot.isOpen = false;
+  const emptier = new NodeEmptier(input, snapshot);
+  const mark = snapshot.mark();
+  const unneeded = candidates.sort(byPrecedence).flatMap((candidate): readonly Unneeded[] => {
+    const { node, leaver, moving } = candidate;
+    const usedUp = budgets.findUsedUp(moving.keys());
+    const stranded = usedUp === undefined ? emptier.empty([leaver]) : undefined;
+    if (usedUp === undefined && stranded === undefined) return [{ ...candidate, isSlow: !budgets.take(moving) }];
+    const nameOf = (index: number | undefined) => leaver.names.get(index ?? -1) ?? '';
+    const stay: Stay =
+      usedUp === undefined
+        ? { code: 'NoPlace', pod: nameOf(stranded) }
+        : { code: 'Pod', pod: nameOf(usedUp.podClass), rule: { code: 'Budget', budget: usedUp.budget } };
+    stays.set(node.name, stay);
+    unremovable[node.name] = { at: now, until: now + settings.unremovableNodeRecheckTimeout, stay };
+    return [];
+  });
+  snapshot.undo(mark);
+  for (const { leaver } of unneeded) setOpen(leaver.slot, true);
+
+  const { leaving, held } = selectLeavers(input, unneeded, { placed, isGrowing });
+  const going = keepPlaceable(new NodeEmptier(input, snapshot), leaving);
+  for (const { node } of leaving.slice(going.length)) stays.set(node.name, { code: 'NextTurn', atOnce: going.length });
+  const since = new Map(unneeded.map(({ node, since: at }) => [node.name, at]));
+  const staying = input.nodes.flatMap(({ name }): readonly Staying[] => {
+    const reason = stays.get(name) ?? held.get(name);
+    if (reason === undefined) return [];
+    const at = unremovable[name]?.at;
+    return [{ node: name, reason, ...defined({ unneededSince: since.get(name), lookedAt: at === now ? undefined : at }) }];
+  });
+  const nodes = going.map(({ node, view, moving }) => ({
+    node: node.name,
+    group: view.group.name,
+    pods: [...moving.values()].reduce((sum, pods) => sum + pods, 0),
+  }));
+  return {
+    staying: staying.sort((a, b) => (a.node < b.node ? -1 : 1)),
+    unneededSince: Object.fromEntries(since),
+    unremovable,
+    ...(nodes.length > 0 && { scaleDown: { nodes } }),
+  };
+}
+
+/**
+ * Returns as many unneeded Nodes as can be removed together. They were tested one after the other before; this places
+ * the Pods of all of them at once, as the scheduler will.
+ */
+function keepPlaceable(emptier: NodeEmptier, leaving: readonly Unneeded[]): readonly Unneeded[] {
+  let going = leaving;
+  while (going.length > 0 && emptier.empty(going.map(({ leaver }) => leaver)) !== undefined) going = going.slice(0, -1);
+  return going;
+}
+
+function findLeaver(input: AutoscalerInput, snapshot: Snapshot, index: number, pods: readonly PodRow[]): Leaver | undefined {
+  const slot = snapshot.slots[index];
+  const pool = slot && snapshot.poolOf(slot);
+  const names = new Map<number, string>();
+  for (const [name, podClass] of pods) {
+    const full = `${input.classes[podClass]?.namespace ?? ''}/${name}`;
+    if (full < (names.get(podClass) ?? '\uffff')) names.set(podClass, full);
+  }
+  return pool && { slot, pool, names };
+}
+
+/** Counts the Pods that must be evicted, by class. */
+function movingOf({ classes, settings }: AutoscalerInput, pods: readonly PodRow[]): ReadonlyMap<number, number> {
+  const moving = new Map<number, number>();
+  for (const [, index, , , deletionAt] of pods) {
+    const podClass = classes[index];
+    if (podClass === undefined || deletionAt !== undefined || podClass.mirror === true || isOfDaemonSet(podClass)) continue;
+    if ((podClass.priority ?? 0) < settings.expendablePodsPriorityCutoff) continue;
+    moving.set(index, (moving.get(index) ?? 0) + 1);
+  }
+  return moving;
+}
+
+/** Sorts empty Nodes first, then those that have been unneeded for longest. */
+function byPrecedence(a: Omit<Unneeded, 'isSlow'>, b: Omit<Unneeded, 'isSlow'>): number {
+  return Number(a.moving.size > 0) - Number(b.moving.size > 0) || a.since - b.since || compareNames(a.node, b.node);
+}
+
+function compareNames(a: NodeFacts, b: NodeFacts): number {
+  return a.name < b.name ? -1 : 1;
+}
+
+/** Returns why a Node cannot be removed, as far as that does not depend on other Nodes; undefined if nothing was found. */
+function findEarlyStay(
+  node: NodeFacts,
+  pods: readonly PodRow[],
+  { input, view, budgets }: { readonly input: AutoscalerInput; readonly view: GroupView | undefined; readonly budgets: Budgets },
+): Stay | undefined {
+  const { settings, memory, now } = input;
+  if (node.deleting === true) return { code: 'Deleting' };
+  if (view === undefined) return { code: 'NoGroup' };
+  const { group } = view;
+  if (!settings.scaleDownEnabled) return { code: 'ScaleDownOff' };
+  if (group.rollingOut === true) return { code: 'RollingOut' };
+  if (group.busy !== undefined) return { code: 'Busy', message: group.busy.message };
+  const { scaleDownDisabled } = node;
+  if (scaleDownDisabled === true) return { code: 'ScaleDownDisabled' };
+  if (scaleDownDisabled !== undefined) return { code: 'ScaleDownUnreadable', value: scaleDownDisabled };
+  const standing = standingOf(node, input);
+  if (standing === 'starting') return { code: 'NotStarted' };
+  if (group.target <= group.minSize) return { code: 'MinSize', min: group.minSize };
+  const remembered = memory.unremovable[node.name];
+  if (remembered !== undefined && remembered.until > now) return remembered.stay;
+  const { resource, share } = utilizationOf(node, pods, input);
+  const options = { ...settings, ...group.options };
+  const threshold = resource.endsWith('/gpu') ? options.scaleDownGpuUtilizationThreshold : options.scaleDownUtilizationThreshold;
+  if (share > threshold) return { code: 'Utilized', resource, utilization: share, threshold };
+  for (const row of pods) {
+    if ((input.classes[row[1]]?.priority ?? 0) < settings.expendablePodsPriorityCutoff) continue;
+    const answer = askDrainRules(row, input, budgets);
+    if (answer.action === 'block') return { code: 'Pod', pod: `${input.classes[row[1]]?.namespace ?? ''}/${row[0]}`, rule: answer.rule };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the share of a Node's resources that Pods request: the larger of cpu and memory. For a Node with GPUs only
+ * these count, because they cost the most.
+ */
+function utilizationOf({ allocatable }: NodeFacts, pods: readonly PodRow[], { classes, settings, now }: AutoscalerInput): Utilization {
+  const device = Object.keys(allocatable).find((resource) => resource.endsWith('/gpu') && (allocatable[resource] ?? 0) > 0);
+  const all = (device === undefined ? ['cpu', 'memory'] : [device]).map((resource): Utilization => {
+    let [used, ignored] = [0, 0];
+    for (const row of pods) {
+      const podClass = classes[row[1]];
+      if (podClass === undefined || (row[4] !== undefined && row[4] + longTerminating < now)) continue;
+      const requested = podClass.requests[resource] ?? 0;
+      const isIgnored =
+        (settings.ignoreDaemonsetsUtilization && isOfDaemonSet(podClass)) ||
+        (settings.ignoreMirrorPodsUtilization && podClass.mirror === true);
+      if (isIgnored) ignored += requested;
+      else used += requested;
+    }
+    const available = (allocatable[resource] ?? 0) - ignored;
+    return { resource, share: available > 0 ? used / available : 0 };
+  });
+  return all.reduce((most, each) => (each.share > most.share ? each : most));
+}

@@ -1,0 +1,78 @@
+import type { AutoscalerInput } from '../input.ts';
+import { inOrder } from './pending-pods.ts';
+import { isOfDaemonSet } from '../pod-class.ts';
+import { placePods } from '../place/place-pods.ts';
+import { setOpen, type Pool, type Slot, type Snapshot } from '../place/snapshot.ts';
+
+/** A Node that could be removed, its position in the snapshot, and the name of one Pod of each class on it. */
+export type Leaver = { readonly slot: Slot; readonly pool: Pool; readonly names: ReadonlyMap<number, string> };
+
+/**
+ * Tests whether Nodes can be removed, by moving their Pods to other Nodes of the snapshot. A failed test changes
+ * nothing. After a successful one the moved Pods keep their places, so that the next test sees less room.
+ */
+export class NodeEmptier {
+  readonly #input: AutoscalerInput;
+  readonly #snapshot: Snapshot;
+  /** Classes whose Pods fit on no Node. They need no further test, because the free room only shrinks. */
+  readonly #stuck = new Set<number>();
+
+  constructor(input: AutoscalerInput, snapshot: Snapshot) {
+    this.#input = input;
+    this.#snapshot = snapshot;
+  }
+
+  /**
+   * Tests whether several Nodes can be removed at once, by moving all of their Pods.
+   * @returns the class of a Pod that fits nowhere; undefined if all fit
+   */
+  empty(leavers: readonly Leaver[]): number | undefined {
+    const snapshot = this.#snapshot;
+    const mark = snapshot.mark();
+    const moving = new Map<number, { index: number; pods: number; first: string }>();
+    for (const { slot, names } of leavers) {
+      for (const [index, pods] of slot.pods) {
+        if (!this.#moves(index)) continue;
+        if (this.#stuck.has(index)) return index;
+        const known = moving.get(index);
+        const name = names.get(index) ?? '';
+        moving.set(index, {
+          index,
+          pods: (known?.pods ?? 0) + pods,
+          first: known !== undefined && known.first < name ? known.first : name,
+        });
+      }
+    }
+    for (const { slot, pool } of leavers) {
+      setOpen(slot, false);
+      for (const [index, pods] of slot.pods) if (this.#moves(index)) snapshot.place(pool, slot, index, -pods);
+    }
+    const stranded = inOrder([...moving.values()], this.#input.classes).find(
+      ({ index, pods }) => placePods(snapshot, snapshot.pools, index, pods) < pods,
+    );
+    if (stranded === undefined) return undefined;
+    snapshot.undo(mark);
+    for (const { slot } of leavers) setOpen(slot, true);
+    this.#learn(stranded.index);
+    return stranded.index;
+  }
+
+  /**
+   * Remembers that Pods of a class fit nowhere. Not for classes with rules about other Pods, because these can allow a
+   * Pod later.
+   */
+  #learn(index: number): void {
+    const snapshot = this.#snapshot;
+    const { rules = [], nodeRules = [] } = snapshot.shapes[index] ?? {};
+    if (rules.length + nodeRules.length > 0) return;
+    const mark = snapshot.mark();
+    if (placePods(snapshot, snapshot.pools, index, 1) === 0) this.#stuck.add(index);
+    snapshot.undo(mark);
+  }
+
+  /** Returns whether Pods of a class move when their Node is removed. Static Pods and Pods of DaemonSets do not. */
+  #moves(index: number): boolean {
+    const podClass = this.#input.classes[index];
+    return podClass !== undefined && podClass.mirror !== true && !isOfDaemonSet(podClass);
+  }
+}

@@ -1,0 +1,83 @@
+import type { KnownTemplate } from '../place/node-template.ts';
+import { placePods } from '../place/place-pods.ts';
+import type { Pool, Slot, Snapshot } from '../place/snapshot.ts';
+
+/** Number of waiting Pods of one class. */
+export type Pending = { readonly index: number; readonly pods: number };
+
+/** A node group, and the number of Nodes that it may still get. */
+export type Room = { readonly name: string; readonly template: KnownTemplate; readonly room: number };
+
+export type Estimate = {
+  /** Number of new Nodes that the Pods need, by node group. */
+  readonly nodes: ReadonlyMap<string, number>;
+  /** Number of Pods that would run on the new Nodes, by class. */
+  readonly placed: ReadonlyMap<number, number>;
+  /**
+   * Number of new Nodes, by group, with a Pod that a Node of another group could not take, because the Pod is bound to
+   * a zone.
+   */
+  readonly bound: ReadonlyMap<string, number>;
+};
+
+/**
+ * Returns how many new Nodes the waiting Pods need, if some node groups may grow. Places the largest Pods first, each
+ * on the first Node with room. Nodes in the same state share a slot, so that their number does not affect the running
+ * time. Leaves the snapshot unchanged.
+ */
+export function estimateNodes(snapshot: Snapshot, groups: readonly Room[], pending: readonly Pending[]): Estimate {
+  const mark = snapshot.mark();
+  const estimate = packPods(snapshot, groups, pending);
+  snapshot.undo(mark);
+  return estimate;
+}
+
+/** Does the same as `estimateNodes`, but leaves the Pods in the snapshot until the caller undoes it. */
+export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: readonly Pending[]): Estimate {
+  const pools: Pool[] = [];
+  const owners = new Map<Slot['like'], string>();
+  const news: Slot[] = [];
+  for (const { name, template, room } of groups) {
+    const slot = snapshot.makeNew(template, room);
+    news.push(slot);
+    owners.set(slot.like, name);
+    snapshot.addSlot(pools, slot);
+  }
+  // Registers the zones of all groups that grow together, so that Pods are spread over groups that have no Node yet.
+  const forget = groups.length > 1 ? snapshot.knowDomains(pools) : undefined;
+  const [first] = groups;
+  const sizes = new Map(pending.map(({ index }) => [index, sizeOn(snapshot, first?.template, index)]));
+  const placed = new Map<number, number>();
+  for (const { index, pods } of pending.toSorted((a, b) => (sizes.get(b.index) ?? 0) - (sizes.get(a.index) ?? 0))) {
+    const count = placePods(snapshot, pools, index, pods);
+    if (count > 0) placed.set(index, count);
+  }
+  forget?.();
+  const used = pools.flatMap(({ slots }) => slots).filter(({ isUsed }) => isUsed);
+  const count = (slots: readonly Slot[]): ReadonlyMap<string, number> => {
+    const counts = new Map<string, number>();
+    for (const { like, count: nodes } of slots) {
+      const owner = owners.get(like);
+      if (owner !== undefined) counts.set(owner, (counts.get(owner) ?? 0) + nodes);
+    }
+    return counts;
+  };
+  const boundClasses = groups.length < 2 ? new Set<number>() : findBound(snapshot, news, placed.keys());
+  const bound = boundClasses.size === 0 ? [] : used.filter(({ pods }) => [...boundClasses].some((index) => pods.has(index)));
+  return { nodes: count(used), placed, bound: count(bound) };
+}
+
+/** Returns the classes that not every group's new Node can take. */
+function findBound(snapshot: Snapshot, news: readonly Slot[], classes: Iterable<number>): ReadonlySet<number> {
+  return new Set(
+    [...classes].filter((index) => {
+      const shape = snapshot.shapes[index];
+      return shape !== undefined && !news.every((slot) => snapshot.fits(shape, slot));
+    }),
+  );
+}
+
+function sizeOn(snapshot: Snapshot, template: KnownTemplate | undefined, index: number): number {
+  const { cpu = 0, memory = 0 } = snapshot.shapes[index]?.podClass.requests ?? {};
+  return cpu / (template?.allocatable['cpu'] ?? 1) + memory / (template?.allocatable['memory'] ?? 1);
+}

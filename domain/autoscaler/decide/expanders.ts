@@ -1,0 +1,133 @@
+import { hash } from '../../network/allocation.ts';
+import type { Resources } from '../pod-class.ts';
+import type { Expander } from '../../../api/autoscaler.ts';
+import type { AutoscalerSettings } from '../settings.ts';
+
+/** What an option of a scale-up achieves, as far as expanders use it. */
+export type Candidate = {
+  readonly namespace: string;
+  readonly group: string;
+  /** Number of Nodes that the option adds. */
+  readonly nodes: number;
+  readonly pods: number;
+  /** Resources of one Node of the group. */
+  readonly capacity: Resources;
+  /** Requests of all Pods that the option places. */
+  readonly requests: Resources;
+};
+
+type Settings = Pick<AutoscalerSettings, 'expander' | 'prices' | 'priorities'>;
+/** Scores an option; lower is better. Options without a score are dropped, unless none has one. */
+type Score = (
+  candidate: Candidate,
+  context: { readonly settings: Settings; readonly clusterNodes: number; readonly unitPrice: number },
+) => number | undefined;
+
+const GiB = 2 ** 30;
+
+const scores: Readonly<Record<Exclude<Expander, 'random'>, Score>> = {
+  'most-pods': ({ pods }) => -pods,
+  'least-nodes': ({ nodes }) => nodes,
+  'least-waste': ({ nodes, capacity, requests }) => wasted(capacity, requests, nodes, 'cpu') + wasted(capacity, requests, nodes, 'memory'),
+  price: priceOf,
+  priority: ({ namespace, group }, { settings }) => {
+    const name = `MachineDeployment/${namespace}/${group}`;
+    const matching = Object.entries(settings.priorities).filter(([, patterns]) =>
+      patterns.some((pattern) => new RegExp(pattern).test(name)),
+    );
+    const highest = Math.max(...matching.map(([priority]) => Number(priority)));
+    return highest < -1 || matching.length === 0 ? undefined : -highest;
+  },
+};
+
+export type Choice = { readonly chosen: string; readonly scores: ReadonlyMap<string, Partial<Record<Expander, number>>> };
+
+/** Chooses an option. Each expander keeps the best options that the one before it left; the seed decides between equal ones. */
+export function chooseCandidate(
+  candidates: readonly Candidate[],
+  { settings, clusterNodes, seed }: { readonly settings: Settings; readonly clusterNodes: number; readonly seed: string },
+): Choice | undefined {
+  const table = new Map<string, Partial<Record<Expander, number>>>(candidates.map(({ group }) => [group, {}]));
+  const context = { settings, clusterNodes, unitPrice: lowestUnitPrice(candidates, settings) };
+  let left = candidates;
+  for (const expander of settings.expander) {
+    if (left.length <= 1) break;
+    if (expander === 'random') {
+      left = draw(left, seed);
+      continue;
+    }
+    const scored = left.map((candidate) => ({ candidate, score: scores[expander](candidate, context) }));
+    for (const { candidate, score } of scored) {
+      if (score !== undefined) Object.assign(table.get(candidate.group) ?? {}, { [expander]: Math.abs(score) });
+    }
+    const best = Math.min(...scored.map(({ score = Number.POSITIVE_INFINITY }) => score));
+    if (best !== Number.POSITIVE_INFINITY) left = scored.filter(({ score }) => score === best).map(({ candidate }) => candidate);
+  }
+  const [chosen] = draw(left, seed);
+  return chosen && { chosen: chosen.group, scores: table };
+}
+
+function draw(candidates: readonly Candidate[], seed: string): readonly Candidate[] {
+  const drawn = candidates.map((candidate) => ({ candidate, at: mix(hash(`${candidate.group}\n${seed}`)) }));
+  return drawn
+    .sort((a, b) => a.at - b.at || (a.candidate.group < b.candidate.group ? -1 : 1))
+    .slice(0, 1)
+    .map(({ candidate }) => candidate);
+}
+
+/**
+ * Mixes a hash with the last step of murmur3. Without it, hashes of names with the same end would often have the same
+ * order.
+ */
+function mix(value: number): number {
+  const half = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  const mixed = Math.imul(half ^ (half >>> 13), 0xc2b2ae35);
+  return (mixed ^ (mixed >>> 16)) >>> 0;
+}
+
+function wasted(capacity: Resources, requests: Resources, nodes: number, resource: string): number {
+  const all = (capacity[resource] ?? 0) * nodes;
+  return all === 0 ? 0 : (all - (requests[resource] ?? 0)) / all;
+}
+
+/**
+ * Returns the cost of the Nodes divided by the value of the Pods' requests, multiplied by how badly the size of the
+ * Nodes suits the cluster.
+ */
+function priceOf(
+  { group, nodes, capacity, requests }: Candidate,
+  { settings, clusterNodes, unitPrice }: Parameters<Score>[1],
+): number | undefined {
+  const price = settings.prices[group];
+  if (price === undefined) return undefined;
+  const small = unitPrice * worth({ cpu: 500, memory: 500 * 2 ** 20 });
+  return (unfitness(capacity, clusterNodes, nodes) * (nodes * price + small)) / (unitPrice * worth(requests) + small);
+}
+
+function unfitness(capacity: Resources, clusterNodes: number, nodes: number): number {
+  if (Object.keys(capacity).some((resource) => resource.endsWith('/gpu') && (capacity[resource] ?? 0) > 0)) return 1000;
+  const [, preferred = 32] =
+    [
+      [2, 1],
+      [6, 2],
+      [20, 4],
+      [60, 8],
+      [200, 16],
+    ].find(([upTo = 0]) => clusterNodes <= upTo) ?? [];
+  const cores = (capacity['cpu'] ?? 0) / 1000;
+  const ratio = Math.max(cores / preferred, preferred / cores);
+  return 1 + (ratio - 1) * (1 - Math.tanh((nodes - 1) / 15));
+}
+
+/** Returns the value of resources in cores. Cloud providers sell about 7.5 GiB for the price of a core. */
+function worth({ cpu = 0, memory = 0 }: Resources): number {
+  return cpu / 1000 + memory / GiB / 7.5;
+}
+
+/** Returns the lowest price of a core in any group. */
+function lowestUnitPrice(candidates: readonly Candidate[], { prices }: Settings): number {
+  const units = candidates.flatMap(({ group, capacity }) =>
+    prices[group] === undefined ? [] : (prices[group] ?? 0) / Math.max(worth(capacity), 0.001),
+  );
+  return units.length === 0 ? 1 : Math.min(...units);
+}

@@ -1,0 +1,44 @@
+import type { TemplateDifference } from '../decision.ts';
+import { progressOf, type GroupProgress } from './group-progress.ts';
+import type { AutoscalerInput, NodeGroup } from '../input.ts';
+import type { NodeTemplate } from '../memory.ts';
+import { exampleOf, rememberNode, templateOf, type KnownTemplate } from '../place/node-template.ts';
+import { findMissingDevice } from '../place/node-standing.ts';
+import type { PlacedPods } from '../place/placed-pods.ts';
+
+/** A node group with everything that a decision derives from it once. */
+export type GroupView = {
+  readonly group: NodeGroup;
+  readonly template: KnownTemplate | undefined;
+  /** Template to use while the group has no Nodes. */
+  readonly remembered: NodeTemplate | undefined;
+  readonly progress: GroupProgress;
+};
+
+/** Returns the views of all node groups, sorted by name. */
+export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): readonly GroupView[] {
+  const groups = input.nodeGroups.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return groups.map((group) => {
+    const node = exampleOf(group, input);
+    const example = node && { node, pods: (onNodes[input.nodes.indexOf(node)] ?? []).flatMap((row) => input.classes[row[1]] ?? []) };
+    const before = input.memory.templates[group.name];
+    const seen = example === undefined ? before : rememberNode(example, group, input.settings);
+    // A Node that still lacks its devices is used for this decision, but does not replace the remembered template,
+    // which has them.
+    const remembered = node !== undefined && findMissingDevice(node, input) !== undefined ? before : seen;
+    return { group, remembered, template: templateOf(group, input, { example, remembered: seen }), progress: progressOf(group, input) };
+  });
+}
+
+/** Returns the resources for which annotations announce another amount than the group's Nodes have. */
+export function findDifferences(views: readonly GroupView[]): readonly TemplateDifference[] {
+  return views.flatMap(({ group, template }) => {
+    if (group.capacity === undefined || template === undefined || template.from === 'Annotations') return [];
+    const found = template.capacity;
+    return Object.entries(group.capacity).flatMap(([resource, announced]) => {
+      // A Node does not list devices that it lacks, so a missing device counts as 0.
+      const there = found[resource] ?? (resource.includes('/') ? 0 : announced);
+      return there === announced ? [] : [{ group: group.name, resource, announced, found: there }];
+    });
+  });
+}

@@ -1,0 +1,55 @@
+import type { GroupChange } from '../../commands/autoscale.ts';
+import type { AutoscalerDecision, ScaleUp } from '../decision.ts';
+import type { NodeGroup } from '../input.ts';
+
+/** Returns the changes of node groups that a decision requests, with the reasons that their operations will show. */
+export function requestChanges(decision: AutoscalerDecision, nodeGroups: readonly NodeGroup[]): readonly GroupChange[] {
+  const { scaleUp, scaleDown, giveUp } = decision;
+  const leaving = Map.groupBy(scaleDown?.nodes ?? [], ({ group }) => group);
+  return [
+    ...(scaleUp?.groups ?? []).map((change) => ({ ...change, reason: whyMore(scaleUp, change.group) })),
+    ...giveUp.map(({ group, from, to, machines, message }) => ({
+      group,
+      from,
+      to,
+      machines,
+      reason: `Machines that do not come are not waited for: ${message}`,
+    })),
+    ...[...leaving].flatMap(([group, nodes]): readonly GroupChange[] => {
+      const from = nodeGroups.find(({ name }) => name === group)?.target;
+      if (from === undefined) return [];
+      return [
+        {
+          group,
+          from,
+          to: from - nodes.length,
+          machines: nodes.map(({ node }) => node),
+          reason: `not needed: ${nodes.map(({ node, pods }) => `${node} (${pods === 0 ? 'empty' : pods === 1 ? 'its Pod runs elsewhere' : `its ${pods} Pods run elsewhere`})`).join(', ')}`,
+        },
+      ];
+    }),
+  ];
+}
+
+function whyMore(scaleUp: ScaleUp | undefined, group: string): string {
+  const chosen = scaleUp?.options.find((option) => option.group === scaleUp.chosen);
+  if (scaleUp === undefined || chosen === undefined) return 'it is below its smallest size';
+  const others = scaleUp.options.length - 1;
+  return `${chosen.pods === 1 ? '1 Pod has' : `${chosen.pods} Pods have`} no Node${others === 0 ? '' : `; ${group} was chosen before ${others} other${others === 1 ? '' : 's'}`}`;
+}
+
+/** Reasons to keep a Node for now although it is still unneeded. */
+const stillUnneeded: readonly string[] = ['Unneeded', 'Delay', 'NextTurn', 'MinSize', 'Limit'];
+
+/** Removes Machines from requested changes if a newer decision needs them again. */
+export function confirmChanges(changes: readonly GroupChange[], { scaleDown, staying }: AutoscalerDecision): readonly GroupChange[] {
+  const needed = new Set(staying.filter(({ reason }) => !stillUnneeded.includes(reason.code)).map(({ node }) => node));
+  for (const { node } of scaleDown?.nodes ?? []) needed.delete(node);
+  return changes.flatMap((change) => {
+    if (change.machines === undefined) return [change];
+    const machines = change.machines.filter((name) => !needed.has(name));
+    return machines.length === 0 && change.machines.length > 0
+      ? []
+      : [{ ...change, machines, to: change.to + change.machines.length - machines.length }];
+  });
+}

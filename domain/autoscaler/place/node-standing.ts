@@ -1,0 +1,43 @@
+import type { AutoscalerInput, NodeFacts } from '../input.ts';
+import type { NoScaleUp } from '../refusal.ts';
+
+/**
+ * Returns a device that other Nodes of the group have and this Node lacks, according to annotations or earlier Nodes.
+ * Its device plugin has not started yet, or is broken. undefined if none is missing.
+ */
+export function findMissingDevice(
+  { group: name, allocatable }: NodeFacts,
+  { nodeGroups, memory }: Pick<AutoscalerInput, 'nodeGroups' | 'memory'>,
+): string | undefined {
+  if (name === undefined) return undefined;
+  const expected = { ...memory.templates[name]?.allocatable, ...nodeGroups.find((group) => group.name === name)?.capacity };
+  return Object.keys(expected).find(
+    (resource) => resource.includes('/') && (expected[resource] ?? 0) > 0 && (allocatable[resource] ?? 0) === 0,
+  );
+}
+
+/** Readiness of a Node. `starting`: it has registered, but still counts as a Node that is being created. */
+export type Standing = 'ready' | 'starting' | 'unready';
+
+export function standingOf(node: NodeFacts, input: Pick<AutoscalerInput, 'now' | 'settings' | 'nodeGroups' | 'memory'>): Standing {
+  const { now, settings, nodeGroups } = input;
+  const isStarting = node.taints.some(
+    ({ key }) => /^(?:startup|ignore)-taint\.cluster-autoscaler\.kubernetes\.io\//.test(key) || settings.startupTaint.includes(key),
+  );
+  const { maxNodeStartupTime = settings.maxNodeStartupTime } = nodeGroups.find(({ name }) => name === node.group)?.options ?? {};
+  const isYoung = now - node.createdAt < maxNodeStartupTime;
+  // An older Node without its devices counts as ready, because it still serves other Pods.
+  if (node.readySince !== undefined && !isStarting && !(isYoung && findMissingDevice(node, input) !== undefined)) return 'ready';
+  return isYoung ? 'starting' : 'unready';
+}
+
+/**
+ * Returns an outage if so many Nodes are unready that the network between them has probably failed, not the Nodes; else
+ * undefined.
+ */
+export function findOutage(input: AutoscalerInput): Extract<NoScaleUp, { readonly code: 'NodesUnready' }> | undefined {
+  const { settings, nodes } = input;
+  const unready = nodes.filter((node) => standingOf(node, input) === 'unready').length;
+  const isOutage = unready > settings.okTotalUnreadyCount && unready > (nodes.length * settings.maxTotalUnreadyPercentage) / 100;
+  return isOutage ? { code: 'NodesUnready', unready, nodes: nodes.length } : undefined;
+}

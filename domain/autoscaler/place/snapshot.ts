@@ -1,0 +1,298 @@
+import { Chunk } from './chunk.ts';
+import type { DomainCounter } from './domain-counter.ts';
+import type { AutoscalerInput, PodRow } from '../input.ts';
+import { makeShapes } from './make-shapes.ts';
+import type { NodeTemplate } from '../memory.ts';
+import type { KnownTemplate } from './node-template.ts';
+import { standingOf } from './node-standing.ts';
+import { CLUSTER, HOSTNAME, NodeKinds, type NodeLike } from './node-kinds.ts';
+import type { PlacedPods } from './placed-pods.ts';
+import type { PodClass } from '../pod-class.ts';
+import { refuseNodeAffinity } from './predicates/node-affinity.ts';
+import { refuseTaints } from './predicates/taints.ts';
+import { refuseVolumes } from './predicates/volumes.ts';
+import type { Refusal } from '../refusal.ts';
+import type { Shape } from './shape.ts';
+
+/** One or more Nodes in exactly the same state. Each existing Node has a slot of its own. */
+export type Slot = {
+  readonly like: NodeLike;
+  readonly kind: number;
+  count: number;
+  /** Free resources of each Node in the slot, by number of the resource. */
+  readonly free: number[];
+  /** Number of Pods on each Node in the slot, by class. */
+  readonly pods: Map<number, number>;
+  /** Whether the Nodes accept Pods. For existing Nodes only `setOpen` may change it. */
+  isOpen: boolean;
+  /** False for Nodes that do not exist and have no Pod, so that they need not be created. */
+  isUsed: boolean;
+  /** Chunk that contains the slot. Only slots of existing Nodes have one. */
+  chunk?: Chunk;
+};
+
+/** Slots that are in the same domain for every topology key that Pods use, except the host name. */
+export type Pool = { readonly domains: readonly number[]; readonly slots: Slot[] };
+
+/** A placement in the log. `nodes`: number of Nodes that the slot had at that time. */
+type Placed = { readonly pool: Pool; readonly slot: Slot; readonly index: number; readonly pods: number; readonly nodes: number };
+
+/** Position of the first slot in `pools` that may have room for a class. */
+export type Start = { readonly pool: number; readonly place: number };
+const beginning: Start = { pool: 0, place: 0 };
+
+/** The Nodes of a cluster with their Pods, for testing placements. A log allows undoing them. */
+export class Snapshot {
+  readonly shapes: readonly Shape[];
+  readonly pools: Pool[] = [];
+  /** Slot of each existing Node, by the Node's index in `input.nodes`. */
+  readonly slots: readonly Slot[];
+  readonly resources: string[] = [];
+  readonly #input: AutoscalerInput;
+  readonly #places: ReadonlyMap<PodClass, number>;
+  readonly #spreads: ReadonlySet<DomainCounter>;
+  readonly #pools = new Map<Slot, Pool>();
+  readonly #numbers = new Map<string, number>();
+  readonly #kinds: NodeKinds;
+  readonly #topologyKeys: readonly string[];
+  /** For each topology key, the number that stands for each domain, by name: for example the number of each zone. */
+  readonly #domains: readonly Map<string, number>[];
+  readonly #log: Placed[] = [];
+  readonly #starts = new Map<number, Start>();
+  /** Previous values of `#starts`, with the length of the log at that time. */
+  readonly #earlierStarts: { readonly at: number; readonly index: number; readonly start: Start }[] = [];
+
+  /** @param others classes in addition to `input.classes`, such as those of DaemonSets; their numbers follow */
+  constructor(input: AutoscalerInput, { onNodes }: PlacedPods, others: readonly PodClass[] = []) {
+    this.#input = input;
+    const classes = [...input.classes, ...others];
+    this.#places = new Map(classes.map((podClass, index) => [podClass, index]));
+    const twins = separateLeaving(input, onNodes, classes);
+    const keys = classes.flatMap(({ affinity = [], antiAffinity = [], spread = [] }) =>
+      [...affinity, ...antiAffinity, ...spread].map(({ topologyKey }) => topologyKey),
+    );
+    this.#topologyKeys = [
+      ...new Set([...keys, ...(Object.values(input.claims).some(({ forOnePod }) => forOnePod) ? [CLUSTER] : [])]),
+    ].filter((key) => key !== HOSTNAME);
+    this.#domains = this.#topologyKeys.map(() => new Map());
+    this.#kinds = new NodeKinds(classes, input.claims, this.#topologyKeys);
+    this.shapes = makeShapes({
+      classes,
+      leaving: new Set(twins.values()),
+      input,
+      topologyKeys: this.#topologyKeys,
+      numberOfResource: (name) => this.#numberOf(name),
+    });
+    this.#spreads = new Set(
+      this.shapes.flatMap(({ rules }) => rules.filter(({ kind }) => kind === 'spread').map(({ counter }) => counter)),
+    );
+    this.slots = input.nodes.map((node) => this.makeSlot(node, node, 1));
+    // Sorted by name, so that decisions do not depend on the order in which the API lists Nodes.
+    for (const index of [...input.nodes.keys()].sort((a, b) => compare(input.nodes[a]?.name, input.nodes[b]?.name))) {
+      const [slot, node] = [this.slots[index], input.nodes[index]];
+      if (slot === undefined || node === undefined) continue;
+      slot.isOpen = node.cordoned !== true && node.deleting !== true && standingOf(node, input) === 'ready';
+      this.#pools.set(slot, this.addSlot(this.pools, slot));
+    }
+    this.knowDomains(this.pools);
+    for (const [place, rows] of onNodes.entries()) {
+      const slot = this.slots[place];
+      for (const row of slot === undefined ? [] : rows) {
+        const index = isLeaving(row, input) ? (twins.get(row[1]) ?? row[1]) : row[1];
+        const { priority = 0 } = classes[index] ?? {};
+        if (priority >= input.settings.expendablePodsPriorityCutoff) slot?.pods.set(index, (slot.pods.get(index) ?? 0) + 1);
+      }
+    }
+    for (const [slot, pool] of this.#pools) for (const [index, pods] of slot.pods) this.#take(pool, slot, index, pods, 1);
+  }
+
+  makeSlot(like: NodeLike, { allocatable, volumeLimits = {} }: Pick<NodeTemplate, 'allocatable' | 'volumeLimits'>, count: number): Slot {
+    // A CSI driver without a limit has unlimited volumes. A resource that a Node does not list is missing.
+    const free = this.resources.map((name) => (name.startsWith('volumes of ') ? Number.POSITIVE_INFINITY : 0));
+    for (const name in allocatable) free[this.#numberOf(name)] = allocatable[name] ?? 0;
+    for (const driver in volumeLimits) free[this.#numberOf(`volumes of ${driver}`)] = volumeLimits[driver] ?? 0;
+    return { like, kind: this.#kinds.numberOf(like), count, free, pods: new Map(), isOpen: true, isUsed: like.name !== undefined };
+  }
+
+  /** Returns the pool of an existing Node. */
+  poolOf(slot: Slot): Pool | undefined {
+    return this.#pools.get(slot);
+  }
+
+  /** Appends a slot to the pool with the same domains. */
+  addSlot(pools: Pool[], slot: Slot): Pool {
+    const domains = this.#topologyKeys.map((key, place) => this.#domainOf(place, key === CLUSTER ? CLUSTER : slot.like.labels[key]));
+    let pool = pools.find((each) => each.domains.every((domain, place) => domain === domains[place]));
+    if (pool === undefined) {
+      pool = { domains, slots: [] };
+      pools.push(pool);
+    }
+    const before = pool.slots.at(-1)?.chunk;
+    pool.slots.push(slot);
+    if (pools === this.pools) this.#starts.clear();
+    if (slot.like.name === undefined) return pool;
+    slot.chunk = before === undefined || before.isFull ? new Chunk() : before;
+    slot.chunk.add(slot, pool.slots.length);
+    return pool;
+  }
+
+  /** Returns a slot of new Nodes of a template, with the Pods that DaemonSets create on each. */
+  makeNew(template: KnownTemplate, count: number): Slot {
+    const slot = this.makeSlot({ labels: template.labels, taints: template.taints }, template, count);
+    for (const name in template.overhead) {
+      const number = this.#numberOf(name);
+      slot.free[number] = (slot.free[number] ?? 0) - (template.overhead[name] ?? 0);
+    }
+    for (const podClass of template.daemonSets) {
+      const index = this.#places.get(podClass);
+      if (index === undefined) continue;
+      slot.pods.set(index, 1);
+      this.#fillUp(slot, index, 1);
+    }
+    return slot;
+  }
+
+  /** Places Pods on each Node of the slot; a negative number removes them. */
+  place(pool: Pool, slot: Slot, index: number, pods: number): void {
+    const placed = { pool, slot, index, pods, nodes: slot.count };
+    this.#move(placed, pods);
+    this.#log.push(placed);
+  }
+
+  /**
+   * Returns where the search for room begins. All Nodes before that have refused the class, and Pods are only added to
+   * them until `undo`.
+   */
+  startFor(index: number): Start {
+    return this.#starts.get(index) ?? beginning;
+  }
+
+  startLater(index: number, start: Start): void {
+    this.#earlierStarts.push({ at: this.#log.length, index, start: this.startFor(index) });
+    this.#starts.set(index, start);
+  }
+
+  /** Returns a mark to which `undo` can return. */
+  mark(): number {
+    return this.#log.length;
+  }
+
+  undo(mark: number): void {
+    while ((this.#earlierStarts.at(-1)?.at ?? -1) >= mark) {
+      const { index = 0, start = beginning } = this.#earlierStarts.pop() ?? {};
+      this.#starts.set(index, start);
+    }
+    while (this.#log.length > mark) {
+      const placed = this.#log.pop();
+      if (placed !== undefined) this.#move(placed, -placed.pods);
+    }
+  }
+
+  #move({ pool, slot, index, nodes }: Placed, pods: number): void {
+    const after = (slot.pods.get(index) ?? 0) + pods;
+    if (after === 0) slot.pods.delete(index);
+    else slot.pods.set(index, after);
+    this.#take(pool, slot, index, pods, nodes);
+  }
+
+  #take(pool: Pool, slot: Slot, index: number, pods: number, nodes: number): void {
+    const shape = this.shapes[index];
+    if (shape === undefined) return;
+    this.#fillUp(slot, index, pods);
+    for (const counter of shape.countedBy) {
+      if (counter.countsOn?.(slot) === false) continue;
+      const domain = counter.key < 0 ? 0 : (pool.domains[counter.key] ?? -1);
+      if (domain >= 0) counter.add(domain, pods * nodes);
+    }
+  }
+
+  #fillUp({ free, chunk }: Slot, index: number, pods: number): void {
+    chunk?.touch();
+    const { resources = [], amounts = [] } = this.shapes[index] ?? {};
+    for (let place = 0; place < resources.length; place += 1) {
+      const resource = resources[place] ?? 0;
+      free[resource] = (free[resource] ?? 0) - (amounts[place] ?? 0) * pods;
+    }
+  }
+
+  /**
+   * Registers the domains of pools for spread rules, because a zone counts even if none of the Pods runs there.
+   * @returns a function that removes the newly registered domains
+   */
+  knowDomains(pools: readonly Pool[]): () => void {
+    const news: (() => void)[] = [];
+    for (const { domains, slots } of this.#spreads.size === 0 ? [] : pools) {
+      for (const counter of this.#spreads) {
+        const domain = domains[counter.key] ?? -1;
+        if (slots.some((slot) => counter.countsOn?.(slot) !== false) && counter.know(domain)) news.push(() => counter.forget(domain));
+      }
+    }
+    return () => {
+      for (const forget of news) forget();
+    };
+  }
+
+  /** Returns whether a Pod can run on a Node, ignoring free resources and other Pods. */
+  fits(shape: Shape, slot: Slot): boolean {
+    if (shape.isPinned) return this.refuseAlways(shape, slot) === undefined;
+    return (shape.fits[slot.kind] ??= this.refuseAlways(shape, slot) === undefined);
+  }
+
+  refuseAlways({ podClass }: Shape, { like }: Slot): Refusal | undefined {
+    if (podClass.dynamicResources === true) return { code: 'DynamicResources' };
+    return refuseNodeAffinity(podClass, like) ?? refuseTaints(podClass, like.taints) ?? refuseVolumes(podClass, like, this.#input.claims);
+  }
+
+  /**
+   * Returns topology key and name of a domain.
+   * @param key index of the topology key, as in `DomainCounter.key`
+   */
+  nameDomain(key: number, domain: number): { readonly topologyKey: string; readonly domain?: string } {
+    const topologyKey = this.#topologyKeys[key] ?? HOSTNAME;
+    const name = [...(this.#domains[key]?.keys() ?? [])][domain];
+    return { topologyKey, ...(name !== undefined && { domain: name }) };
+  }
+
+  #domainOf(place: number, value: string | undefined): number {
+    const names = this.#domains[place];
+    if (value === undefined || names === undefined) return -1;
+    const known = names.get(value) ?? names.size;
+    names.set(value, known);
+    return known;
+  }
+
+  #numberOf(name: string): number {
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    this.#numbers.set(name, this.resources.length);
+    return this.resources.push(name) - 1;
+  }
+}
+
+/**
+ * Gives Pods that are being deleted, or whose Node is being removed, a separate class at the end of `classes`.
+ * @returns the new class by the original one
+ */
+function separateLeaving(input: AutoscalerInput, onNodes: PlacedPods['onNodes'], classes: PodClass[]): ReadonlyMap<number, number> {
+  const twins = new Map<number, number>();
+  for (const rows of onNodes) {
+    for (const row of rows) {
+      const podClass = isLeaving(row, input) ? classes[row[1]] : undefined;
+      if (podClass !== undefined && !twins.has(row[1])) twins.set(row[1], classes.push(podClass) - 1);
+    }
+  }
+  return twins;
+}
+
+function isLeaving(row: PodRow, { nodes }: AutoscalerInput): boolean {
+  return row[4] !== undefined || nodes[row[2]]?.deleting === true;
+}
+
+export function setOpen(slot: Slot, isOpen: boolean): void {
+  slot.isOpen = isOpen;
+  slot.chunk?.touch();
+}
+
+export function compare(a = '', b = ''): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}

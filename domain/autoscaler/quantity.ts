@@ -1,8 +1,0 @@
-import { parseQuantity } from '../../api/quantity.ts';
-
-/** Converts Kubernetes quantities to numbers. A quantity that cannot be read counts as 0. */
-export function parseResources(quantities: Readonly<Record<string, string | number>> = {}): Record<string, number> {
-  return Object.fromEntries(
-    Object.entries(quantities).map(([resource, quantity]) => [resource, parseQuantity(quantity, resource === 'cpu' ? 1000 : 1) ?? 0]),
-  );
-}

@@ -1,0 +1,144 @@
+import { selectNodeLabels } from '../../../api/node-labels.ts';
+import { readNodeGroup, type GroupAnnotations } from '../../../api/node-group.ts';
+import { defined } from '../../../api/defined.ts';
+import { parseQuantity } from '../../../api/quantity.ts';
+import type { DesiredMachineDeployment, ExtraArgs } from '../../../api/desired-cluster.ts';
+import { operationAt } from '../../commands/autoscale.ts';
+import { countHostsFor } from '../../hosts/choose-hosts.ts';
+import type { HostEntry } from '../../hosts/host.ts';
+import { outdatedWorkers } from '../../rollout/rollout-turn.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import { isStaying } from '../../state/machine.ts';
+import { unfinishedOperations } from '../../state/operations-of.ts';
+import type { Owner } from '../../state/owner.ts';
+import { touchesOwner } from '../../state/scope.ts';
+import type { NodeGroup } from '../input.ts';
+import type { Resources } from '../pod-class.ts';
+
+type ClusterGroups = {
+  readonly nodeGroups: readonly NodeGroup[];
+  /** Messages about annotations that cannot be read. */
+  readonly warnings: readonly string[];
+};
+
+/**
+ * Returns the MachineDeployments that are node groups, with their current state.
+ * @param installation `hosts`: the inventory, if Machines are hosts; `architecture`: that of all Machines, as in the
+ * labels of Nodes
+ */
+export function groupsOfCluster(
+  state: ClusterState,
+  { hosts = [], architecture }: { readonly hosts?: readonly HostEntry[]; readonly architecture?: string } = {},
+): ClusterGroups {
+  const read = state.desired.machineDeployments.map((deployment) => ({
+    deployment,
+    ...readNodeGroup(deployment.metadata?.annotations ?? {}),
+  }));
+  return {
+    nodeGroups: read.flatMap(({ deployment, group }) =>
+      group === undefined ? [] : [{ ...group, ...standingOf(state, deployment, { hosts, ...defined({ architecture }) }) }],
+    ),
+    warnings: read.flatMap(({ deployment, group, problems, notes }) => [
+      ...problems.map(
+        ({ annotation, wrong: { message, expected } }) =>
+          `MachineDeployment/${deployment.name}: annotation ${annotation}: ${message}; ${expected}${group === undefined ? '. Until then it is not scaled' : ''}`,
+      ),
+      ...notes.map((note) => `MachineDeployment/${deployment.name}: ${note}`),
+    ]),
+  };
+}
+
+function standingOf(
+  state: ClusterState,
+  deployment: DesiredMachineDeployment,
+  { hosts, architecture }: { readonly hosts: readonly HostEntry[]; readonly architecture?: string },
+): Omit<NodeGroup, keyof GroupAnnotations> {
+  const owner = { role: 'worker', name: deployment.name } as const;
+  const machines = state.machines.filter((machine) => machine.owner === owner.name && machine.role === owner.role && isStaying(machine));
+  const failure = lastFailure(state, owner);
+  const {
+    infrastructure: { ssh: requirements },
+    failureDomain,
+  } = deployment;
+  // Free hosts, minus those that Machines need that were requested earlier and have no host yet.
+  const spareHosts =
+    requirements === undefined
+      ? undefined
+      : Math.max(
+          0,
+          countHostsFor({ requirements, ...defined({ failureDomain }) }, hosts) - Math.max(0, deployment.replicas - machines.length),
+        );
+  return {
+    namespace: state.desired.namespace,
+    name: deployment.name,
+    target: deployment.replicas,
+    ...(outdatedWorkers(state, deployment).size > 0 && { rollingOut: true as const }),
+    ...defined({ busy: findBusy(state, owner) }),
+    manifest: {
+      labels: labelsOf(deployment, architecture),
+      taints: [...(deployment.nodeRegistration.taints ?? []), ...(deployment.taints ?? []).map(({ propagation: _how, ...taint }) => taint)],
+    },
+    reserved: reservedBy(deployment.nodeRegistration.kubeletExtraArgs),
+    unregistered: machines.filter(({ phase }) => phase !== 'Running').map(({ name, createdAt }) => ({ machine: name, since: createdAt })),
+    ...defined({ spareHosts, failure }),
+  };
+}
+
+/** Returns the labels that the kubelet and Slipway give to each Node of a MachineDeployment. */
+function labelsOf(
+  { nodeRegistration: { kubeletExtraArgs }, machineMetadata, failureDomain }: DesiredMachineDeployment,
+  architecture: string | undefined,
+): Readonly<Record<string, string>> {
+  return {
+    'kubernetes.io/os': 'linux',
+    ...defined({ 'kubernetes.io/arch': architecture, 'topology.kubernetes.io/zone': failureDomain }),
+    ...Object.fromEntries(pairsOf(kubeletExtraArgs['node-labels'], '=')),
+    ...selectNodeLabels(machineMetadata.labels),
+  };
+}
+
+function findBusy(state: ClusterState, owner: Owner): NodeGroup['busy'] {
+  const operation = operationAt(state, owner, 'shrink');
+  if (operation === undefined) return undefined;
+  const { id, actor, phase } = operationAt(state, owner, 'grow') ?? operation;
+  return {
+    message: `operation ${id} of ${actor} ${phase === 'Running' ? 'is still changing it' : `is ${phase}`}`,
+    ...(operationAt(state, owner, 'grow') !== undefined && { holdsGrowth: true }),
+  };
+}
+
+function lastFailure(state: ClusterState, owner: Owner): NodeGroup['failure'] {
+  const blocked = unfinishedOperations(state).findLast(({ phase, scope }) => phase === 'Blocked' && touchesOwner(scope, owner));
+  if (blocked?.evidence === undefined) return undefined;
+  const { evidence, startedAt } = blocked;
+  const machine = state.machines.find(({ name }) => evidence.step?.includes(`/machine/${name}/`) === true)?.name;
+  return {
+    at: state.steps.find(({ id }) => id === evidence.step)?.endedAt ?? startedAt,
+    message: evidence.message,
+    ...(machine !== undefined && { machine }),
+  };
+}
+
+/** Default of the kubelet's hard eviction limit in bytes: it evicts Pods when less memory than this is free. */
+const usualEviction = 100 * 2 ** 20;
+
+/** Returns the resources that a kubelet reserves according to its flags. */
+function reservedBy(flags: ExtraArgs): Resources {
+  const lists = ['kube-reserved', 'system-reserved'].map((flag) => pairsOf(flags[flag], '='));
+  const [[, evicted] = []] = pairsOf(flags['eviction-hard'], '<').filter(([signal]) => signal === 'memory.available');
+  const reserved: Record<string, number> = { memory: parseQuantity(evicted ?? '') ?? usualEviction };
+  for (const [resource, amount] of lists.flat()) {
+    reserved[resource] = (reserved[resource] ?? 0) + (parseQuantity(amount, resource === 'cpu' ? 1000 : 1) ?? 0);
+  }
+  return reserved;
+}
+
+function pairsOf(flag: ExtraArgs[string] | undefined, sign: '=' | '<'): readonly (readonly [string, string])[] {
+  return [flag ?? []]
+    .flat()
+    .flatMap((list) => list.split(','))
+    .flatMap((pair) => {
+      const at = pair.indexOf(sign);
+      return at < 1 ? [] : [[pair.slice(0, at).trim(), pair.slice(at + 1).trim()] as const];
+    });
+}

@@ -1,0 +1,139 @@
+import { defined } from '../../../api/defined.ts';
+import { parseQuantity } from '../../../api/quantity.ts';
+import type { VolumeClaim } from '../input.ts';
+import type { NodeSelectorRequirement, NodeSelectorTerm } from '../pod-class.ts';
+import { ZONE_LABELS } from '../place/predicates/volumes.ts';
+
+type Quantities = Readonly<Record<string, string | number>>;
+
+/** The fields of claims, volumes and StorageClasses, in the API's JSON, on which the placement of Pods depends. */
+export type KubernetesClaim = {
+  readonly metadata: { readonly name: string; readonly namespace: string; readonly deletionTimestamp?: string };
+  readonly spec?: {
+    readonly volumeName?: string;
+    readonly storageClassName?: string;
+    readonly accessModes?: readonly string[];
+    readonly resources?: { readonly requests?: Quantities };
+  };
+};
+export type KubernetesVolume = {
+  readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
+  readonly spec?: {
+    readonly csi?: { readonly driver: string };
+    readonly storageClassName?: string;
+    readonly accessModes?: readonly string[];
+    readonly capacity?: Quantities;
+    readonly claimRef?: object;
+    readonly nodeAffinity?: {
+      readonly required?: {
+        readonly nodeSelectorTerms: readonly {
+          readonly matchExpressions?: readonly NodeSelectorRequirement[];
+          readonly matchFields?: readonly NodeSelectorRequirement[];
+        }[];
+      };
+    };
+  };
+};
+export type KubernetesStorageClass = {
+  readonly metadata: { readonly name: string };
+  readonly provisioner?: string;
+  readonly volumeBindingMode?: string;
+  readonly allowedTopologies?: readonly {
+    readonly matchLabelExpressions?: readonly { readonly key: string; readonly values: readonly string[] }[];
+  }[];
+};
+
+/** Provisioner of StorageClasses whose volumes are created manually. */
+const byHand = 'kubernetes.io/no-provisioner';
+
+/** Returns for each claim where its volume is or can be created. By `NAMESPACE/NAME`. */
+export function readClaims(
+  claims: readonly KubernetesClaim[],
+  volumes: readonly KubernetesVolume[],
+  classes: readonly KubernetesStorageClass[],
+): Readonly<Record<string, VolumeClaim>> {
+  const [volumesByName, classesByName] = [byName(volumes), byName(classes)];
+  const free = Map.groupBy(
+    volumes.filter(({ spec }) => spec?.claimRef === undefined),
+    ({ spec }) => spec?.storageClassName,
+  );
+  return Object.fromEntries(
+    claims.map((claim) => {
+      const { metadata, spec = {} } = claim;
+      const volume = volumesByName.get(spec.volumeName ?? '');
+      const storageClass = classesByName.get(spec.storageClassName ?? '');
+      const isFor = spec.accessModes?.includes('ReadWriteOncePod') === true && { forOnePod: true as const };
+      return [
+        `${metadata.namespace}/${metadata.name}`,
+        {
+          ...(volume === undefined ? readUnbound(claim, storageClass, free.get(spec.storageClassName) ?? []) : readBound(claim, volume)),
+          ...isFor,
+        },
+      ];
+    }),
+  );
+}
+
+function readBound(
+  { metadata: { deletionTimestamp } }: KubernetesClaim,
+  { metadata: { labels = {} }, spec = {} }: KubernetesVolume,
+): VolumeClaim {
+  if (deletionTimestamp !== undefined) return { state: 'Unbound' };
+  // The label of a volume in several zones contains all of them: "a__b".
+  const zones = ZONE_LABELS.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key].split('__')] as const]));
+  return {
+    state: 'Bound',
+    ...defined({ driver: spec.csi?.driver, nodeAffinity: termsOf(spec) }),
+    ...(zones.length > 0 && { zones: Object.fromEntries(zones) }),
+  };
+}
+
+/**
+ * Reads a claim that has no volume.
+ * @param free volumes of its StorageClass that are not claimed
+ */
+function readUnbound(
+  { metadata, spec = {} }: KubernetesClaim,
+  storageClass: KubernetesStorageClass | undefined,
+  free: readonly KubernetesVolume[],
+): VolumeClaim {
+  // If such a claim names a volume, that volume was lost.
+  if (
+    storageClass?.volumeBindingMode !== 'WaitForFirstConsumer' ||
+    spec.volumeName !== undefined ||
+    metadata.deletionTimestamp !== undefined
+  ) {
+    return { state: 'Unbound' };
+  }
+  if (storageClass.provisioner === byHand) return readFree(free.filter((volume) => suits(volume, spec)));
+  const terms = (storageClass.allowedTopologies ?? []).map(({ matchLabelExpressions = [] }): NodeSelectorTerm => ({
+    expressions: matchLabelExpressions.map(({ key, values }) => ({ key, operator: 'In', values })),
+  }));
+  return {
+    state: 'WaitForFirstConsumer',
+    ...defined({ driver: storageClass.provisioner }),
+    ...(terms.length > 0 && { nodeAffinity: terms }),
+  };
+}
+
+/** Reads a claim that can only get an existing volume, so that its Pod must run where such a volume is. */
+function readFree(volumes: readonly KubernetesVolume[]): VolumeClaim {
+  if (volumes.length === 0) return { state: 'Unbound' };
+  const terms = volumes.map(({ spec = {} }) => termsOf(spec));
+  return { state: 'WaitForFirstConsumer', ...(!terms.includes(undefined) && { nodeAffinity: terms.flatMap((each) => each ?? []) }) };
+}
+
+function suits({ spec = {} }: KubernetesVolume, { accessModes = [], resources }: NonNullable<KubernetesClaim['spec']>): boolean {
+  const [offered, wanted] = [spec.capacity, resources?.requests].map((quantities) => parseQuantity(quantities?.['storage'] ?? 0) ?? 0);
+  return (offered ?? 0) >= (wanted ?? 0) && accessModes.every((mode) => spec.accessModes?.includes(mode));
+}
+
+function termsOf({ nodeAffinity }: NonNullable<KubernetesVolume['spec']>): readonly NodeSelectorTerm[] | undefined {
+  return nodeAffinity?.required?.nodeSelectorTerms.map(({ matchExpressions, matchFields }) =>
+    defined({ expressions: matchExpressions, fields: matchFields }),
+  );
+}
+
+function byName<T extends { readonly metadata: { readonly name: string } }>(objects: readonly T[]): ReadonlyMap<string, T> {
+  return new Map(objects.map((object) => [object.metadata.name, object]));
+}
