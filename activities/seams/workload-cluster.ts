@@ -66,7 +66,7 @@ export interface WorkloadCluster {
     options: { readonly since: number; readonly signal: AbortSignal; readonly onProgress: (waitingFor: string) => void },
   ): Promise<void>;
   /**
-   * Applies the labels, annotations and taints of the Machine to its Node as domain/node-update.ts decides, and changes
+   * Applies the labels, annotations and taints of the Machine to its Node as domain/node/node-update.ts decides, and changes
    * nothing else. Returns false if there is no such Node.
    */
   updateNode(access: ApiAccess, node: string, wanted: WantedNode, signal: AbortSignal): Promise<boolean>;

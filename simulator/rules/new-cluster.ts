@@ -1,7 +1,7 @@
 import type { SimulatedCluster } from './state.ts';
 
 /**
- * First of the simulated ports. Slipway never uses this range for real clusters (domain/allocation.ts), so nothing
+ * First of the simulated ports. Slipway never uses this range for real clusters (domain/network/allocation.ts), so nothing
  * answers on these ports.
  */
 const firstPort = 27_000;

@@ -51,7 +51,7 @@ describe('test/fixtures/manifest-fields.yaml has every field of the schemas', ()
     const missing = listSchemaFields(schema).filter(
       (field) =>
         !EVERYWHERE.has(field) &&
-        // secret-sources.test.ts and kubeadm-settings.test.ts test these fields.
+        // secret-sources.test.ts and bad-kubeadm-settings.test.ts test these fields.
         !/\.(contentFrom|passwdFrom)\.secret\.|initConfiguration\.patches/.test(field) &&
         !references.some((reference) => isBelow(field, reference)) &&
         !tried.some((path) => path === field || isBelow(path, field)),
