@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { clusterConditions } from '../../../../domain/status/cluster-conditions.ts';
 import { condition, type Condition } from '../../../../domain/state/conditions.ts';
 import { recheckAfterMs, recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
@@ -62,7 +62,7 @@ test("a pass that changes nothing leaves the state as it is while repairs wait f
     lost: ['w-1', 'w-2'].map((name) => ({ name, state: 'stopped' as const, since: now })),
     quorumLost: { message: 'etcd has lost its majority', since: now },
   };
-  const repairing = correctDrift({ ...atRest, health }, now + 1);
+  const repairing = beginRemediations({ ...atRest, health }, now + 1);
   expect(repairing.operations.filter(({ phase }) => phase === 'Running')).toHaveLength(2);
   const turn = (state: typeof repairing) => recordHoldUps(state, planSteps(state), now + 2);
   const once = turn(repairing);
