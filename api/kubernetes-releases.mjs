@@ -15,6 +15,8 @@
  * @property {string} kubeadmEtcd release of etcd that kubeadm chooses by default
  * @property {string} coredns version that kubeadm deploys, which is also the newest that it can migrate
  * @property {string} pause tag of the image that holds the network of a Pod
+ * @property {string} [containerd] release of containerd in the Machine image; undefined: Debian's 1.6, which lacks the
+ *   image volumes that Kubernetes requires from v1.36
  * @property {string} goDefaults Go's `godebug default` of the official build
  * @property {Dropped} dropped features that only older minor versions have
  */
@@ -98,6 +100,7 @@ export const kubernetesMinors = Object.freeze({
     kubeadmEtcd: 'v3.6.8',
     coredns: 'v1.14.2',
     pause: '3.10.2',
+    containerd: 'v2.3.7',
     goDefaults: 'go1.26',
     dropped: {
       joinPhases: ['control-plane-join/etcd'],
@@ -123,6 +126,7 @@ export const kubernetesMinors = Object.freeze({
     kubeadmEtcd: 'v3.7.0',
     coredns: 'v1.14.6',
     pause: '3.10.2',
+    containerd: 'v2.3.7',
     goDefaults: 'go1.26',
     dropped: {
       kubeadmFeatureGates: ['NodeLocalCRISocket', 'PublicKeysECDSA'],

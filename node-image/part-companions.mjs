@@ -1,6 +1,15 @@
 // @ts-check
 /** Where the programs besides Kubernetes are published, and how to build them. */
-import { coreDnsModule, etcdModules, etcdPackages, flannelModule, machineModules, problemDetectorModule } from './part-modules.mjs';
+import {
+  containerdModule,
+  containerdModules,
+  coreDnsModule,
+  etcdModules,
+  etcdPackages,
+  flannelModule,
+  machineModules,
+  problemDetectorModule,
+} from './part-modules.mjs';
 import { releaseOf, versions } from './versions.mjs';
 
 /** @typedef {import('./versions.mjs').KubernetesRelease} KubernetesRelease */
@@ -65,6 +74,33 @@ export function coreDnsPart(release, platform) {
       main: 'coredns',
       ...(version.startsWith('v1.12.') ? { changes: [withoutRetryOnError] } : {}),
       linkerFlags: slim,
+    },
+  };
+}
+
+/** Programs of containerd that replace Debian's. Debian's ctr stays, because it speaks the same API. */
+export const containerdPrograms = Object.freeze(['containerd', 'containerd-shim-runc-v2']);
+
+/**
+ * @param {string} version
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function containerdPart(version, platform) {
+  const url = `https://github.com/containerd/containerd/releases/download/${version}/containerd-static-${version.slice(1)}-${platform}.tar.gz`;
+  const below = (/** @type {string} */ folder) => Object.fromEntries(containerdPrograms.map((name) => [name, `${folder}/${name}`]));
+  return {
+    name: 'containerd',
+    version,
+    platform,
+    programs: containerdPrograms,
+    released: [{ url, checksumUrl: `${url}.sha256sum`, programs: below('bin') }],
+    build: {
+      set: containerdModules(releaseOf(), version),
+      packages: below(`${containerdModule}/cmd`),
+      // Leaves out snapshotters other than overlayfs, and large libraries for features that Machines do not configure.
+      tags: ['no_devmapper', 'no_zfs', 'no_tracing', 'no_rdt', 'urfave_cli_no_docs'],
+      linkerFlags: [...slim, `-X ${containerdModule}/version.Version=${version}`],
     },
   };
 }

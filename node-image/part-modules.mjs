@@ -15,6 +15,7 @@ import { versions } from './versions.mjs';
 export const kubernetesModule = 'k8s.io/kubernetes';
 export const problemDetectorModule = 'k8s.io/node-problem-detector';
 export const coreDnsModule = 'github.com/coredns/coredns';
+export const containerdModule = 'github.com/containerd/containerd/v2';
 export const flannelModule = 'github.com/flannel-io/flannel';
 
 /** Main package of each etcd program. Each is a Go module of its own. */
@@ -25,8 +26,8 @@ export const etcdPackages = Object.freeze({
 });
 
 /**
- * Returns one set of modules for all programs. CoreDNS, etcd and flannel share most libraries with Kubernetes, and Go
- * only reuses compiled packages if their versions are the same.
+ * Returns one set of modules for all programs. CoreDNS, etcd, containerd and flannel share most libraries with Kubernetes,
+ * and Go only reuses compiled packages if their versions are the same.
  * @param {KubernetesRelease} release
  * @returns {ModuleSet}
  */
@@ -38,6 +39,7 @@ export function machineModules(release) {
       [problemDetectorModule]: versions.nodeProblemDetector,
       [coreDnsModule]: release.coredns,
       [flannelModule]: versions.flannel,
+      ...(release.containerd === undefined ? {} : { [containerdModule]: release.containerd }),
       ...(withEtcd ? versionsOfEtcd(release) : {}),
     },
     libraries: [
@@ -58,6 +60,19 @@ export function machineModules(release) {
  */
 export function etcdModules(release) {
   return sharesLibraries(release) ? machineModules(release) : { modules: versionsOfEtcd(release) };
+}
+
+/**
+ * Returns the modules for containerd. Its own libraries and the CRI have the versions with which it was released. It
+ * shares all other libraries with Kubernetes.
+ * @param {KubernetesRelease} release
+ * @param {string} version of containerd
+ * @returns {ModuleSet}
+ */
+export function containerdModules(release, version) {
+  const { modules, libraries = [], ...shared } = machineModules(release);
+  const own = ['github.com/containerd/', 'k8s.io/cri-'].map((below) => ({ of: containerdModule, below }));
+  return { ...shared, modules: { ...modules, [containerdModule]: version }, libraries: [...own, ...libraries] };
 }
 
 /**

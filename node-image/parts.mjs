@@ -1,6 +1,6 @@
 // @ts-check
 /** The programs that Slipway needs. part-kubernetes.mjs and part-companions.mjs say how each is obtained. */
-import { coreDnsPart, etcdPart, flannelPart, problemDetectorPart, temporalPart } from './part-companions.mjs';
+import { containerdPart, coreDnsPart, etcdPart, flannelPart, problemDetectorPart, temporalPart } from './part-companions.mjs';
 import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
 
 /** @typedef {import('./versions.mjs').KubernetesRelease} KubernetesRelease */
@@ -57,6 +57,7 @@ export function machineParts({ release, arch, probe, pause }) {
     kubernetesPart(release, platform),
     etcdPart(release, platform),
     coreDnsPart(release, platform),
+    ...(release.containerd === undefined ? [] : [containerdPart(release.containerd, platform)]),
     flannelPart(platform),
     problemDetectorPart(platform),
     { name: 'pause', version: pause, platform, programs: ['pause'], released: [], source: 'pause' },

@@ -16,7 +16,7 @@ export const versions = Object.freeze({
   /** Must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
   flannel: 'v0.28.4',
   nodeProblemDetector: 'v1.36.0',
-  /** Provides containerd 1.6 (CRI v1), runc 1.1 and systemd 252, which kubelets up to 1.37 support. */
+  /** Provides runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
   debian: 'bookworm',
   /** Branch of HAProxy that Debian provides and patches. Only used as an image tag. */
   haproxy: '2.6',
@@ -24,10 +24,10 @@ export const versions = Object.freeze({
   probe: '1',
   go: Object.freeze({
     /**
-     * The highest `go` line among the modules built here, which is node-problem-detector's. Older toolchains refuse to
+     * The highest `go` line among the modules built here, which is containerd's. Older toolchains refuse to
      * build it.
      */
-    minimum: '1.26.5',
+    minimum: '1.26.8',
     /** Container image for builds if the host has no suitable Go and Docker can pull images. */
     image: 'golang:1.26-bookworm',
   }),
@@ -41,6 +41,7 @@ export const versions = Object.freeze({
  * @property {boolean} etcdImageTagIsDefault true if kubeadm uses this tag by default
  * @property {string} coredns
  * @property {string} pause
+ * @property {string} [containerd] release of containerd; undefined: Debian's
  * @property {string} goDefaults `godebug default` of the official build
  */
 
@@ -70,9 +71,18 @@ export function releaseOf(kubernetes = versions.kubernetes) {
         `known minors are ${supportedMinors().join(', ')} (api/kubernetes-releases.mjs)`,
     );
   }
-  const { etcd, kubeadmEtcd, coredns, pause, goDefaults } = found;
+  const { etcd, kubeadmEtcd, coredns, pause, containerd, goDefaults } = found;
   const etcdImageTag = `${etcd.slice(1)}-0`;
-  return Object.freeze({ kubernetes, etcd, etcdImageTag, etcdImageTagIsDefault: etcd === kubeadmEtcd, coredns, pause, goDefaults });
+  return Object.freeze({
+    kubernetes,
+    etcd,
+    etcdImageTag,
+    etcdImageTagIsDefault: etcd === kubeadmEtcd,
+    coredns,
+    pause,
+    goDefaults,
+    ...(containerd === undefined ? {} : { containerd }),
+  });
 }
 
 /**

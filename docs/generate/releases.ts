@@ -12,11 +12,11 @@ export function printReleases(): string {
     'Made from `api/kubernetes-releases.mjs` by `npm run docs`. Other patch releases of these minor versions can be built',
     'as well: `slipway setup --kubernetes-version vX.Y.Z`.',
     '',
-    '| minor | release | supported until | etcd | CoreDNS | pause |',
-    '|---|---|---|---|---|---|',
+    '| minor | release | supported until | etcd | CoreDNS | pause | containerd |',
+    '|---|---|---|---|---|---|---|',
     ...rows.map(
-      ([minor, { release, endOfSupport, etcd, coredns, pause }]) =>
-        `| ${minor} | ${release} | ${endOfSupport} | ${etcd} | ${coredns} | ${pause} |`,
+      ([minor, { release, endOfSupport, etcd, coredns, pause, containerd = "Debian's" }]) =>
+        `| ${minor} | ${release} | ${endOfSupport} | ${etcd} | ${coredns} | ${pause} | ${containerd} |`,
     ),
     '',
     '## Dropped',

@@ -17,6 +17,7 @@ export const costs = Object.freeze({
   'kubernetes/build': { cpu: 540, alone: 20 },
   'etcd/build': { cpu: 70, alone: 5 },
   'coredns/build': { cpu: 35, alone: 10 },
+  'containerd/build': { cpu: 45, alone: 5 },
   'flannel/build': { cpu: 10, alone: 5 },
   'node-problem-detector/build': { cpu: 100, alone: 5 },
   'temporal/build': { cpu: 380, alone: 20 },

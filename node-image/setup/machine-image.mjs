@@ -4,6 +4,7 @@ import { copyFile, cp, link, mkdir, mkdtemp, readFile, rm, writeFile } from 'nod
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { imageConfig, imageRecipes } from '../image-recipes.mjs';
+import { containerdPrograms } from '../part-companions.mjs';
 import { cacheDir } from '../tool-paths.mjs';
 import { nodeImage, versions } from '../versions.mjs';
 import { baseContent, makeBaseImage } from './base-image.mjs';
@@ -15,11 +16,17 @@ import { programPath } from './part-sources.mjs';
 /** @typedef {import('../versions.mjs').KubernetesRelease} KubernetesRelease */
 
 const sources = fileURLToPath(new URL('..', import.meta.url));
-const machinePrograms = {
+
+/**
+ * Returns the programs for a Machine's /usr/bin, by part.
+ * @param {KubernetesRelease} release
+ */
+const machinePrograms = ({ containerd }) => ({
   kubernetes: ['kubeadm', 'kubelet', 'kubectl'],
   etcd: ['etcdctl', 'etcdutl'],
   'node-problem-detector': ['node-problem-detector'],
-};
+  ...(containerd === undefined ? {} : { containerd: containerdPrograms }),
+});
 
 /**
  * Returns the content label of an up-to-date image for this release.
@@ -34,7 +41,7 @@ export async function machineContent(release, arch) {
     values: {
       release,
       images,
-      machinePrograms,
+      machinePrograms: machinePrograms(release),
       base: await baseContent(),
       detector: versions.nodeProblemDetector,
     },
@@ -99,7 +106,7 @@ async function stage({ folder, release, arch, parts }) {
   await copyFile(join(sources, 'install-machine.sh'), join(folder, 'install-machine.sh'));
   const config = join(folder, 'rootfs/etc/containerd/config.toml');
   await writeFile(config, (await readFile(config, 'utf8')).replace('@PAUSE@', release.pause));
-  for (const [part, programs] of Object.entries(machinePrograms)) {
+  for (const [part, programs] of Object.entries(machinePrograms(release))) {
     for (const program of programs) await place(part, program, join(folder, 'bin', program));
   }
   for (const [index, image] of imageRecipes(release).entries()) {
