@@ -1,17 +1,20 @@
 import type { RemediationAction } from '../../api/remediation.ts';
+import { keepMachine } from '../progress/take-back.ts';
 import { replacementsBefore } from '../remediation/attempts.ts';
 import { decideRemediate, type RemediateRequest } from '../remediation/decide-remediate.ts';
 import { decideLateStart, decideRemediation, isRemediable, mayRemediate } from '../remediation/decide-remediation.ts';
 import { endRemediation, replaceRemediation } from '../remediation/end-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
 import { machinesToRemediate, type SeenSignal } from '../remediation/signals.ts';
+import { isWellAgain } from '../remediation/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { automatic, isOpen } from '../state/operation.ts';
 import { findDesired, ownerOf, type Owner } from '../state/owner.ts';
-import { remediationOf, remediationsUnderWay, type Asked, type Remediation } from '../state/remediation.ts';
+import { isStepRunning } from '../state/plan-parts.ts';
+import { lastAction, phaseDuring, remediationOf, remediationsUnderWay, type Asked, type Remediation } from '../state/remediation.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';
 import { markToGo, replace } from './replace.ts';
@@ -37,7 +40,7 @@ function replaceLate(state: ClusterState, late: SeenSignal, now: number): Cluste
 function remediateUnhealthy(state: ClusterState, machine: Machine, now: number): ClusterState {
   const underWay = remediationOf(state, machine.name);
   // The running repair step reports its result itself.
-  if (underWay !== undefined && underWay.tried.some(({ endedAt }) => endedAt === undefined)) return state;
+  if (underWay !== undefined && underWay.phase !== 'Waiting') return state;
   const decision = decideRemediation(state, machine, now);
   switch (decision.action) {
     case 'none':
@@ -76,7 +79,12 @@ function startAction(
   const underWay = remediationOf(state, name);
   if (underWay !== undefined) {
     const { waitsFor: _before, ...rest } = underWay;
-    const next = replaceRemediation(state, underWay, { ...rest, ...byPerson(actor), tried: [...rest.tried, tried] });
+    const next = replaceRemediation(state, underWay, {
+      ...rest,
+      ...byPerson(actor),
+      phase: phaseDuring(rung),
+      tried: [...rest.tried, tried],
+    });
     return rung === 'restart' ? next : markToGo(next, name, { actor, at: now, reason, ...setAside(rung) });
   }
   const begun =
@@ -87,6 +95,7 @@ function startAction(
   const remediation: Remediation = {
     machine: name,
     owner: ownerOf(machine),
+    phase: phaseDuring(rung),
     operation: currentOperation({ operations: begun.operations.slice(-1) })?.id ?? '',
     signal: signal.signal,
     message: signal.message,
@@ -150,9 +159,15 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
   return underWay.reduce((before, remediation) => {
     const machine = before.machines.find(({ name }) => name === remediation.machine);
     if (machine === undefined) return endReplacement(before, remediation, now);
-    const isWaiting = remediation.tried.at(-1)?.endedAt !== undefined;
+    if (remediation.phase === 'Replacing') {
+      // A person has aborted the operation, which took the removal back.
+      if (isStaying(machine)) return endRemediation(before, remediation, { outcome: 'CalledOff', now });
+      // A running removal has to stop first: see stepsToStop.
+      const stays = isWellAgain(before, machine.name) && !isStepRunning(before, machine, ['RemoveMachine']);
+      return stays ? keepMachine(before, machine.name, now) : before;
+    }
     const isReady = before.health?.unseen === undefined && !isSeenNotReady(before.health, machine.name);
-    return isWaiting && isReady && !signalled.has(machine.name)
+    return remediation.phase === 'Waiting' && isReady && !signalled.has(machine.name)
       ? endRemediation(before, remediation, { outcome: 'Recovered', now })
       : before;
   }, state);
@@ -163,16 +178,16 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
  * as under way, so that a second control plane is not replaced before the first replacement votes.
  */
 function endReplacement(state: ClusterState, remediation: Remediation, now: number): ClusterState {
-  const { owner, tried } = remediation;
-  const rung = tried.at(-1)?.rung;
-  if (rung === 'restart' || rung === undefined) return endRemediation(state, remediation, { outcome: 'CalledOff', now });
+  const { owner, phase } = remediation;
+  if (phase !== 'Replacing') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
   const isOwn = (other: Owner): boolean => other.role === owner.role && other.name === owner.name;
   const ready = state.machines.filter((machine) => isOwn(ownerOf(machine)) && isStaying(machine) && machine.phase === 'Running').length;
   const missing = (findDesired(state.desired, owner)?.replicas ?? 0) - ready;
   const waiting = remediationsUnderWay(state).filter(
     (each) => isOwn(each.owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
-  if (waiting > missing) return endRemediation(state, remediation, { outcome: rung === 'breakfix' ? 'SetAside' : 'Replaced', now });
+  const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : 'Replaced';
+  if (waiting > missing) return endRemediation(state, remediation, { outcome, now });
   // Without an open operation on the owner nothing creates the replacement, because a person has stopped it.
   const isMade = state.operations.some((operation) => isOpen(operation) && touchesOwner(operation.scope, owner));
   return isMade ? state : endRemediation(state, remediation, { outcome: 'CalledOff', now });

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { isRepairable } from '../plan/repairs.ts';
+import { confirmReplacement } from '../remediation/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine, MachineDeletion } from '../state/machine.ts';
@@ -29,7 +30,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   // Only an open operation can be followed. A cancelled one will not remove the Machine.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is on its way out already`;
-    return accept(state, 'attached', { reasons: [message], message });
+    return accept(confirmReplacement(state, name, actor), 'attached', { reasons: [message], message });
   }
   const isBeside = operation?.phase === 'Blocked' && isRepairable(state, operation, machine);
   const conflict = isBeside ? undefined : mayChange(state, [owner]);

@@ -1,4 +1,4 @@
-import type { HealthReport } from '../state/control-plane-health.ts';
+import { nodeRegistered, wellAgain, type HealthReport } from '../state/control-plane-health.ts';
 
 /**
  * If more than this share of the installation's clusters are unhealthy at once, and more than three, the cause is
@@ -20,5 +20,5 @@ export function findCommonCause(of: HealthReport, reports: readonly HealthReport
 }
 
 function isSick({ lost, nodes = [] }: HealthReport): boolean {
-  return lost.length > 0 || nodes.length > 0;
+  return lost.length > 0 || nodes.some(({ signal }) => signal !== nodeRegistered && signal !== wellAgain);
 }

@@ -8,7 +8,14 @@ import type { CertificateEnd } from '../state/expiring.ts';
 import { unlessEmpty } from './confirm-health.ts';
 import { mergeDrift, type SeenPart } from './find-drift.ts';
 import { judgeNodes, type WatchedNode } from './judge-nodes.ts';
-import { isApiSilent, kubeletsReport, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
+import {
+  isApiSilent,
+  kubeletsReport,
+  wellAgain,
+  type HealthReport,
+  type LostMachine,
+  type NodeSignal,
+} from '../state/control-plane-health.ts';
 
 /** Facts that the watch has read about one cluster. It asks etcd only if the API server did not answer. */
 export type WatchedFacts = {
@@ -59,7 +66,7 @@ export function judgeControlPlane(
     facts.backends === undefined
       ? (before.nodes ?? []).filter(({ signal }) => signal === apiServerDown)
       : judgeApiServers(running, facts.backends);
-  const nodes = [...ofNodes, ...ofApiServers];
+  const nodes = [...ofNodes.filter(({ machine, signal }) => signal !== wellAgain || isUp(machine, facts)), ...ofApiServers];
   const unseen = facts.nodes === undefined ? before.unseen : whyUnseen(facts.nodes);
   const returning = facts.nodes === undefined ? before.returning : unlessEmpty(findReturning(running, facts.nodes));
   return {
@@ -67,6 +74,12 @@ export function judgeControlPlane(
     lost,
     ...defined({ quorumLost, expiring: unlessEmpty(expiring), drift: unlessEmpty(drift), nodes: unlessEmpty(nodes), unseen, returning }),
   };
+}
+
+/** True if a Machine runs, and its API server is not down. Its Node alone cannot tell, because it stays Ready for 50 s. */
+function isUp(machine: string, { infrastructure, backends }: WatchedFacts): boolean {
+  const runs = infrastructure.known && infrastructure.value.some(({ name, state }) => name === machine && state === 'running');
+  return runs && !(backends?.known === true && backends.value.some(({ name, state }) => name === machine && state === 'down'));
 }
 
 /**

@@ -1,9 +1,10 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { NamedNode } from '../node/node-drift.ts';
 import { rulesOf } from '../remediation/rules.ts';
-import type { NodeSignal } from '../state/control-plane-health.ts';
+import { nodeRegistered, wellAgain, type NodeSignal } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import type { NodeCondition, Observed } from '../state/observation.ts';
+import { automatic } from '../state/operation.ts';
 import { ownerOf } from '../state/owner.ts';
 
 export type WatchedNode = NamedNode & { readonly conditions: readonly NodeCondition[] };
@@ -22,45 +23,43 @@ export function judgeNodes(
 ): readonly NodeSignal[] {
   if (!nodes.known) return [];
   const byName = new Map(nodes.value.map((node) => [node.name, node]));
-  return machines
-    .filter((machine) => isStaying(machine) && isJudged(machine, desired))
-    .flatMap((machine) => {
-      const { name, phase } = machine;
-      const rules = rulesOf(desired, ownerOf(machine));
-      const isAskedFor = ({ signal }: Omit<NodeSignal, 'machine'>): boolean =>
-        (rules.get(signal)?.rung ?? 'ignore') !== 'ignore' || rules.get(signal)?.taint !== undefined;
-      const isTold = (seen: Omit<NodeSignal, 'machine'>): boolean =>
-        isAskedFor(seen) || (seen.signal.startsWith('Ready=') && (seen.signal !== nodeReady || phase === 'Joined'));
-      const node = byName.get(name);
-      if (node !== undefined) {
-        return node.conditions
-          .map((condition) => signalOf(name, condition))
-          .filter(isTold)
-          .map((seen) => ({ machine: name, ...seen }));
-      }
-      const gone = { signal: 'NodeGone', message: `somebody has deleted the Node of Machine ${name}` };
-      return phase === 'Running' && isAskedFor(gone) ? [{ machine: name, ...gone }] : [];
-    });
+  return machines.flatMap((machine) =>
+    judgeNode(machine, byName.get(machine.name), desired).map((seen) => ({ machine: machine.name, ...seen })),
+  );
 }
 
-/**
- * Signal of a healthy Node on a Machine that is still joining. It ends nodeStartupTimeout, which applies only until the
- * Node exists.
- */
+type Seen = Omit<NodeSignal, 'machine'>;
+
+function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: DesiredCluster): readonly Seen[] {
+  const { name, phase, deletion } = machine;
+  const rules = rulesOf(desired, ownerOf(machine));
+  const isActedOn = ({ signal }: Seen): boolean => (rules.get(signal)?.rung ?? 'ignore') !== 'ignore';
+  const isAskedFor = (seen: Seen): boolean => isActedOn(seen) || rules.get(seen.signal)?.taint !== undefined;
+  if (node === undefined) {
+    const gone = { signal: 'NodeGone', message: `somebody has deleted the Node of Machine ${name}` };
+    return phase === 'Running' && isStaying(machine) && isAskedFor(gone) ? [gone] : [];
+  }
+  const all = node.conditions.map((condition) => signalOf(name, condition));
+  if (!isStaying(machine)) {
+    const isWell = deletion?.actor === automatic && all.some(({ signal }) => signal === nodeReady) && !all.some(isActedOn);
+    return isWell ? [{ signal: wellAgain, message: `Node ${name} is Ready` }] : [];
+  }
+  const faults = all.filter((seen) => isAskedFor(seen) || (seen.signal.startsWith('Ready=') && seen.signal !== nodeReady));
+  if (phase === 'Running') return faults;
+  // The step that joins a Machine waits for its Node, so only a MachineHealthCheck judges that Node.
+  if (!isChecked(machine, desired)) return [];
+  return phase === 'Joined' && faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
+}
+
 const nodeReady = 'Ready=True';
 
-/**
- * True if the Machine's Node is judged. While a Machine is joining, its step waits for the Node, so the Node is judged
- * only if a MachineHealthCheck selects the Machine.
- */
-function isJudged(machine: Machine, { remediation }: DesiredCluster): boolean {
-  if (machine.phase !== 'Joined') return machine.phase === 'Running';
+function isChecked(machine: Machine, { remediation }: DesiredCluster): boolean {
   return (remediation?.healthChecks ?? []).some(({ owners }) =>
     owners.some(({ role, name }) => role === machine.role && name === machine.owner),
   );
 }
 
-function signalOf(node: string, { type, status, reason, message }: NodeCondition): Omit<NodeSignal, 'machine'> {
+function signalOf(node: string, { type, status, reason, message }: NodeCondition): Seen {
   const why = [reason, message].filter((part) => part !== '').join(': ');
   return {
     signal: `${type}=${status}`,

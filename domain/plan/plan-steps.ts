@@ -7,6 +7,7 @@ import { finished, recheckEveryMs, toStepPlan, waitForRunning, type StepPlan } f
 import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
+import { planUncordons } from '../progress/take-back.ts';
 import { planLife } from './lifecycle.ts';
 import { planRepairs } from './repairs.ts';
 import { isStaying } from '../state/machine.ts';
@@ -95,10 +96,13 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
  */
 function planWhileBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   const repairs = planRepairs(state, operation, facts);
-  const restarts = planRestarts(state, operation);
-  if (repairs === undefined && restarts.start.length > 0) return toStepPlan(state, operation, { start: restarts.start });
+  const uncordons = planUncordons(state).filter(
+    ({ kind, machine }) => !state.steps.some((step) => step.kind === kind && step.machine === machine && step.state === 'Blocked'),
+  );
+  const start = [...planRestarts(state, operation).start, ...(state.paused === undefined ? uncordons : [])];
+  if (repairs === undefined && start.length > 0) return toStepPlan(state, operation, { start });
   if (repairs === undefined) return { action: 'wait', start: [], waiting: [], reasons: ['blocked until a person decides'] };
-  return toStepPlan(state, operation, { start: [...restarts.start, ...repairs.start], waiting: repairs.waiting, lanes: [repairs] });
+  return toStepPlan(state, operation, { start: [...start, ...repairs.start], waiting: repairs.waiting, lanes: [repairs] });
 }
 
 /** Starts nothing while the cluster is paused. Running steps continue to their end. */
@@ -163,9 +167,9 @@ function planReplacement(state: ClusterState, operation: Operation): StepPlan | 
  */
 function isRestartOver(state: ClusterState, operation: Operation): boolean {
   const { id, scope = [] } = operation;
-  const isRecovered = (state.remediations ?? []).some((each) => each.operation === id && each.outcome === 'Recovered');
-  if (!isRecovered || runningStepsOf(state, operation).length > 0) return false;
-  return unfinishedOperations(state).some((other) => other.id !== id && scope.some((part) => touchesOwner(other.scope, part)));
+  const recovered = new Set((state.remediations ?? []).flatMap((each) => (each.phase === 'Recovered' ? each.operation : [])));
+  if (!recovered.has(id) || runningStepsOf(state, operation).length > 0) return false;
+  return unfinishedOperations(state).some((other) => !recovered.has(other.id) && scope.some((part) => touchesOwner(other.scope, part)));
 }
 
 function waitForAnother(

@@ -10,7 +10,7 @@ import { recordRestart } from '../remediation/record-restart.ts';
 import type { Step, StepReport } from '../state/step.ts';
 import { isOfBefore } from './steps-to-stop.ts';
 import { passingErrors } from './outlast-failure.ts';
-import { forgetIfTooFar, takeBack } from './take-back.ts';
+import { forgetIfTooFar, keepMachine, takeBack } from './take-back.ts';
 import { blockOperation, bump, withOperation } from '../state/update-state.ts';
 
 /** Applies a step's report to the state. Reports of an earlier generation or of a finished step change nothing. */
@@ -21,6 +21,10 @@ export function applyReport(state: ClusterState, report: StepReport, now: number
   if (step.kind === 'RestartMachine') return recordRestart(endStep(state, step, report, now), step, outcome, now);
   const machines = report.joined === true ? advanceMachine(state.machines, { name: step.machine, phase: 'Joined', now }) : state.machines;
   switch (outcome.kind) {
+    case 'provisioning':
+      return bump({ ...state, steps: replaceStep(state.steps, { ...step, provisioning: true }) });
+    case 'provisioned':
+      return bump({ ...state, steps: replaceStep(state.steps, { ...step, provisioning: false, provisionedAt: now }) });
     case 'joined':
       return bump(
         recordServing(
@@ -71,8 +75,8 @@ export function applyReport(state: ClusterState, report: StepReport, now: number
           : blockOperation(ended, operation.id, outcome.evidence),
       );
     }
-    case 'cancelled':
-      return bump({
+    case 'cancelled': {
+      const ended = bump({
         ...state,
         // A postponed removal returns its Machine to service until it is planned again. It may be the only one that
         // serves.
@@ -80,6 +84,8 @@ export function applyReport(state: ClusterState, report: StepReport, now: number
           outcome.reasons === undefined ? forgetIfTooFar(machines, step, report) : takeBack(machines, { names: [step.machine], now }),
         steps: replaceStep(state.steps, { ...step, state: 'Cancelled', endedAt: now, ...factsOf(report), ...putOff(outcome.reasons) }),
       });
+      return outcome.recovered === true ? keepMachine(ended, step.machine ?? '', now) : ended;
+    }
   }
 }
 

@@ -2,6 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { isGivenUp } from '../remediation/late-starts.ts';
+import { isWellAgain } from '../remediation/well-again.ts';
 import type { Step, StepKind } from '../state/step.ts';
 
 /**
@@ -12,11 +13,15 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
   return unfinishedOperations(state).flatMap((operation) => {
     const running = runningStepsOf(state, operation).filter(({ kind }) => kind !== 'DeleteCluster');
     if (operation.phase === 'Cancelling' || operation.phase === 'Undoing') return running;
-    if (operation.phase !== 'Running') return [];
+    if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step));
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
-    return running.filter((step) => isOfBefore(state, step) || isInVain(state, step));
+    return running.filter((step) => isOfBefore(state, step) || isInVain(state, step) || removesRecovered(state, step));
   });
+}
+
+function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): boolean {
+  return kind === 'RemoveMachine' && isWellAgain(state, machine);
 }
 
 const toBecomeNode: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'PrepareControlPlane', 'JoinControlPlane'];

@@ -1,16 +1,19 @@
+import { recordRecovered } from '../remediation/end-remediation.ts';
+import { revocableReplacement } from '../remediation/well-again.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, type Machine } from '../state/machine.ts';
-import type { Operation } from '../state/operation.ts';
+import { automatic, type Operation } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
 import type { Step, StepReport } from '../state/step.ts';
+import { withOperation } from '../state/update-state.ts';
 
 /**
  * Phases of a removal after which the Machine is still complete. The next phase removes the backend of a control plane,
  * or the container of a worker. Evicted Pods run elsewhere by then, as after any drain.
  */
-const harmless: readonly string[] = ['cordon', 'drain', 'volumes detached', 'preflight'];
+const harmless: readonly string[] = ['still not Ready', 'cordon', 'drain', 'volumes detached', 'preflight'];
 
 /**
  * Records the phase that the Machine returns to if its removal is taken back. A removal that is started again keeps the
@@ -75,6 +78,29 @@ export function takeBack(
       ? machine
       : { ...rest, phase: returnsTo, phaseSince: now, takenBack: true as const };
   });
+}
+
+/**
+ * Ends the replacement of a Machine that has recovered. Its operation continues even if it was Blocked: it uncordons the
+ * Node, and removes a new Machine that is one too many now.
+ */
+export function keepMachine(state: ClusterState, name: string, now: number): ClusterState {
+  const remediation = revocableReplacement(state, name);
+  if (remediation === undefined) return state;
+  const { owner, tried } = remediation;
+  const decidedAt = tried.at(-1)?.at ?? now;
+  const machines = takeBack(state.machines, { names: [name], now }).map((machine): Machine => {
+    const { deletion: _decided, ...staying } = machine;
+    if (machine.name === name) return staying;
+    const isNew = machine.role === owner.role && machine.owner === owner.name && machine.createdAt >= decidedAt;
+    return isNew ? { ...machine, madeInVain: true } : machine;
+  });
+  const kept = recordRecovered({ ...state, machines }, remediation, now);
+  const blocked = kept.operations.find(({ id, phase }) => id === remediation.operation && phase === 'Blocked');
+  const decision = { at: now, actor: automatic, how: 'retry', reason: `Machine ${name} is well again, and stays` } as const;
+  if (blocked === undefined) return kept;
+  const { evidence: _outdated, decisions = [], ...operation } = blocked;
+  return withOperation(kept, { ...operation, phase: 'Running', decisions: [...decisions, decision] });
 }
 
 /**

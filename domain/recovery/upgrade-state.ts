@@ -5,6 +5,7 @@ import { isUnfinished, type Operation } from '../state/operation.ts';
 import type { AgreedStep, PlanOrder } from '../state/plan-order-lanes.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { RolloutPause, RolloutControl } from '../state/rollout-control.ts';
+import { lastAction, phaseDuring, type Remediation, type RemediationOutcome } from '../state/remediation.ts';
 import type { Standing } from '../state/standing.ts';
 import { isStepKind } from '../state/step.ts';
 
@@ -51,7 +52,21 @@ function upgradeHealth(state: ClusterState): ClusterState {
 }
 
 /** Converts the part of the state that the store keeps with the Machines. */
-export function upgradeStanding<Kept extends Pick<Standing, 'rollouts'>>(standing: Kept, desired: DesiredCluster): Kept {
+export function upgradeStanding<Kept extends Pick<Standing, 'rollouts' | 'remediations'>>(standing: Kept, desired: DesiredCluster): Kept {
+  const stored: readonly StoredRemediation[] = standing.remediations ?? [];
+  const hasPhases = stored.every(({ phase }) => phase !== undefined);
+  return upgradePauses(hasPhases ? standing : { ...standing, remediations: stored.map(withPhase) }, desired);
+}
+
+/** A remediation as older versions stored it: without a phase, and with an outcome once it had ended. */
+type StoredRemediation = Omit<Remediation, 'phase'> & Partial<Pick<Remediation, 'phase'>> & { readonly outcome?: RemediationOutcome };
+
+function withPhase({ outcome, ...stored }: StoredRemediation): Remediation {
+  const underWay = stored.tried.at(-1)?.endedAt === undefined ? phaseDuring(lastAction(stored)) : 'Waiting';
+  return { phase: outcome ?? underWay, ...stored };
+}
+
+function upgradePauses<Kept extends Pick<Standing, 'rollouts'>>(standing: Kept, desired: DesiredCluster): Kept {
   const { rollouts } = standing;
   const paused: readonly StoredPause[] = rollouts?.paused ?? [];
   if (rollouts === undefined || paused.every(({ role }) => role !== undefined)) return standing;

@@ -30,5 +30,6 @@ function replacementsOf(
 ): readonly (Pick<Remediation, 'attempt'> & { readonly at: number })[] {
   return remediations
     .filter((remediation) => remediation.owner.role === owner.role && remediation.owner.name === owner.name)
+    .filter(({ phase }) => phase !== 'Recovered')
     .flatMap(({ tried, attempt }) => tried.filter(({ rung }) => rung !== 'restart').map(({ at }) => ({ at, attempt })));
 }

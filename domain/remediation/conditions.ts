@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { Machine } from '../state/machine.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
-import { runningAttempt, remediationOf } from '../state/remediation.ts';
+import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
 import { isUnconfirmed } from './current-alerts.ts';
 import { signalsOf } from './signals.ts';
@@ -32,11 +32,8 @@ function unconfirmedAlerts(state: ClusterState, { name }: Machine): readonly Con
 }
 
 function describeNext(state: ClusterState, machine: Machine, now: number): { readonly reason: string; readonly message: string } {
-  const underWay = remediationOf(state, machine.name);
-  const rung = underWay === undefined ? undefined : runningAttempt(underWay);
-  if (underWay !== undefined && rung !== undefined) {
-    return { reason: 'InProgress', message: `${rung.rung}, operation ${underWay.operation}` };
-  }
+  const running = runningRemediation(state, machine.name);
+  if (running !== undefined) return { reason: 'InProgress', message: `${lastAction(running)}, operation ${running.operation}` };
   if (!mayRemediate(state)) {
     return {
       reason: 'Waiting',

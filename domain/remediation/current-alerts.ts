@@ -30,7 +30,7 @@ export function currentAlerts(
     const { rung = 'ignore' } = rulesOf(desired, ownerOf(machine)).get(signal) ?? {};
     if (rung === 'ignore') return false;
     const wasRepaired = remediations.some(
-      (each) => each.machine === name && each.outcome === 'Recovered' && (each.endedAt ?? 0) + lagMs >= since,
+      (each) => each.machine === name && each.phase === 'Recovered' && (each.endedAt ?? 0) + lagMs >= since,
     );
     return !wasRepaired || rung !== 'restart';
   });

@@ -2,7 +2,7 @@ import type { RemediationAction } from '../../api/remediation.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import { runningAttempt, remediationOf } from '../state/remediation.ts';
+import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
 import { signalsOf, type SeenSignal } from './signals.ts';
 
@@ -44,9 +44,8 @@ export function decideRemediate(state: ClusterState, { machine: name, rung }: Re
       ],
     };
   }
-  const underWay = remediationOf(state, name);
-  const current = underWay === undefined ? undefined : runningAttempt(underWay);
-  if (current !== undefined) return { action: 'attach', reasons: [`Machine ${name} is being repaired: ${current.rung}`] };
+  const current = runningRemediation(state, name);
+  if (current !== undefined) return { action: 'attach', reasons: [`Machine ${name} is being repaired: ${lastAction(current)}`] };
   const signal = signalsOf(state).find((seen) => seen.machine === name) ?? {
     machine: name,
     signal: 'Requested',

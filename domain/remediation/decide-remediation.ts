@@ -1,3 +1,4 @@
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
 import { isHeldBack } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -5,7 +6,7 @@ import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf } from '../state/owner.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { runningAttempt, remediationOf, type Remediation } from '../state/remediation.ts';
+import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
 import { isOfNode, rulesOf } from './rules.ts';
@@ -47,7 +48,7 @@ export function decideRemediation(
     const rule = signal.machine === machine.name ? rules.get(signal.signal) : undefined;
     if (rule === undefined || rule.rung === 'ignore') return [];
     const due = { signal, rung: rule.rung, dueAt: signal.since + rule.afterSeconds * 1000 };
-    return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart) : due];
+    return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
   });
   if (found.length === 0) return { action: 'none', reasons: ['nothing tells that it is not well'] };
   const held = findOwnHold(state, machine);
@@ -84,11 +85,13 @@ type Restart = Remediation['tried'][number];
 
 /**
  * After a recent restart, changes the repair method to a replacement. If the signal comes from the Node, the
- * replacement waits until the signal has lasted long enough.
+ * replacement waits until the signal has lasted long enough. A server always gets the time to boot, because its owner may
+ * have restarted it.
  */
-function afterRestart(due: Due, restart: Restart): Due {
+function afterRestart(due: Due, restart: Restart, { infrastructure }: Machine): Due {
   const mayReturn = restart.notHelped === undefined && isOfNode(due.signal.signal);
-  return { ...due, rung: 'reprovision', restart, dueAt: mayReturn ? Math.max(due.dueAt, due.signal.since + surelyMs) : due.dueAt };
+  const { bootMs: patienceMs = mayReturn ? surelyMs : 0 } = abilitiesOf(infrastructure);
+  return { ...due, rung: 'reprovision', restart, dueAt: Math.max(due.dueAt, due.signal.since + patienceMs) };
 }
 
 /** Decides whether to replace a Machine whose Node has not appeared within nodeStartupTimeout. */
@@ -176,8 +179,7 @@ const wholeCluster: readonly string[] = ['create', 'adopt', 'recover', 'delete']
 export function needsPerson(state: ClusterState, name: string, now: number): boolean {
   if (state.paused !== undefined) return true;
   const machine = state.machines.find((each) => each.name === name);
-  const underWay = remediationOf(state, name);
-  if (machine === undefined || (underWay !== undefined && runningAttempt(underWay) !== undefined)) return false;
+  if (machine === undefined || runningRemediation(state, name) !== undefined) return false;
   const decision = decideRemediation(state, machine, now);
   return decision.action === 'wait' && decision.person === true;
 }

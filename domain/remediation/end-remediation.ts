@@ -1,5 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isUnderWay, type Remediation } from '../state/remediation.ts';
+import { withHealth } from '../state/forget-health.ts';
+import { isUnderWay, type Remediation, type RemediationOutcome } from '../state/remediation.ts';
 import { bump } from '../state/update-state.ts';
 
 /**
@@ -11,11 +12,11 @@ const keptEnded = 50;
 export function endRemediation(
   state: ClusterState,
   remediation: Remediation,
-  { outcome, now }: { readonly outcome: NonNullable<Remediation['outcome']>; readonly now: number },
+  { outcome, now }: { readonly outcome: RemediationOutcome; readonly now: number },
 ): ClusterState {
   const { waitsFor: _before, ...rest } = remediation;
   const tried = rest.tried.map((rung) => ({ endedAt: now, ...rung }));
-  return forgetOldest(replaceRemediation(state, remediation, { ...rest, tried, endedAt: now, outcome }));
+  return forgetOldest(replaceRemediation(state, remediation, { ...rest, tried, endedAt: now, phase: outcome }));
 }
 
 export function replaceRemediation(state: ClusterState, before: Remediation, next: Remediation): ClusterState {
@@ -27,4 +28,17 @@ function forgetOldest(state: ClusterState): ClusterState {
   const all = state.remediations ?? [];
   const kept = new Set(all.filter((each) => !isUnderWay(each)).slice(-keptEnded));
   return { ...state, remediations: all.filter((each) => isUnderWay(each) || kept.has(each)) };
+}
+
+/** Ends a remediation as Recovered, and removes its Machine's signals. If they still hold, the watch reports them again. */
+export function recordRecovered(state: ClusterState, remediation: Remediation, now: number): ClusterState {
+  return endRemediation(forgetSignals(state, remediation.machine), remediation, { outcome: 'Recovered', now });
+}
+
+function forgetSignals(state: ClusterState, machine: string): ClusterState {
+  const { health } = state;
+  if (health === undefined) return state;
+  const { nodes: before = [], ...rest } = health;
+  const nodes = before.filter((signal) => signal.machine !== machine);
+  return withHealth(state, { ...rest, lost: health.lost.filter(({ name }) => name !== machine), ...(nodes.length === 0 ? {} : { nodes }) });
 }

@@ -11,7 +11,7 @@ const signal = 'NodeStartupTimeout';
 /**
  * Returns Machines without a Node, each with the time from which it is late according to nodeStartupTimeout. Only
  * Machines that a MachineHealthCheck selects are included. The time starts when the Machine's join starts, so a Machine
- * that waits for its turn is never late.
+ * that waits for its turn is never late. If the join has to provision the Machine again, the time starts again after that.
  */
 export function lateStarts({
   machines,
@@ -20,7 +20,7 @@ export function lateStarts({
   health,
 }: Pick<ClusterState, 'machines' | 'desired' | 'steps' | 'health'>): readonly SeenSignal[] {
   const haveNodes = new Set((health?.nodes ?? []).map(({ machine }) => machine));
-  const joinedAt = new Map(steps.flatMap((step) => (isJoin(step) ? [[step.machine, step.startedAt] as const] : [])));
+  const joinedAt = new Map(steps.flatMap((step) => (isJoin(step) ? [[step.machine, step.provisionedAt ?? step.startedAt] as const] : [])));
   return machines.flatMap((machine): readonly SeenSignal[] => {
     const isStarting = machine.phase !== 'Running' && isStaying(machine) && !haveNodes.has(machine.name);
     const seconds = isStarting ? startupSeconds(desired, machine) : undefined;
@@ -39,8 +39,8 @@ export function lateStarts({
 
 const joins: readonly StepKind[] = ['InitControlPlane', 'JoinControlPlane', 'JoinWorker'];
 
-function isJoin({ kind, state }: Step): boolean {
-  return state === 'Running' && joins.includes(kind);
+function isJoin({ kind, state, provisioning }: Step): boolean {
+  return state === 'Running' && joins.includes(kind) && provisioning !== true;
 }
 
 /**
@@ -57,5 +57,5 @@ function startupSeconds({ remediation }: DesiredCluster, { owner, role }: Machin
 
 /** True if a repair is replacing the Machine. Its join then does not have to be finished. */
 export function isGivenUp(state: Pick<ClusterState, 'remediations'>, machine: string): boolean {
-  return remediationOf(state, machine)?.tried.some(({ rung }) => rung !== 'restart') === true;
+  return remediationOf(state, machine)?.phase === 'Replacing';
 }

@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import type { LanePlan } from '../state/plan-parts.ts';
-import { runningAttempt, remediationsUnderWay } from '../state/remediation.ts';
+import { remediationsUnderWay } from '../state/remediation.ts';
 
 /**
  * Plans the restarts that repairs have decided on. Also returns why further repairs of this operation are
@@ -14,12 +14,12 @@ export function planRestarts(state: ClusterState, operation: Operation): LanePla
   );
   return {
     start: underWay.flatMap((remediation) =>
-      runningAttempt(remediation)?.rung === 'restart'
+      remediation.phase === 'Restarting'
         ? [{ kind: 'RestartMachine' as const, machine: remediation.machine, reasons: [remediation.message] }]
         : [],
     ),
     waiting: underWay.flatMap((remediation) =>
-      runningAttempt(remediation) === undefined && remediation.operation === operation.id
+      remediation.phase === 'Waiting' && remediation.operation === operation.id
         ? [{ subject: remediation.machine, reasons: remediation.waitsFor ?? ['what comes after its restart is being decided'] }]
         : [],
     ),

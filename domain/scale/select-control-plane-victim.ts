@@ -23,7 +23,7 @@ const tiers: readonly Tier[] = [
   { reason: 'it is outdated and not all its components are healthy', holds: (machine) => isOutdated(machine) && !isOperational(machine) },
   { reason: 'not all its components are healthy', holds: (machine) => !isOperational(machine) },
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
-  { reason: 'the operation that made it was aborted', holds: ({ madeInVain }) => madeInVain === true },
+  { reason: 'the change that made it was taken back', holds: ({ madeInVain }) => madeInVain === true },
   { reason: 'it is outdated', holds: isOutdated },
   { reason: 'all Machines are equal', holds: ({ takenBack }) => takenBack !== true },
   { reason: 'its removal was taken back, and no other is left', holds: () => true },

@@ -31,7 +31,7 @@ const tiers: readonly Tier[] = [
   { reason: 'it has no Node yet', holds: ({ phase }) => phase !== 'Joined' && phase !== 'Running' },
   { reason: 'its Node is not Ready', holds: ({ nodeHealthy }) => nodeHealthy === 'False' },
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
-  { reason: 'the operation that made it was aborted', holds: ({ madeInVain }) => madeInVain === true },
+  { reason: 'the change that made it was taken back', holds: ({ madeInVain }) => madeInVain === true },
   { reason: 'it is outdated', holds: ({ outdated }) => outdated === true },
   { reason: '', holds: ({ takenBack }) => takenBack !== true },
   { reason: 'its removal was taken back, and no other is left', holds: () => true },

@@ -10,6 +10,12 @@ export type Drift = { readonly part: 'endpoint' | 'nodes' | 'network add-on' | '
 /** A condition of a Machine's Node that says it is unhealthy, or the fact that the Node no longer exists. */
 export type NodeSignal = { readonly machine: string; readonly signal: Signal; readonly message: string };
 
+/** Signal of a Machine that is still joining and has a Node. It ends nodeStartupTimeout, and no rule acts on it. */
+export const nodeRegistered = 'NodeRegistered';
+
+/** Signal of a Machine that Slipway is replacing, and in which the watch finds no fault any more. */
+export const wellAgain = 'WellAgain';
+
 export type LostMachine = { readonly name: string; readonly state: 'stopped' | 'absent' };
 
 /** Everything that the watch finds wrong with a cluster. Each report is complete and replaces the one before. */

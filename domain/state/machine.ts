@@ -61,8 +61,8 @@ export type Machine = SshReach & {
   /** True if the current operation took back the Machine's removal. It is then selected last for another removal. */
   readonly takenBack?: true;
   /**
-   * True if the operation that created the Machine was aborted. Among healthy Machines it is selected first for
-   * removal.
+   * True if the operation that created the Machine was aborted, or the Machine that it replaces has recovered. Among
+   * healthy Machines it is selected first for removal.
    */
   readonly madeInVain?: true;
 };

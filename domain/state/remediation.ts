@@ -14,17 +14,24 @@ export type RemediationAttempt = {
 };
 
 /**
+ * Restarting  a step restarts the Machine or its services
+ * Waiting     the restart has not helped, and something holds the next action
+ * Replacing   the Machine is to be removed, or its replacement is not Ready yet
  * Recovered   the Machine is healthy again
  * Replaced    another Machine took its place
  * SetAside    another Machine took its place, and the old one is kept unchanged for a person to examine
  * CalledOff   a person stopped the repair or removed the Machine
  */
+type RemediationPhase = 'Restarting' | 'Waiting' | 'Replacing' | RemediationOutcome;
+
+/** Phases of a remediation that has ended. */
 export type RemediationOutcome = 'Recovered' | 'Replaced' | 'SetAside' | 'CalledOff';
 
 /** Repair of an unhealthy Machine. The record is kept after the Machine is gone. */
 export type Remediation = {
   readonly machine: string;
   readonly owner: Owner;
+  readonly phase: RemediationPhase;
   /** ID of the operation that the repair belongs to. */
   readonly operation: string;
   /** Health signal that started the repair. */
@@ -37,14 +44,13 @@ export type Remediation = {
   readonly tried: readonly RemediationAttempt[];
   /** True if a person asked for the repair. It then runs even if many other Machines are unhealthy. */
   readonly asked?: true;
-  /** Why the repair is waiting. Undefined while it is making progress. */
+  /** Reasons for the phase Waiting. Undefined in other phases. */
   readonly waitsFor?: readonly string[];
   readonly endedAt?: number;
-  readonly outcome?: RemediationOutcome;
 };
 
-export function isUnderWay({ endedAt }: Remediation): boolean {
-  return endedAt === undefined;
+export function isUnderWay({ phase }: Remediation): boolean {
+  return phase === 'Restarting' || phase === 'Waiting' || phase === 'Replacing';
 }
 
 type Remediated = { readonly remediations?: readonly Remediation[] };
@@ -58,10 +64,18 @@ export function remediationOf(state: Remediated, machine: string): Remediation |
   return remediationsUnderWay(state).find((remediation) => remediation.machine === machine);
 }
 
-/**
- * Returns the repair method that is being tried. Undefined: the last one has failed, and the next is not decided yet.
- */
-export function runningAttempt({ tried }: Remediation): RemediationAttempt | undefined {
-  const last = tried.at(-1);
-  return last?.endedAt === undefined ? last : undefined;
+/** Returns the remediation that is restarting or replacing a Machine. Undefined: there is none, or it is Waiting. */
+export function runningRemediation(state: Remediated, machine: string): Remediation | undefined {
+  const remediation = remediationOf(state, machine);
+  return remediation?.phase === 'Waiting' ? undefined : remediation;
+}
+
+/** Returns the action that a remediation is trying, or has tried last. */
+export function lastAction({ tried }: Pick<Remediation, 'tried'>): RemediationAction {
+  return tried.at(-1)?.rung ?? 'restart';
+}
+
+/** Returns the phase of a remediation while it tries this action. */
+export function phaseDuring(action: RemediationAction): RemediationPhase {
+  return action === 'restart' ? 'Restarting' : 'Replacing';
 }

@@ -57,10 +57,12 @@ export type SkippedPhase = { /** Workflow ID of the step. */ readonly step: stri
 
 /**
  * Result of a step. `joined` is a milestone of a control plane and not an end: its etcd member votes, so the next
- * member may join, while the step still waits for its Node.
+ * member may join, while the step still waits for its Node. `provisioning` and `provisioned` are milestones too: a join
+ * makes its Machine again between them.
  */
 export type StepOutcome =
   | { readonly kind: 'joined' }
+  | { readonly kind: 'provisioning' | 'provisioned' }
   | {
       readonly kind: 'done';
       /** ID of the backup, for TakeBackup only. */ readonly backup?: string;
@@ -71,6 +73,7 @@ export type StepOutcome =
   | {
       readonly kind: 'cancelled';
       /** Why the step stopped itself before it changed anything. */ readonly reasons?: readonly string[];
+      /** True if a removal stopped itself because the Machine's Node is Ready again. */ readonly recovered?: true;
     };
 
 export type Step = {
@@ -93,6 +96,10 @@ export type Step = {
   readonly reasons: readonly string[];
   readonly state: 'Running' | 'Done' | 'Blocked' | 'Cancelled';
   readonly startedAt: number;
+  /** True while a join makes its Machine again. */
+  readonly provisioning?: boolean;
+  /** When a join had made its Machine again (epoch milliseconds). Undefined: it did not have to. */
+  readonly provisionedAt?: number;
   readonly endedAt?: number;
   readonly phases: readonly PhaseRecord[];
   /** Highest number of attempts of an activity in this step; see StepReport. */

@@ -18,7 +18,7 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { runningAttempt, remediationOf } from '../state/remediation.ts';
+import { runningRemediation } from '../state/remediation.ts';
 import { patienceMs, type Waiting } from './waiting.ts';
 import { waysOutOf } from './ways-out.ts';
 
@@ -69,8 +69,7 @@ function heldSick(state: ClusterState, now: number): readonly Held[] {
   const seenSince = Map.groupBy(signalsOf(state), ({ machine }) => machine);
   return state.machines.flatMap((machine) => {
     if (!sick.has(machine.name) || !isRemediable(machine)) return [];
-    const underWay = remediationOf(state, machine.name);
-    if (underWay !== undefined && runningAttempt(underWay) !== undefined) return [];
+    if (runningRemediation(state, machine.name) !== undefined) return [];
     const signals = seenSince.get(machine.name) ?? [];
     const since = Math.min(now, ...signals.map((signal) => signal.since));
     return holdOf(state, machine, decideRemediation(state, machine, now)).map((hold) => ({ machine, since, ...hold }));

@@ -43,7 +43,7 @@ export type BreakfixView = {
 };
 
 export function viewRemediation(cluster: string, remediation: Remediation): RemediationView {
-  const { machine, owner, operation, signal, message, since, tried, waitsFor = [], endedAt, outcome } = remediation;
+  const { machine, owner, operation, signal, message, since, tried, waitsFor = [], endedAt, phase } = remediation;
   return {
     kind: 'Remediation',
     name: machine,
@@ -53,7 +53,7 @@ export function viewRemediation(cluster: string, remediation: Remediation): Reme
     signal,
     message,
     since: iso(since),
-    phase: outcome ?? (tried.at(-1)?.endedAt === undefined ? 'Running' : 'Waiting'),
+    phase: phase === 'Restarting' || phase === 'Replacing' ? 'Running' : phase,
     waitsFor,
     tried: tried.map((rung) => ({
       rung: rung.rung,

@@ -53,7 +53,7 @@ test("a confirmed alert restarts its Machine, and the repair continues when Slip
         signal: 'alert/KubeNodeNotReady',
         message: 'alert KubeNodeNotReady: Node is not ready.',
         tried: [{ rung: 'restart' }],
-        outcome: 'Recovered',
+        phase: 'Recovered',
       },
     ]);
 
@@ -78,7 +78,7 @@ test("a confirmed alert restarts its Machine, and the repair continues when Slip
     expect(replaced.remediations?.[1]).toMatchObject({
       machine: broken,
       tried: [{ rung: 'restart', notHelped: expect.stringContaining('it does not come up') }, { rung: 'reprovision' }],
-      outcome: 'Replaced',
+      phase: 'Replaced',
     });
     expect(replaced.machines.map((machine) => machine.name)).not.toContain(broken);
     expect(replaced.machines).toHaveLength(3);

@@ -21,7 +21,7 @@ function atOnce(desired: DesiredCluster): DesiredCluster {
 const ended = ({ remediations = [] }: ClusterState): boolean =>
   remediations.length > 0 && remediations.every(({ endedAt }) => endedAt !== undefined);
 const story = ({ remediations = [] }: ClusterState) =>
-  remediations.map(({ signal, tried, outcome }) => [signal, ...tried.map(({ rung }) => rung), outcome]);
+  remediations.map(({ signal, tried, phase }) => [signal, ...tried.map(({ rung }) => rung), phase]);
 const machinesOf = ({ machines }: ClusterState, wanted: MachineRole) =>
   machines.filter(({ role }) => role === wanted).map(({ name }) => name);
 const workers = (state: ClusterState) => machinesOf(state, 'worker');
@@ -52,6 +52,43 @@ test('a failed Machine is restarted, and replaced by the same operation if that 
     const served = await world.lookUntil(name, (state) => state.remediations?.length === 3 && ended(state));
     expect(story(served)[2]).toEqual(['MachineStopped', 'restart', 'Recovered']);
     await world.lookUntil(name, ({ health }) => health === undefined);
+  });
+});
+
+test('a Machine that is back stays, whether its removal or the watch sees that first', async () => {
+  const name = 'sim-back';
+  const world = await createSimulatedWorld(env(), 50);
+  await world.withWorkers(async () => {
+    await world.apply({
+      ...simulatedDesired(name, 1, 2),
+      remediation: { rules: [{ signal: 'MachineStopped', rung: 'reprovision', afterSeconds: 0 }] },
+    });
+    const created = await untilState(env(), name, operationEnded);
+    const { uid: cluster } = created.identity;
+    const [first = '', second = ''] = workers(created);
+    const power = (machine: string, on: boolean) => world.client.call('control/setPower', { cluster, machine, on }, anyAnswer());
+    const node = async (machine: string) => (await world.read(cluster)).nodes.find((each) => each.name === machine);
+    const patiently = { timeout: 60_000 };
+
+    await clusterHandle(env(), name).executeUpdate(commandUpdate('pause'), { args: [{ actor, paused: true }] });
+    await power(first, false);
+    await expect.poll(() => node(first), patiently).toMatchObject({ ready: 'Unknown' });
+    await world.lookUntil(name, ({ health }) => health?.lost.length === 1);
+    await power(first, true);
+    await expect.poll(() => node(first), patiently).toMatchObject({ ready: 'True' });
+    await clusterHandle(env(), name).executeUpdate(commandUpdate('pause'), { args: [{ actor, paused: false }] });
+    await untilState(env(), name, (state) => ended(state) && operationEnded(state));
+
+    const fault = { cluster, id: 'slow', operation: 'listPods', effect: { kind: 'hang' }, times: 1 } as const;
+    await world.client.call('control/addFault', fault, anyAnswer());
+    await power(second, false);
+    await world.lookUntil(name, ({ remediations }) => remediations?.length === 2);
+    await expect.poll(() => node(second), patiently).toMatchObject({ unschedulable: true });
+    await power(second, true);
+    const kept = await world.lookUntil(name, (state) => ended(state) && operationEnded(state));
+    expect(story(kept)).toEqual([first, second].map(() => ['MachineStopped', 'reprovision', 'Recovered']));
+    expect(workers(kept)).toEqual([first, second]);
+    expect(await node(second)).toMatchObject({ unschedulable: false });
   });
 });
 

@@ -1,6 +1,6 @@
 import { metricMeter } from '@temporalio/workflow';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { isUnderWay, type Remediation } from '../../domain/state/remediation.ts';
+import { isUnderWay, lastAction, type Remediation } from '../../domain/state/remediation.ts';
 
 /** Metric `slipway_remediations`: counts ended repairs by the last method that was tried and by their result. */
 export class RemediationCounter {
@@ -20,7 +20,7 @@ export class RemediationCounter {
   count(state: ClusterState): void {
     const ended = endedOf(state);
     for (const remediation of ended.filter((each) => !this.#counted.has(nameOf(each)))) {
-      this.#counter.add(1, { rung: remediation.tried.at(-1)?.rung ?? 'none', outcome: remediation.outcome ?? '' });
+      this.#counter.add(1, { rung: lastAction(remediation), outcome: remediation.phase });
     }
     this.#counted = new Set(ended.map(nameOf));
   }

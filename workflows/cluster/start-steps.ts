@@ -4,6 +4,7 @@ import type { createRecordActivities } from '../../activities/record-activities.
 import { deletionPolicy } from '../../domain/plan/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { recordStarted } from '../../domain/progress/record-started.ts';
+import { staysIfReady } from '../../domain/remediation/well-again.ts';
 import { hasPrepared, plannedId, type PlannedStep } from '../../domain/state/plan-parts.ts';
 import type { Step, StepOutcome } from '../../domain/state/step.ts';
 import { chore } from '../contracts/activity-options.ts';
@@ -50,7 +51,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     desired: state.desired,
     machines: machinesFor(state.machines, planned),
     ...defined({ allocation: state.allocation, machine: planned.machine }),
-    ...(leaving === undefined ? {} : { limits: deletionPolicy(state, leaving) }),
+    ...(leaving === undefined ? {} : { limits: deletionPolicy(state, leaving), staysIfReady: staysIfReady(state, leaving.name) }),
     ...defined({ member: planned.member, expectedMembers: planned.expectedMembers }),
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
     ...defined({ recovery: state.recovery }),

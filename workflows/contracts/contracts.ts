@@ -75,6 +75,8 @@ export type StepInput = {
   readonly member?: string;
   /** Time limits for Pods and volumes during a removal, from the settings of the Machine's owner. */
   readonly limits?: DeletionPolicy;
+  /** True if the Machine is removed only because its Node is not Ready. */
+  readonly staysIfReady?: boolean;
   /** IDs of the etcd members when a removal was planned. If the list has changed since, the removal is refused. */
   readonly expectedMembers?: readonly string[];
   /** Set for JoinControlPlane if PrepareControlPlane has already done the part that changes no membership. */

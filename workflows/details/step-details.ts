@@ -27,6 +27,9 @@ export function renderStepDetails(step: { readonly phases: readonly PhaseRecord[
 
 function describeOutcome(outcome: StepOutcome): string {
   switch (outcome.kind) {
+    case 'provisioning':
+    case 'provisioned':
+      return 'Under way';
     case 'joined':
       return 'Joined: others may go on; waiting for its Node';
     case 'done':

@@ -4,7 +4,7 @@ import { stageNames, type BootstrapRole, type KubeadmStage } from '../../domain/
 import type { StepInput } from '../contracts/contracts.ts';
 import type { StepRun } from './perform-step.ts';
 import { apiServerBackends } from './api-server-backends.ts';
-import { provision } from './provision-machine.ts';
+import { provisionAgain } from './provision-machine.ts';
 import { repeatKubeadm, type Attempt, type FailedAttempt } from './repeat-kubeadm.ts';
 import { machineTask } from './step-context.ts';
 
@@ -32,7 +32,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
       // The backup was on the lost Machine, so the step has to deliver it again.
       if (bootstrap === 'restore') throw down;
       if (bootstrap === 'join-worker') await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
-      await provision(input, run);
+      await provisionAgain(input, run);
       return;
     }
     const reset = await run.phase('reset after kubeadm failed', ({ remote }) => remote.resetMachine({ ...task, generation }));
@@ -46,7 +46,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
     // backup is on it.
     if (reset?.failed === 'before' && attempt > 1 && bootstrap !== 'restore') {
       await run.phase('remove what a command of the manifest left', ({ quick }) => quick.deleteMachine({ ...task, madeAgain: true }));
-      await provision(input, run);
+      await provisionAgain(input, run);
     }
   };
   await repeatKubeadm(

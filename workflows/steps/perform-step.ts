@@ -27,6 +27,8 @@ export type StepRun = {
    * immediately, because other Machines may then continue.
    */
   readonly joined: (tell: 'at once' | 'at the end') => Promise<void>;
+  /** Reports that a join begins to make its Machine again, or has made it. */
+  readonly reached: (milestone: 'provisioning' | 'provisioned') => Promise<void>;
 };
 
 /** Additional results of a successful step. */
@@ -35,7 +37,7 @@ export type StepResult = Omit<Extract<StepOutcome, { kind: 'done' }>, 'kind'>;
 /**
  * Returned by a step that found that it must not run yet and has changed nothing. The cluster workflow plans it again.
  */
-export type PutOff = { readonly putOff: readonly string[] };
+export type PutOff = { readonly putOff: readonly string[]; readonly recovered?: true };
 
 export type StepBody = (run: StepRun) => Promise<StepResult | PutOff | void>;
 
@@ -128,6 +130,7 @@ export async function performStep(
       progress.phases = [...progress.phases.slice(0, -1), { ...last, gaveUp: left }];
       show();
     },
+    reached: (kind) => tell(report({ kind })),
     joined: async (when) => {
       hasJoined = true;
       if (when === 'at once') await tell(report({ kind: 'joined' }));
@@ -158,7 +161,9 @@ function attemptNamed(phase: string): number {
 async function conclude(input: StepInput, body: () => ReturnType<StepBody>, progress: StepProgress): Promise<StepOutcome> {
   try {
     const result = await body();
-    return result !== undefined && 'putOff' in result ? { kind: 'cancelled', reasons: result.putOff } : { kind: 'done', ...result };
+    return result !== undefined && 'putOff' in result
+      ? { kind: 'cancelled', reasons: result.putOff, ...defined({ recovered: result.recovered }) }
+      : { kind: 'done', ...result };
   } catch (error) {
     if (isCancellation(error)) return { kind: 'cancelled' };
     const phase = progress.phases.findLast((candidate) => candidate.failed === true);

@@ -17,9 +17,16 @@ export async function provisionMachine(input: StepInput): Promise<StepReport> {
  */
 export async function runBootstrap(input: StepInput, body: (run: StepRun) => Promise<void>): Promise<StepReport> {
   return runStep(input, async (run) => {
-    if (input.again === true && machineTask(input).machine.phase !== 'Joined') await provision(input, run);
+    if (input.again === true && machineTask(input).machine.phase !== 'Joined') await provisionAgain(input, run);
     await body(run);
   });
+}
+
+/** Makes a Machine again during its join. The cluster workflow does not count this time towards nodeStartupTimeout. */
+export async function provisionAgain(input: StepInput, run: StepRun): Promise<void> {
+  await run.reached('provisioning');
+  await provision(input, run);
+  await run.reached('provisioned');
 }
 
 export async function provision(input: StepInput, { phase, skippable }: StepRun): Promise<void> {

@@ -19,7 +19,10 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     const isKept = task.machine.deletion?.keep === true;
     // The system journal is read first, because the Machine may not answer later.
     const { journal } = isKept ? await run.phase('evidence', ({ brief }) => brief.readJournal(task)) : {};
+    const recovered = { putOff: ['its Node is Ready again'], recovered: true } as const;
+    if (await hasRecovered(input, run)) return recovered;
     const isEmpty = await emptyNode(input, run);
+    if (await hasRecovered(input, run)) return recovered;
     // A removal that was planned without a list of etcd members is of a Machine that is no member: kubeadm has never run
     // on it, or it is from before a recovery.
     if (task.machine.role === 'control-plane' && input.expectedMembers !== undefined) {
@@ -36,6 +39,18 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     await run.phase('Node', ({ quick }) => quick.deleteNode(task));
     return {};
   });
+}
+
+/** True if the Machine was to go because its Node was not Ready, and it is Ready now. The watch may not have seen that yet. */
+async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
+  if (input.staysIfReady !== true) return false;
+  const { cluster, allocation, machine } = machineTask(input);
+  const { nodes, infrastructure } = await run.phase('still not Ready', ({ facts }) =>
+    facts.observePlanFacts({ cluster, allocation, machines: [] }),
+  );
+  // The Node of a machine that was switched off stays Ready for 50 s.
+  const runs = infrastructure.known && infrastructure.value.some(({ name, state }) => name === machine.name && state === 'running');
+  return runs && nodes.known && nodes.value.some(({ name, ready }) => name === machine.name && ready === 'True');
 }
 
 /**

@@ -1,4 +1,5 @@
 import { isCancellation } from '@temporalio/workflow';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { whyNoPowerCycle } from '../../domain/remediation/restart-safety.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
@@ -73,13 +74,27 @@ async function restartServices(input: StepInput, run: StepRun): Promise<string |
       ({ brief }) => brief.restartServices({ ...task, generation: input.generation }),
       'none',
     );
-    if (refused !== undefined) return `its services do not start: ${refused}`;
+    if (refused !== undefined) return await unlessBooting(input, run, `its services do not start: ${refused}`);
   } catch (error) {
     if (isCancellation(error)) throw error;
-    return toEvidence(error, input.stepId).message;
+    return unlessBooting(input, run, toEvidence(error, input.stepId).message);
   }
   const { missing } = await run.phase('Node ready', ({ wait }) => wait.waitForKubelet({ ...task, since, patienceMs: afterServicesMs }));
   return missing === undefined ? undefined : `its services were restarted, and it still waits for ${missing}`;
+}
+
+/**
+ * Gives a server that takes no commands the time to boot. Its owner may have restarted it, and cutting the power then
+ * could break an update of its firmware or disks.
+ * @returns `failure` if the Node does not become Ready in that time
+ */
+async function unlessBooting(input: StepInput, run: StepRun, failure: string): Promise<string | undefined> {
+  const task = machineTask(input);
+  const { bootMs: patienceMs } = abilitiesOf(task.machine.infrastructure);
+  if (patienceMs === undefined) return failure;
+  const since = Date.now();
+  const { missing } = await run.phase('time to boot', ({ boot }) => boot.waitForKubelet({ ...task, since, patienceMs }));
+  return missing === undefined ? undefined : failure;
 }
 
 /**

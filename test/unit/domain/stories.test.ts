@@ -6,7 +6,9 @@ import { happen, running, settle, type Happening, type Passed } from './support/
 
 /** Writes whole operations as readable logs, with what each report caused and why, and compares them with golden files. */
 
-type Event = { readonly step: RegExp; readonly outcome: StepOutcome['kind'] } | { readonly command: Happening };
+type Event =
+  | { readonly step: RegExp; readonly outcome: Exclude<StepOutcome['kind'], 'provisioning' | 'provisioned'> }
+  | { readonly command: Happening };
 
 function tellStory(cluster: ClusterState, events: readonly Event[]): string {
   const lines = ['create'];

@@ -62,6 +62,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
     phase: async (_name, work) => work(activities),
     skippable: async (_name, work) => work(activities),
     gaveUp: () => undefined,
+    reached: async () => undefined,
     joined: async () => undefined,
   };
   return { done, run };

@@ -327,7 +327,7 @@ describe('planSteps', () => {
     expect(planSteps(restarting).operations.get(id)?.start).toContainEqual(
       expect.objectContaining({ kind: 'RestartMachine', machine: 'w-2' }),
     );
-    const recovered = restarting.remediations?.map((each) => ({ ...each, endedAt: now, outcome: 'Recovered' as const })) ?? [];
+    const recovered = restarting.remediations?.map((each) => ({ ...each, endedAt: now, phase: 'Recovered' as const })) ?? [];
     expect(planSteps({ ...restarting, remediations: recovered }).operations.get(id)?.action).toBe('finished');
   });
 

@@ -16,3 +16,14 @@ test('removes deleted Nodes from the stored drift, because they have signals of 
   expect(upgradeState(stored).health).toEqual({ lost: [] });
   expect(upgradeState(state)).toBe(state);
 });
+
+test.each([
+  ['Restarting', '{ "tried": [{ "rung": "restart", "at": 1 }] }'],
+  ['Waiting', '{ "tried": [{ "rung": "restart", "at": 1, "endedAt": 2 }] }'],
+  ['Replacing', '{ "tried": [{ "rung": "restart", "at": 1, "endedAt": 2 }, { "rung": "breakfix", "at": 2 }] }'],
+  ['Replaced', '{ "tried": [{ "rung": "reprovision", "at": 1, "endedAt": 2 }], "endedAt": 2, "outcome": "Replaced" }'],
+])('gives the phase %s to a remediation that was stored without one', (phase, stored) => {
+  const upgraded = upgradeState({ ...wholeCluster(1, 1), remediations: [JSON.parse(stored)] });
+  expect(upgraded.remediations).toEqual([{ ...JSON.parse(stored), outcome: undefined, phase }]);
+  expect(upgradeState(upgraded)).toBe(upgraded);
+});

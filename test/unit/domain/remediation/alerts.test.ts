@@ -92,7 +92,7 @@ describe('alerts', () => {
     message: '',
     since: now,
     attempt: 1,
-    outcome: 'Recovered',
+    phase: 'Recovered',
     tried: [{ rung: 'restart', at: now, endedAt: now + minute }],
     endedAt: now + minute,
   };

@@ -3,12 +3,14 @@ import type { MachineHealthCheck } from '../../../../api/remediation.ts';
 import type { Amount } from '../../../../api/rollout-settings.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { beginRemediations } from '../../../../domain/commands/remediate.ts';
+import { judgeNodes } from '../../../../domain/health/judge-nodes.ts';
+import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { decideRemediation, nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { ControlPlaneHealth } from '../../../../domain/state/control-plane-health.ts';
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
-import type { Remediation } from '../../../../domain/state/remediation.ts';
+import { lastAction, phaseDuring, type Remediation } from '../../../../domain/state/remediation.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
 import { machine as machineNamed, now, step } from '../support/clusters.ts';
@@ -36,7 +38,7 @@ const withPhases = (phases: Readonly<Record<string, MachinePhase>>): ClusterStat
   machines: atRest.machines.map((machine) => ({ ...machine, phase: phases[machine.name] ?? machine.phase })),
 });
 
-function remediation(machine: string, tried: Remediation['tried'], ended?: Pick<Remediation, 'endedAt' | 'outcome'>): Remediation {
+function remediation(machine: string, tried: Remediation['tried'], ended?: Pick<Remediation, 'endedAt' | 'phase'>): Remediation {
   return {
     machine,
     owner: poolOwner,
@@ -45,6 +47,7 @@ function remediation(machine: string, tried: Remediation['tried'], ended?: Pick<
     message: '',
     since: now,
     attempt: 1,
+    phase: tried.at(-1)?.endedAt === undefined ? phaseDuring(lastAction({ tried })) : 'Waiting',
     tried,
     ...ended,
   };
@@ -100,7 +103,7 @@ describe('decideRemediation', () => {
     });
     const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
       endedAt: now - 49 * minute,
-      outcome: 'Recovered',
+      phase: 'Recovered',
     });
     expect(decide({ ...state, remediations: [helped] }, 'w-1')).toMatchObject({ action: 'reprovision' });
     expect(decide({ ...state, remediations: [helped] }, 'w-1', now + 12 * minute)).toMatchObject({ action: 'restart' });
@@ -109,17 +112,33 @@ describe('decideRemediation', () => {
   test('a Node that becomes unreachable again within an hour gets another minute before its Machine is replaced', () => {
     const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
       endedAt: now - 49 * minute,
-      outcome: 'Recovered',
+      phase: 'Recovered',
     });
     const state = { ...atRest, health: tells('Ready=Unknown', 'w-1'), remediations: [helped] };
     expect(decide(state, 'w-1')).toMatchObject({ action: 'wait', until: now + minute });
     expect(decide(state, 'w-1', now + minute)).toMatchObject({ action: 'reprovision' });
   });
 
+  test.each<readonly [string, { readonly notHelped?: string }, ControlPlaneHealth]>([
+    ['if Slipway could not restart it', { notHelped: 'it does not answer' }, tells('Ready=Unknown', 'w-1')],
+    ['if it is rebooted twice within an hour', {}, tells('Ready=Unknown', 'w-1')],
+    ['if it was switched off again', {}, stopped('w-1')],
+  ])('a server has five minutes to boot before it is replaced, %s', (_when, result, health) => {
+    const machines = atRest.machines.map((machine) => ({ ...machine, infrastructure: { extraMounts: [], ssh: {} } }));
+    const state = {
+      ...atRest,
+      machines,
+      health,
+      remediations: [remediation('w-1', [{ rung: 'restart', at: now, endedAt: now, ...result }])],
+    };
+    expect(decide(state, 'w-1', now + 2 * minute)).toMatchObject({ action: 'wait', until: now + 5 * minute });
+    expect(decide(state, 'w-1', now + 5 * minute)).toMatchObject({ action: 'reprovision' });
+  });
+
   test('a Machine is replaced without that minute if another signal confirms the fault', () => {
     const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
       endedAt: now - 49 * minute,
-      outcome: 'Recovered',
+      phase: 'Recovered',
     });
     const state = { ...atRest, remediations: [helped] };
     expect(decide({ ...state, health: { ...stopped('w-1'), ...tellsNodes('Ready=Unknown', 'w-1') } }, 'w-1')).toMatchObject({
@@ -136,7 +155,7 @@ describe('decideRemediation', () => {
   test('signals from before the end of a repair get time to disappear', () => {
     const recovered = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + 10 * second }], {
       endedAt: now + 10 * second,
-      outcome: 'Recovered',
+      phase: 'Recovered',
     });
     expect(decide({ ...atRest, health: stopped('w-1'), remediations: [recovered] }, 'w-1')).toMatchObject({
       action: 'wait',
@@ -290,7 +309,7 @@ test('a Machine that is switched off again soon is replaced, or restarted if it 
   const before = ['cp-1', 'cp-2', 'w-1'].map((name) =>
     remediation(name, [{ rung: 'restart', at: now - 5 * minute, endedAt: now - 4 * minute }], {
       endedAt: now - 4 * minute,
-      outcome: 'Recovered',
+      phase: 'Recovered',
     }),
   );
   const quorumLost = { message: 'etcd has lost its majority', since: now };
@@ -393,38 +412,37 @@ describe('a repair whose restart has not helped', () => {
 
   test.each<readonly [string, ControlPlaneHealth | undefined, string | undefined]>([
     ['has recovered once the Node is Ready', undefined, 'Recovered'],
-    ['has not while the API server cannot be asked', { lost: [], unseen: 'no answer' }, undefined],
-    ['has not while the Node is not Ready, also where no rule asks for that', notAskedFor, undefined],
-  ])('%s', (_what, health, outcome) => {
+    ['has not while the API server cannot be asked', { lost: [], unseen: 'no answer' }, 'Waiting'],
+    ['has not while the Node is not Ready, also where no rule asks for that', notAskedFor, 'Waiting'],
+  ])('%s', (_what, health, phase) => {
     const state = {
       ...atRest,
       desired: { ...atRest.desired, ...eager },
       remediations: [failed],
       ...(health === undefined ? {} : { health }),
     };
-    expect(beginRemediations(state, now + minute).remediations?.[0]?.outcome).toBe(outcome);
+    expect(beginRemediations(state, now + minute).remediations?.[0]?.phase).toBe(phase);
   });
 });
 
 describe('a repair that replaces a Machine', () => {
   const begun = beginRemediations({ ...atRest, health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } }, now);
   const gone = { ...begun, machines: begun.machines.filter(({ name }) => name !== 'w-1') };
-  const outcomeWith = (phase: MachinePhase): string | undefined =>
-    beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase }] }, now + minute).remediations?.[0]
-      ?.outcome;
+  const phaseWith = (phase: MachinePhase): string | undefined =>
+    beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase }] }, now + minute).remediations?.[0]?.phase;
 
   test('ends when the Node of the new Machine is Ready', () => {
-    expect((['Pending', 'Bootstrapping', 'Joined', 'Running'] as const).map(outcomeWith)).toEqual([
-      undefined,
-      undefined,
-      undefined,
+    expect((['Pending', 'Bootstrapping', 'Joined', 'Running'] as const).map(phaseWith)).toEqual([
+      'Replacing',
+      'Replacing',
+      'Replacing',
       'Replaced',
     ]);
   });
 
   test('is called off if a person has cancelled the operation that creates the new Machine', () => {
     const operations = gone.operations.map((operation) => ({ ...operation, phase: 'Cancelled' as const }));
-    expect(beginRemediations({ ...gone, operations }, now + minute).remediations).toMatchObject([{ outcome: 'CalledOff' }]);
+    expect(beginRemediations({ ...gone, operations }, now + minute).remediations).toMatchObject([{ phase: 'CalledOff' }]);
   });
 });
 
@@ -444,7 +462,7 @@ test('after many Machines of a pool were unhealthy, each remaining one first get
 const before = (attempt: number): Remediation => ({
   ...remediation(`old-${attempt}`, [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }], {
     endedAt: now,
-    outcome: 'Replaced',
+    phase: 'Replaced',
   }),
   attempt,
 });
@@ -505,6 +523,22 @@ describe('a Machine that does not become a Node', () => {
     ['is not late once it has a Node, Ready or not', { ...checked(), health: tells('Ready=False', 'w-1') }, 100 * minute, []],
   ])('%s', (_what, state, ms, gone) => {
     expect(goneAfter(state, ms)).toEqual(gone);
+  });
+
+  test('the startup timeout stops while a join switches its host on and installs software, and begins again after that', () => {
+    const report = { stepId: step('JoinWorker', { machine: 'w-1' }).id, generation: 1, phases: [] };
+    const installing = applyReport(checked(), { ...report, outcome: { kind: 'provisioning' } }, now);
+    expect(goneAfter(installing, 20 * minute)).toEqual([]);
+    const installed = applyReport(installing, { ...report, outcome: { kind: 'provisioned' } }, now + 20 * minute);
+    expect([goneAfter(installed, 30 * minute - 1), goneAfter(installed, 30 * minute)]).toEqual([[], ['w-1']]);
+  });
+
+  test('the startup timeout ends when the watch sees a Node, although a worker reports its join only when the Node is Ready', () => {
+    const machines = [machineNamed('w-1', 'Bootstrapping')];
+    const conditions = [{ type: 'Ready', status: 'False', reason: '', message: '' }] as const;
+    const value = [{ name: 'w-1', labels: {}, annotations: {}, taints: [], conditions }];
+    const nodes = judgeNodes({ ...checked(), machines }, { known: true, at: now, value });
+    expect(goneAfter(recordHealth(checked(), { uid: atRest.identity.uid, lost: [], nodes }, now), 15 * minute)).toEqual([]);
   });
 
   test('the startup timeout of a control plane begins when it is its turn to join', () => {

@@ -4,6 +4,7 @@ import { whyNoPowerCycle } from '../../../../domain/remediation/restart-safety.t
 import { hasJoined, isStaying, type Machine } from '../../../../domain/state/machine.ts';
 import { unfinishedOperations } from '../../../../domain/state/operations-of.ts';
 import type { PlannedStep } from '../../../../domain/state/plan-parts.ts';
+import { isUnderWay } from '../../../../domain/state/remediation.ts';
 import { quorumOf } from '../../../../domain/quorum/membership.ts';
 import {
   breakFor,
@@ -54,7 +55,7 @@ test('in a year of failures, automatic repairs never make an outage worse, and a
       expect(unfinishedOperations(state).map(({ id, phase }) => `${id} ${phase}`)).toEqual([]);
       expect(state.machines.filter(isStaying)).toHaveLength(8);
       expect([...faults.keys()].filter((name) => state.machines.some((machine) => machine.name === name))).toEqual([]);
-      expect((state.remediations ?? []).every(({ message, outcome }) => message !== '' && outcome !== undefined)).toBe(true);
+      expect((state.remediations ?? []).every((each) => each.message !== '' && !isUnderWay(each))).toBe(true);
     }),
     { numRuns: clusters, seed, endOnFailure: true },
   );

@@ -57,7 +57,7 @@ const replacedBefore = (attempt: number): Remediation => ({
   attempt,
   tried: [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }],
   endedAt: now,
-  outcome: 'Replaced',
+  phase: 'Replaced',
 });
 const storm = (() => {
   const report = (...names: readonly string[]) => ({

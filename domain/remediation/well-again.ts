@@ -1,0 +1,52 @@
+import type { Signal } from '../../api/remediation.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { wellAgain } from '../state/control-plane-health.ts';
+import { automatic } from '../state/operation.ts';
+import { lastAction, remediationOf, type Remediation } from '../state/remediation.ts';
+import { currentAlerts } from './current-alerts.ts';
+import { replaceRemediation } from './end-remediation.ts';
+
+/** Signals that have ended when the machine runs and its Node is Ready. */
+const ofReadiness: readonly Signal[] = [
+  'Ready=Unknown',
+  'Ready=False',
+  'MachineStopped',
+  'alert/KubeNodeNotReady',
+  'alert/KubeNodeUnreachable',
+];
+
+/**
+ * Returns the remediation that replaces a Machine, if it ends when the Machine recovers. It does not end if a person
+ * asked for it, if the removal has gone beyond the drain, or if the Node was deleted and so has lost its labels and
+ * taints. Once the drain has begun, only signals of readiness count, because the drain itself may end the others.
+ */
+export function revocableReplacement(state: ClusterState, name: string): Remediation | undefined {
+  const remediation = remediationOf(state, name);
+  if (remediation?.phase !== 'Replacing' || remediation.asked === true || remediation.signal === 'NodeGone') return undefined;
+  const machine = state.machines.find((each) => each.name === name);
+  if (machine?.deletion?.actor !== automatic) return undefined;
+  return machine.phase === 'Running' || (machine.returnsTo === 'Running' && isForReadiness(remediation)) ? remediation : undefined;
+}
+
+function isForReadiness(remediation: Remediation): boolean {
+  return lastAction(remediation) === 'reprovision' && ofReadiness.includes(remediation.signal);
+}
+
+/** True if the removal of a Machine has to stop when it finds the Node Ready. */
+export function staysIfReady(state: ClusterState, name: string): boolean {
+  const remediation = revocableReplacement(state, name);
+  return remediation !== undefined && isForReadiness(remediation);
+}
+
+/** True if a Machine no longer needs its replacement, because the watch has seen it healthy since that was decided. */
+export function isWellAgain(state: ClusterState, name: string): boolean {
+  const decidedAt = revocableReplacement(state, name)?.tried.at(-1)?.at;
+  if (decidedAt === undefined || currentAlerts(state).some(({ machine }) => machine === name)) return false;
+  return (state.health?.nodes ?? []).some(({ machine, signal, since }) => machine === name && signal === wellAgain && since >= decidedAt);
+}
+
+/** Records that a person wants a Machine to go that Slipway is replacing already. It then goes even if it recovers. */
+export function confirmReplacement(state: ClusterState, name: string, actor: string): ClusterState {
+  const remediation = actor === automatic ? undefined : revocableReplacement(state, name);
+  return remediation === undefined ? state : replaceRemediation(state, remediation, { ...remediation, asked: true });
+}

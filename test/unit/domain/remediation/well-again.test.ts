@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
+import { replace } from '../../../../domain/commands/replace.ts';
+import { resume } from '../../../../domain/commands/resume.ts';
+import { judgeControlPlane, type WatchedFacts } from '../../../../domain/health/judge-control-plane.ts';
+import { recordHealth } from '../../../../domain/health/record-health.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import { applyReport } from '../../../../domain/progress/apply-report.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { addMachines, blockOperation } from '../../../../domain/state/update-state.ts';
+import { healthyFacts } from '../../../healthy-facts.ts';
+import { wholeCluster } from '../rollout/support/rolling.ts';
+import { accepted, machine, now } from '../support/clusters.ts';
+
+const [decidedAt, later] = [now + 60_000, now + 600_000];
+const actor = 'ada@laptop';
+const known = <T>(value: T) => ({ known: true, value, at: later }) as const;
+
+function replacing(signal = 'Ready=Unknown', name = 'w-1'): ClusterState {
+  const state = wholeCluster(3, 3);
+  const desired = { ...state.desired, remediation: { rules: [{ signal, rung: 'reprovision', afterSeconds: 0 } as const] } };
+  return beginRemediations(
+    { ...state, desired, health: { lost: [], nodes: [{ machine: name, signal, message: signal, since: now }] } },
+    decidedAt,
+  );
+}
+
+function withoutHost(state: ClusterState): ClusterState {
+  return blockOperation(state, state.operations.at(-1)?.id ?? '', {
+    at: '',
+    error: 'NoHostError',
+    message: 'no host is free',
+    attempts: 1,
+  });
+}
+
+function blockedAt(phase: string, state: ClusterState): ClusterState {
+  const started = recordStarted(state, { kind: 'RemoveMachine', machine: 'w-1', reasons: [] }, decidedAt);
+  const { id: stepId = '', generation = 0 } = started.steps.at(-1) ?? {};
+  const outcome = { kind: 'blocked', evidence: { at: stepId, error: 'Error', message: 'it fails', attempts: 1 } } as const;
+  return applyReport(started, { stepId, generation, outcome, phases: [{ name: phase, startedAt: decidedAt }] }, decidedAt);
+}
+
+/** Returns the state after the watch has found everything healthy but for `facts`. */
+function afterLook(state: ClusterState, facts: Partial<WatchedFacts> = {}): ClusterState {
+  const conditions = [{ type: 'Ready', status: 'True', reason: '', message: '' }] as const;
+  const nodes = known(state.machines.map(({ name }) => ({ name, labels: {}, annotations: {}, taints: [], conditions })));
+  const seen = { infrastructure: healthyFacts(state.machines).infrastructure, apiServer: known(true), nodes, ...facts };
+  return beginRemediations(recordHealth(state, judgeControlPlane(state, seen, { uid: state.identity.uid, lost: [] }), later), later);
+}
+
+const withNew = (name: string, state: ClusterState): ClusterState => {
+  const { template = '' } = state.machines.find(({ role }) => role === machine(name).role) ?? {};
+  return addMachines(state, [machine(name, 'Running', { createdAt: decidedAt, template })]);
+};
+
+test.each<readonly [string, ClusterState, readonly string[]]>([
+  ['no host is free', withoutHost(replacing()), []],
+  ['its drain is Blocked', blockedAt('drain', replacing()), ['UncordonNode w-1']],
+  ['another worker has come', withNew('w-4', replacing()), ['RemoveMachine w-4']],
+  ['another control plane has come', withNew('cp-4', replacing('APIServerDown', 'cp-1')), ['RemoveMachine cp-4']],
+])('a Machine that recovers stays, and its operation continues, when %s', (_when, before, steps) => {
+  const state = afterLook(before);
+  expect(state.remediations).toMatchObject([{ phase: 'Recovered' }]);
+  expect(state.operations.at(-1)?.phase).toBe('Running');
+  expect(planSteps(state, healthyFacts(state.machines)).start.map((step) => `${step.kind} ${step.machine}`)).toEqual(steps);
+});
+
+test.each<readonly [string, ClusterState, Partial<WatchedFacts>]>([
+  ['the Nodes cannot be read', replacing(), { nodes: { known: false, reason: 'no answer', at: later } }],
+  ['the Node is Ready, but its machine is off', replacing(), { infrastructure: known([{ name: 'w-1', state: 'stopped' }]) }],
+  ['its API server is still down', replacing('APIServerDown', 'cp-1'), { backends: known([{ name: 'cp-1', state: 'down' }]) }],
+  ['a person has asked for it too', accepted(replace(replacing(), { machine: 'w-1', actor }, later)), {}],
+  ['the Node was deleted and has registered again', replacing('NodeGone'), {}],
+  ['the drain may have ended the signal', blockedAt('drain', replacing('DiskPressure=True')), {}],
+  ['the removal has gone beyond the drain', blockedAt('infrastructure', replacing()), {}],
+])('a replacement continues if %s', (_when, state, facts) => {
+  expect(afterLook(state, facts).remediations?.[0]?.phase).toBe('Replacing');
+});
+
+test('a remediation ends when a person aborts its replacement', () => {
+  const aborted = accepted(resume(withoutHost(replacing()), { actor, how: 'abort' }, later));
+  expect(beginRemediations(aborted, later).remediations).toMatchObject([{ phase: 'CalledOff' }]);
+});
