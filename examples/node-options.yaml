@@ -1,7 +1,6 @@
 # What can be set on machines and Nodes: labels, taints, certificate names, arguments, files and commands.
 # One control-plane machine with an audit log, two workers for anything, one worker for batch jobs alone.
-# It is written in v1beta1 with the Docker kinds, which Slipway reads as well as v1beta2.
-apiVersion: cluster.x-k8s.io/v1beta1
+apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
 metadata:
   name: options
@@ -14,20 +13,23 @@ spec:
       cidrBlocks: ["10.128.0.0/12"]
     serviceDomain: cluster.local
   infrastructureRef:
-    apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-    kind: DockerCluster
+    apiGroup: infrastructure.cluster.x-k8s.io
+    kind: DevCluster
     name: options
   controlPlaneRef:
-    apiVersion: controlplane.cluster.x-k8s.io/v1beta1
+    apiGroup: controlplane.cluster.x-k8s.io
     kind: KubeadmControlPlane
     name: options-control-plane
 ---
-apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-kind: DockerCluster
+apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+kind: DevCluster
 metadata:
   name: options
+spec:
+  backend:
+    docker: {}
 ---
-apiVersion: controlplane.cluster.x-k8s.io/v1beta1
+apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: KubeadmControlPlane
 metadata:
   name: options-control-plane
@@ -35,19 +37,23 @@ spec:
   replicas: 1
   version: v1.37.3
   machineTemplate:
-    infrastructureRef:
-      apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-      kind: DockerMachineTemplate
-      name: options-control-plane
+    spec:
+      infrastructureRef:
+        apiGroup: infrastructure.cluster.x-k8s.io
+        kind: DevMachineTemplate
+        name: options-control-plane
   kubeadmConfigSpec:
     clusterConfiguration:
       apiServer:
         # More names under which the API can be reached.
         certSANs: [localhost, 127.0.0.1, api.options.example]
         extraArgs:
-          audit-policy-file: /etc/kubernetes/audit/policy.yaml
-          audit-log-path: /var/log/kubernetes/audit.log
-          audit-log-maxsize: "10"
+          - name: audit-policy-file
+            value: /etc/kubernetes/audit/policy.yaml
+          - name: audit-log-path
+            value: /var/log/kubernetes/audit.log
+          - name: audit-log-maxsize
+            value: "10"
         # The API server runs in a container of its own: it sees of the machine what is mounted here.
         extraVolumes:
           - name: audit-policy
@@ -63,11 +69,13 @@ spec:
     initConfiguration:
       nodeRegistration:
         kubeletExtraArgs:
-          max-pods: "60"
+          - name: max-pods
+            value: "60"
     joinConfiguration:
       nodeRegistration:
         kubeletExtraArgs:
-          max-pods: "60"
+          - name: max-pods
+            value: "60"
     # Contents of files, and commands, are stored encrypted.
     files:
       - path: /etc/kubernetes/audit/policy.yaml
@@ -81,15 +89,17 @@ spec:
     preKubeadmCommands:
       - mkdir -p /var/log/kubernetes
 ---
-apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-kind: DockerMachineTemplate
+apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+kind: DevMachineTemplate
 metadata:
   name: options-control-plane
 spec:
   template:
-    spec: {}
+    spec:
+      backend:
+        docker: {}
 ---
-apiVersion: cluster.x-k8s.io/v1beta1
+apiVersion: cluster.x-k8s.io/v1beta2
 kind: MachineDeployment
 metadata:
   name: options-general
@@ -110,15 +120,15 @@ spec:
       version: v1.37.3
       bootstrap:
         configRef:
-          apiVersion: bootstrap.cluster.x-k8s.io/v1beta1
+          apiGroup: bootstrap.cluster.x-k8s.io
           kind: KubeadmConfigTemplate
           name: options-general
       infrastructureRef:
-        apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-        kind: DockerMachineTemplate
+        apiGroup: infrastructure.cluster.x-k8s.io
+        kind: DevMachineTemplate
         name: options-worker
 ---
-apiVersion: bootstrap.cluster.x-k8s.io/v1beta1
+apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
 kind: KubeadmConfigTemplate
 metadata:
   name: options-general
@@ -128,9 +138,10 @@ spec:
       joinConfiguration:
         nodeRegistration:
           kubeletExtraArgs:
-            node-labels: example.com/tier=general
+            - name: node-labels
+              value: example.com/tier=general
 ---
-apiVersion: cluster.x-k8s.io/v1beta1
+apiVersion: cluster.x-k8s.io/v1beta2
 kind: MachineDeployment
 metadata:
   name: options-batch
@@ -148,15 +159,15 @@ spec:
       version: v1.37.3
       bootstrap:
         configRef:
-          apiVersion: bootstrap.cluster.x-k8s.io/v1beta1
+          apiGroup: bootstrap.cluster.x-k8s.io
           kind: KubeadmConfigTemplate
           name: options-batch
       infrastructureRef:
-        apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-        kind: DockerMachineTemplate
+        apiGroup: infrastructure.cluster.x-k8s.io
+        kind: DevMachineTemplate
         name: options-worker
 ---
-apiVersion: bootstrap.cluster.x-k8s.io/v1beta1
+apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
 kind: KubeadmConfigTemplate
 metadata:
   name: options-batch
@@ -166,7 +177,8 @@ spec:
       joinConfiguration:
         nodeRegistration:
           kubeletExtraArgs:
-            node-labels: example.com/tier=batch
+            - name: node-labels
+              value: example.com/tier=batch
           # Only pods that tolerate it are placed here.
           taints:
             - key: example.com/dedicated
@@ -174,10 +186,12 @@ spec:
               effect: NoSchedule
 ---
 # Both MachineDeployments use the same kind of machine.
-apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
-kind: DockerMachineTemplate
+apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+kind: DevMachineTemplate
 metadata:
   name: options-worker
 spec:
   template:
-    spec: {}
+    spec:
+      backend:
+        docker: {}

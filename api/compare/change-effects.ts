@@ -1,5 +1,3 @@
-import { writeSeconds } from '../validation/durations.ts';
-
 /**
  * What a changed field does to an existing cluster.
  * - immutable: the change is refused
@@ -10,7 +8,7 @@ import { writeSeconds } from '../validation/durations.ts';
  */
 export type ChangeEffect = 'immutable' | 'rollout' | 'nodes' | 'machines' | 'record';
 
-/** A field of a DesiredCluster, and its name in a manifest. */
+/** A field of a DesiredCluster, and its name in a manifest of v1beta2. */
 export type Field = {
   readonly path: readonly string[];
   /** Kind of the object that holds the field, when it differs from the compared object. */
@@ -23,8 +21,7 @@ export type Field = {
 };
 
 const showTime = (value: unknown): unknown => (typeof value === 'number' ? new Date(value).toISOString() : value);
-const showSeconds = (value: unknown): unknown => (typeof value === 'number' ? writeSeconds(value) : value);
-const showMilliseconds = (value: unknown): unknown => (typeof value === 'number' ? `${value / 1000}s` : value);
+const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? value / 1000 : value);
 
 const NETWORK = 'spec.clusterNetwork';
 
@@ -43,7 +40,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['endpoint', 'loadBalancer'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
   { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'immutable' },
   { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
-  { path: ['failureDomains'], kind: 'DockerCluster', field: 'spec.failureDomains', effect: 'record' },
+  { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record' },
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },
   { path: ['resourceSets'], kind: 'ClusterResourceSet', field: 'spec', effect: 'immutable' },
   { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable' },
@@ -56,16 +53,16 @@ export const CLUSTER_FIELDS: readonly Field[] = [
 /** Fields of a MachineHealthCheck. All are 'record', because they are read at every check of the Machines. */
 export const HEALTH_CHECK_FIELDS: readonly Field[] = [
   { path: ['owners'], field: 'spec.selector', effect: 'record' },
-  { path: ['nodeConditions'], field: 'spec.unhealthyConditions', effect: 'record' },
-  { path: ['nodeStartupTimeoutSeconds'], field: 'spec.nodeStartupTimeout', effect: 'record', show: showSeconds },
-  { path: ['maxUnhealthy'], field: 'spec.maxUnhealthy', effect: 'record' },
-  { path: ['unhealthyRange'], field: 'spec.unhealthyRange', effect: 'record' },
+  { path: ['unhealthyNodeConditions'], field: 'spec.checks.unhealthyNodeConditions', effect: 'record' },
+  { path: ['nodeStartupTimeoutSeconds'], field: 'spec.checks.nodeStartupTimeoutSeconds', effect: 'record' },
+  { path: ['unhealthyLessThanOrEqualTo'], field: 'spec.remediation.triggerIf.unhealthyLessThanOrEqualTo', effect: 'record' },
+  { path: ['unhealthyInRange'], field: 'spec.remediation.triggerIf.unhealthyInRange', effect: 'record' },
 ];
 
 /** Fields that are read only when a Machine is removed, so changing them needs no other work. */
 const deletionFields = (owner: string): readonly Field[] => [
-  { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.nodeDrainTimeout`, effect: 'record', show: showMilliseconds },
-  { path: ['deletion', 'volumeDetachTimeoutMs'], field: `${owner}.nodeVolumeDetachTimeout`, effect: 'record', show: showMilliseconds },
+  { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.deletion.nodeDrainTimeoutSeconds`, effect: 'record', show: inSeconds },
+  { path: ['deletion', 'volumeDetachTimeoutMs'], field: `${owner}.deletion.nodeVolumeDetachTimeoutSeconds`, effect: 'record', show: inSeconds },
 ];
 
 const CONFIG = 'spec.kubeadmConfigSpec';
@@ -73,7 +70,8 @@ const INIT = `${CONFIG}.initConfiguration`;
 const JOIN = `${CONFIG}.joinConfiguration`;
 const MACHINE: readonly Field[] = [
   { path: ['infrastructure', 'ssh'], kind: 'SSHMachineTemplate', field: 'spec.template.spec' },
-  { path: ['infrastructure'], kind: 'DockerMachineTemplate', field: 'spec.template.spec' },
+  { path: ['infrastructure', 'inMemory'], kind: 'DevMachineTemplate', field: 'spec.template.spec.backend.inMemory' },
+  { path: ['infrastructure'], kind: 'DevMachineTemplate', field: 'spec.template.spec.backend.docker' },
 ];
 
 /**
@@ -86,19 +84,12 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   { path: ['replicas'], field: 'spec.replicas', effect: 'machines' },
   { path: ['version'], field: 'spec.version' },
   { path: ['machineMetadata'], field: 'spec.machineTemplate.metadata', effect: 'nodes' },
-  { path: ['taints'], field: 'spec.machineTemplate.taints', effect: 'nodes' },
-  { path: ['rollout', 'maxSurge'], field: 'spec.rolloutStrategy.rollingUpdate.maxSurge', effect: 'record' },
-  { path: ['rollout', 'after'], field: 'spec.rolloutAfter', effect: 'record', show: showTime },
-  { path: ['rollout', 'certificatesExpiryDays'], field: 'spec.rolloutBefore.certificatesExpiryDays', effect: 'record' },
-  { path: ['remediation', 'maxRetry'], field: 'spec.remediationStrategy.maxRetry', effect: 'record' },
-  { path: ['remediation', 'retryPeriodSeconds'], field: 'spec.remediationStrategy.retryPeriod', effect: 'record', show: showSeconds },
-  {
-    path: ['remediation', 'minHealthyPeriodSeconds'],
-    field: 'spec.remediationStrategy.minHealthyPeriod',
-    effect: 'record',
-    show: showSeconds,
-  },
-  ...deletionFields('spec.machineTemplate'),
+  { path: ['taints'], field: 'spec.machineTemplate.spec.taints', effect: 'nodes' },
+  { path: ['rollout', 'maxSurge'], field: 'spec.rollout.strategy.rollingUpdate.maxSurge', effect: 'record' },
+  { path: ['rollout', 'after'], field: 'spec.rollout.after', effect: 'record', show: showTime },
+  { path: ['rollout', 'certificatesExpiryDays'], field: 'spec.rollout.before.certificatesExpiryDays', effect: 'record' },
+  { path: ['remediation'], field: 'spec.remediation', effect: 'record' },
+  ...deletionFields('spec.machineTemplate.spec'),
   { path: ['authorityDays'], field: `${CONFIG}.clusterConfiguration.caCertificateValidityPeriodDays`, effect: 'immutable' },
   { path: ['clusterConfiguration', 'etcd'], field: `${CONFIG}.clusterConfiguration.etcd.local` },
   { path: ['clusterConfiguration'], field: `${CONFIG}.clusterConfiguration` },
@@ -115,7 +106,7 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
 ];
 
 const TEMPLATE = 'spec.template.spec';
-const ROLLING_UPDATE = 'spec.strategy.rollingUpdate';
+const ROLLING_UPDATE = 'spec.rollout.strategy.rollingUpdate';
 
 /**
  * Fields of a MachineDeployment. Effects follow Cluster API's MachineDeployment controller (mdutil,
@@ -129,15 +120,15 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
   { path: ['machineMetadata'], field: 'spec.template.metadata', effect: 'nodes' },
   { path: ['taints'], field: `${TEMPLATE}.taints`, effect: 'nodes' },
   { path: ['failureDomain'], field: `${TEMPLATE}.failureDomain` },
-  { path: ['rollout', 'strategy'], field: 'spec.strategy.type', effect: 'record' },
+  { path: ['rollout', 'strategy'], field: 'spec.rollout.strategy.type', effect: 'record' },
   { path: ['rollout', 'maxSurge'], field: `${ROLLING_UPDATE}.maxSurge`, effect: 'record' },
   { path: ['rollout', 'maxUnavailable'], field: `${ROLLING_UPDATE}.maxUnavailable`, effect: 'record' },
-  { path: ['rollout', 'after'], field: 'spec.rolloutAfter', effect: 'record', show: showTime },
-  { path: ['maxInFlight'], field: 'spec.strategy.remediation.maxInFlight', effect: 'record' },
-  { path: ['minReadySeconds'], field: 'spec.minReadySeconds', effect: 'record' },
+  { path: ['rollout', 'after'], field: 'spec.rollout.after', effect: 'record', show: showTime },
+  { path: ['maxInFlight'], field: 'spec.remediation.maxInFlight', effect: 'record' },
+  { path: ['minReadySeconds'], field: `${TEMPLATE}.minReadySeconds`, effect: 'record' },
   { path: ['progressDeadlineSeconds'], field: 'spec.progressDeadlineSeconds', effect: 'record' },
   ...deletionFields(TEMPLATE),
-  { path: ['deletePolicy'], field: `${ROLLING_UPDATE}.deletePolicy`, effect: 'record' },
+  { path: ['deletePolicy'], field: 'spec.deletion.order', effect: 'record' },
   {
     path: ['nodeRegistration'],
     kind: 'KubeadmConfigTemplate',

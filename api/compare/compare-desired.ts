@@ -16,7 +16,7 @@ import { writeSeconds } from '../validation/durations.ts';
 export type DesiredChange = {
   /**
    * For example "Cluster/demo.spec.clusterNetwork.serviceDomain". A template's field also names the object that refers
-   * to the template: "DockerMachineTemplate(MachineDeployment/demo-md-0).spec.template.spec.customImage"
+   * to the template: "DevMachineTemplate(MachineDeployment/demo-md-0).spec.template.spec.backend.docker.customImage"
    */
   readonly field: string;
   /** Previous value; undefined if the field was not set. Secrets are shown as "(hidden)". */
@@ -74,7 +74,7 @@ const selectClusterFields = ({
 }: DesiredCluster) => ({
   ...fields,
   ...(controlPlane.infrastructure.ssh === undefined
-    ? { failureDomains, infrastructureKind: 'DockerCluster' }
+    ? { failureDomains, infrastructureKind: 'DevCluster' }
     : { hostFailureDomains: failureDomains, infrastructureKind: 'SSHCluster' }),
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
@@ -166,9 +166,10 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
 });
 
 /** Returns a MachineHealthCheck with owners, conditions and range written as texts. */
-const viewHealthCheck = ({ name: _name, owners, nodeConditions, unhealthyRange, ...rest }: MachineHealthCheck) => ({
+const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, unhealthyRange, ...rest }: MachineHealthCheck) => ({
   ...rest,
   owners: owners.map(({ role, name }) => `${role === 'worker' ? 'MachineDeployment' : 'KubeadmControlPlane'}/${name}`),
-  nodeConditions: nodeConditions.map(({ type, status, timeoutSeconds }) => `${type}=${status} for ${writeSeconds(timeoutSeconds)}`),
-  ...(unhealthyRange === undefined ? {} : { unhealthyRange: `[${unhealthyRange.min}-${unhealthyRange.max}]` }),
+  unhealthyNodeConditions: nodeConditions.map(({ type, status, timeoutSeconds }) => `${type}=${status} for ${writeSeconds(timeoutSeconds)}`),
+  ...defined({ unhealthyLessThanOrEqualTo: maxUnhealthy }),
+  ...(unhealthyRange === undefined ? {} : { unhealthyInRange: `[${unhealthyRange.min}-${unhealthyRange.max}]` }),
 });

@@ -5,7 +5,7 @@ import type { Wrong } from '../validation/wrong.ts';
 
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 const NO_PROVIDER =
-  'Slipway makes machines with Docker and kubeadm: use DockerCluster, DockerMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
+  'Slipway makes machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
 const NO_POOLS = 'use a MachineDeployment';
 
 const INSTEAD: Readonly<Record<string, string>> = {
@@ -20,7 +20,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
   DevMachinePoolTemplate: NO_POOLS,
   Machine: 'use a KubeadmControlPlane or a MachineDeployment: Slipway makes their Machines',
   MachineSet: 'use a MachineDeployment',
-  DockerMachine: 'use a DockerMachineTemplate',
+  DockerMachine: 'use a DevMachineTemplate',
   DevMachine: 'use a DevMachineTemplate',
   KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
   MachineDrainRule: 'leave it out',
@@ -70,10 +70,10 @@ export const describeWithoutKind = (fields: Readonly<Record<string, unknown>>): 
 const BY_ENDING: readonly (readonly [ending: RegExp, instead: string])[] = [
   [/MachinePool(Template)?$/, NO_POOLS],
   [/(Cluster|ControlPlane)Template$/, WRITE_OUT],
-  [/MachineTemplate$/, 'use a DockerMachineTemplate, or an SSHMachineTemplate for machines that you own'],
+  [/MachineTemplate$/, 'use a DevMachineTemplate, or an SSHMachineTemplate for machines that you own'],
   [/ConfigTemplate$/, 'use a KubeadmConfigTemplate: Slipway makes clusters with kubeadm'],
   [/ControlPlane$/, 'use a KubeadmControlPlane: Slipway makes clusters with kubeadm'],
-  [/Cluster$/, 'use a DockerCluster, or an SSHCluster for machines that you own'],
+  [/Cluster$/, 'use a DevCluster, or an SSHCluster for machines that you own'],
 ];
 
 /**

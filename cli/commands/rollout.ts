@@ -72,7 +72,7 @@ function registerRestart(command: Command): void {
   addChangeFlags(command)
     .summary('replace all Machines of one owner')
     .description(
-      "Replaces all Machines of one owner, although nothing of its template has changed (Cluster API's rolloutAfter), and follows the work.",
+      "Replaces all Machines of one owner, although nothing of its template has changed (Cluster API's rollout.after), and follows the work.",
     )
     .argument('<owner>', ownerHelp)
     .action(async (argument: string, flags: ChangeFlags) => {

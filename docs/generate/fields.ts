@@ -114,16 +114,9 @@ function section(title: string, fields: readonly SchemaRow[], findEffect: (path:
   return [`## ${title}\n`, ...(text === undefined ? [] : [`${text}\n`]), table(['field', 'takes', '', 'a change'], rows)].join('\n');
 }
 
-/** The Docker kinds are what changes are told of, with the names of v1beta1. */
 function effectOf(kind: Kind, path: string): string {
-  const written = path.replaceAll('[]', '').replace('backend.docker.', '');
-  const renamed = longest(
-    RENAMED_FIELDS.filter(({ kinds }) => kinds.includes(kind)),
-    ({ v1beta2 }) => v1beta2,
-    written,
-  );
-  const older = renamed === undefined ? written : renamed.v1beta1 + written.slice(renamed.v1beta2.length);
-  const field = longest(fieldsOf(kind), (one) => one.field, older);
+  const written = `${path.replaceAll('[]', '')}.`;
+  const [field] = fieldsOf(kind).filter((one) => written.startsWith(`${one.field}.`)).toSorted((a, b) => b.field.length - a.field.length);
   return field === undefined ? '' : effects[field.effect ?? 'rollout'];
 }
 
@@ -132,10 +125,5 @@ function fieldsOf(kind: Kind): readonly Field[] {
   if (kind === 'MachineDeployment') return DEPLOYMENT_FIELDS.filter((field) => field.kind === undefined);
   if (kind === 'MachineHealthCheck') return HEALTH_CHECK_FIELDS;
   if (kind === 'Cluster') return CLUSTER_FIELDS.filter((field) => field.kind === undefined);
-  return [...CLUSTER_FIELDS, ...CONTROL_PLANE_FIELDS].filter((field) => field.kind === kind.replace('Dev', 'Docker'));
-}
-
-function longest<T>(from: readonly T[], textOf: (one: T) => string, path: string): T | undefined {
-  const within = from.filter((one) => path === textOf(one) || path.startsWith(`${textOf(one)}.`));
-  return within.toSorted((a, b) => textOf(b).length - textOf(a).length)[0];
+  return [...CLUSTER_FIELDS, ...CONTROL_PLANE_FIELDS].filter((field) => field.kind === kind);
 }

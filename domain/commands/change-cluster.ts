@@ -6,7 +6,7 @@ import { publishedBefore } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import type { FieldOverride } from '../state/merge-apply.ts';
+import { type FieldOverride, storedName } from '../state/merge-apply.ts';
 import type { AgreedPlan, OnFailure, OperationVerb } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { findDesired, type Owner } from '../state/owner.ts';
@@ -88,7 +88,8 @@ export function setFields(
   setting: { readonly verb: 'scale' | 'restart' | 'undo'; readonly desired: DesiredCluster; readonly fields: readonly string[] },
   changeRequest: ChangeRequest,
 ): ClusterState {
-  const { fields, ...wanted } = setting;
+  const { fields: shown, ...wanted } = setting;
+  const fields = shown.map(storedName);
   const started = changeDesired(state, wanted, changeRequest);
   const operation = currentOperation(started)?.id ?? '';
   const others = (state.overrides ?? []).filter(({ field }) => !fields.includes(field));

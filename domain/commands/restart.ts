@@ -13,7 +13,7 @@ export type RestartRequest = Caller & { readonly owner: Owner };
 
 /**
  * Replaces all Machines of one owner that were created before `now`, although the template is unchanged (Cluster API's
- * rolloutAfter). As in clusterctl, it is refused if the rollout is paused or the manifest has a rolloutAfter in the
+ * rollout.after). As in clusterctl, it is refused if the rollout is paused or the manifest has a rollout.after in the
  * future.
  */
 export function restart(state: ClusterState, request: RestartRequest, now: number): Decision {
@@ -31,7 +31,7 @@ export function restart(state: ClusterState, request: RestartRequest, now: numbe
   if (after !== undefined && after > now) {
     return refuse(
       'Conflict',
-      `${name} is replaced ${describeTimeLeft(after, now)} (${describeDateTime(after)}), by its manifest: take spec.rolloutAfter out of it first`,
+      `${name} is replaced ${describeTimeLeft(after, now)} (${describeDateTime(after)}), by its manifest: take spec.rollout.after out of it first`,
     );
   }
   const desired = withAfter(state.desired, owner, now);

@@ -34,7 +34,7 @@ export function decideVolumeDetach(facts: VolumeDetachFacts): VolumeDetachDecisi
   }
   if (!reachable) return { action: 'giveUp', left: waitingFor, reasons: ['its Node does not answer: nobody would detach them'] };
   if (timeoutMs > 0 && elapsedMs >= timeoutMs) {
-    return { action: 'giveUp', left: waitingFor, reasons: [`nodeVolumeDetachTimeout of ${timeoutMs / 1000} s is over`] };
+    return { action: 'giveUp', left: waitingFor, reasons: [`nodeVolumeDetachTimeoutSeconds of ${timeoutMs / 1000} s is over`] };
   }
   return { action: 'wait', waitingFor, reasons: ['volumes are attached yet'] };
 }

@@ -20,7 +20,7 @@ const machineWarningDays = 60;
 
 /**
  * Returns certificates that expire soon enough to warn a person, earliest first. If
- * rolloutBefore.certificatesExpiryDays replaces Machines in time, a certificate is listed only after half of that
+ * rollout.before.certificatesExpiryDays replaces Machines in time, a certificate is listed only after half of that
  * period has passed without a replacement.
  */
 export function findExpiring(
@@ -41,5 +41,5 @@ export function describeEnd({ kind, name, endsAt }: CertificateEnd): string {
   const until = describeDate(endsAt);
   return kind === 'authority'
     ? `the certificate authority "${name}" ends on ${until}, and with it all that it has signed`
-    : `the certificates of Machine ${name} end on ${until}: replace it, or set rolloutBefore.certificatesExpiryDays`;
+    : `the certificates of Machine ${name} end on ${until}: replace it, or set rollout.before.certificatesExpiryDays`;
 }

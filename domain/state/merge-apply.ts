@@ -2,9 +2,10 @@ import { compareDesired, type DesiredChange } from '../../api/compare/compare-de
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
 import { kindOf, type Owner } from './owner.ts';
+import { RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';
 
 /**
- * A field that a command or the autoscaler set after the last `apply`. `compareDesired` defines the names of fields.
+ * A field that a command or the autoscaler set after the last `apply`. `storedName` defines the names of fields.
  */
 export type FieldOverride = {
   /** Name of the field, for example "MachineDeployment/demo-md-0.spec.replicas". */
@@ -49,8 +50,8 @@ export function mergeApply(request: {
   const changes = compareDesired(current, desired);
   const leftOut = new Set([...leftOutFields(marked), ...restarted]);
   const conflicts = changes.flatMap((change) => {
-    const override = overrides.find(({ field }) => field === change.field);
-    return override === undefined || override.instead !== undefined || restarted.has(change.field) ? [] : [{ change, override }];
+    const override = overrides.find(({ field }) => field === storedName(change.field));
+    return override === undefined || override.instead !== undefined || restarted.has(override.field) ? [] : [{ change, override }];
   });
   // An override remains only if the manifest leaves its field out. A manifest that names the field takes it over.
   return { desired, changes, conflicts, overrides: overrides.filter(({ field }) => leftOut.has(field)) };
@@ -139,7 +140,20 @@ function keepRestarts(request: {
   return { desired: { ...desired, controlPlane, machineDeployments }, restarted };
 }
 
-/** Returns the name of an owner's field spec.rolloutAfter, in the form of `compareDesired`. */
+/**
+ * Returns the name under which an override of a field of `compareDesired` is stored. These are the names of v1beta1,
+ * because records and backups of released versions have them.
+ */
+export function storedName(field: string): string {
+  const [renamed] = RENAMED_FIELDS.filter(
+    ({ kinds, v1beta2 }) => kinds.some((kind) => field.startsWith(`${kind}/`)) && `${field}.`.includes(`.${v1beta2}.`),
+  ).toSorted((a, b) => b.v1beta2.length - a.v1beta2.length);
+  if (renamed !== undefined) return field.replace(`.${renamed.v1beta2}`, `.${renamed.v1beta1}`);
+  return field.replace(/^Dev(.*\.spec)\.backend(?:\.docker)?\./, 'Docker$1.');
+}
+
+
+/** Returns the stored name of an owner's field spec.rollout.after. */
 function restartField({ role, name }: Owner): string {
   return `${kindOf(role)}/${name}.spec.rolloutAfter`;
 }
