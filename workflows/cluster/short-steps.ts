@@ -3,25 +3,19 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepKind, StepReport } from '../../domain/state/step.ts';
 import type { ClusterSignals } from './signals.ts';
 import type { StepInput } from '../contracts/contracts.ts';
-import { infrastructureOf } from '../steps/api-server-backends.ts';
 import { performStep, StepProgress, type StepRun } from '../steps/perform-step.ts';
 import { SkippedPhases } from '../steps/skipped-phases.ts';
-import { clusterScope, machineTask } from '../steps/step-context.ts';
+import { makeInfrastructure } from '../steps/ensure-infrastructure.ts';
+import { applyAddons } from '../steps/install-addons.ts';
+import { provision } from '../steps/provision-machine.ts';
 
-type Work = (step: { readonly input: StepInput; readonly run: StepRun }) => Promise<void>;
+type Work = (input: StepInput, run: StepRun) => Promise<void>;
 
 /** The work of steps that run inside the cluster workflow; see `isOneActivity`. */
 export const shortWork: Partial<Readonly<Record<StepKind, Work>>> = {
-  EnsureInfrastructure: ({ input, run }) =>
-    run.phase('network, load balancer and keys', ({ making }) => making.ensureInfrastructure(infrastructureOf(input))),
-  ProvisionMachine: ({ input, run }) =>
-    run.phase('infrastructure', ({ making }) =>
-      making.provisionMachine({ ...machineTask(input), serviceSubnets: [input.desired.network.serviceCIDR] }),
-    ),
-  InstallAddons: ({ input, run }) => {
-    const { podCIDR, apiServerPort } = input.desired.network;
-    return run.skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...clusterScope(input), podCIDR, apiServerPort }));
-  },
+  EnsureInfrastructure: makeInfrastructure,
+  ProvisionMachine: provision,
+  InstallAddons: applyAddons,
 };
 
 type Running = { readonly scope: CancellationScope; readonly progress: StepProgress };
@@ -59,7 +53,7 @@ export class ShortSteps {
       activityId: stepId,
       ended,
     };
-    const report = await scope.run(() => performStep(input, (run) => work({ input, run }), surroundings));
+    const report = await scope.run(() => performStep(input, (run) => work(input, run), surroundings));
     this.#running.delete(stepId);
     tell(report);
   }

@@ -2,13 +2,17 @@ import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { runStep } from './step-run.ts';
 import { clusterScope } from './step-context.ts';
+import type { StepRun } from './perform-step.ts';
 
 /**
  * Installs the network add-on as soon as the API server answers, because without it Pods reach only their own Machine.
  * It is left out if the manifest brings its own. Then applies the manifest's ClusterResourceSets.
  */
 export async function installAddons(input: StepInput): Promise<StepReport> {
-  return runStep(input, async ({ skippable }) => {
+  return runStep(input, (run) => applyAddons(input, run));
+}
+
+export async function applyAddons(input: StepInput, { skippable }: StepRun): Promise<void> {
     const scope = clusterScope(input);
     const { network, networkAddon, resourceSets = [] } = input.desired;
     const { podCIDR, apiServerPort } = network;
@@ -18,5 +22,4 @@ export async function installAddons(input: StepInput): Promise<StepReport> {
     for (const set of resourceSets) {
       await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
     }
-  });
 }

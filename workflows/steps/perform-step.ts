@@ -13,6 +13,8 @@ import { machineTask } from './step-context.ts';
 
 /** Functions that a step's body uses to run its phases and to report to the cluster workflow. */
 export type StepRun = {
+  /** True if the cluster workflow runs the step itself, which allows only one activity (ADR 13). */
+  readonly isOneActivity: boolean;
   /**
    * Runs one phase. Its name appears in the live tree, in timings and on its activities. If a server that it needs is
    * not available, the phase is repeated for up to ten minutes, unless `patience` says otherwise.
@@ -91,6 +93,7 @@ export async function performStep(
   };
 
   const run: StepRun = {
+    isOneActivity: activityId !== undefined,
     phase: async <T>(name: string, work: (with_: StepActivities) => Promise<T>, patience: Patience = 'full') => {
       const started: PhaseRecord = { name, startedAt: Date.now() };
       let shown = started;
@@ -106,7 +109,7 @@ export async function performStep(
       const attempt = (): Promise<T> => work(activities(name));
       try {
         // A short step runs a single activity and does not repeat it (ADR 13). The planner starts the step again.
-        const result = await (activityId !== undefined
+        const result = await (run.isOneActivity
           ? attempt()
           : outlastFailures(attempt, {
               patience,

@@ -29,9 +29,11 @@ export async function provisionAgain(input: StepInput, run: StepRun): Promise<vo
   await run.reached('provisioned');
 }
 
-export async function provision(input: StepInput, { phase, skippable }: StepRun): Promise<void> {
+export async function provision(input: StepInput, { phase, skippable, isOneActivity }: StepRun): Promise<void> {
   const task = machineTask(input);
-  await phase('infrastructure', ({ quick }) => quick.ensureMachine({ ...task, serviceSubnets: [input.desired.network.serviceCIDR] }));
+  const wanted = { ...task, serviceSubnets: [input.desired.network.serviceCIDR] };
+  if (isOneActivity) return phase('infrastructure', ({ making }) => making.provisionMachine(wanted));
+  await phase('infrastructure', ({ quick }) => quick.ensureMachine(wanted));
   if (abilitiesOf(task.machine.infrastructure).lacksSoftware === true) {
     await phase('software', ({ delivery }) => delivery.installSoftware(task));
   }
