@@ -45,9 +45,9 @@ export default {
     ),
     forbid(
       'cli-is-thin',
-      'The CLI knows messages, contracts and what set-up made; never effects.',
+      'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects.',
       { path: '^cli/' },
-      { path: '^(activities|simulator|workers|test|bench)/|^workflows/(?!contracts/)' },
+      { path: '^(activities|simulator|workers|test|bench)/|^workflows/(?!contracts/|all\\.ts)' },
     ),
     forbid('workers-do-not-see-cli', 'A worker runs without a terminal.', { path: '^workers/' }, { path: '^(cli|test|bench)/' }),
     forbid(

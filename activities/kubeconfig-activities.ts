@@ -16,6 +16,9 @@ export function createKubeconfigActivities({ credentials }: { readonly credentia
     async issueKubeconfig(request: {
       cluster: { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
       recipient: string;
+      /** User who asked, for example "anna@laptop". It is only kept in the workflow's history, as a record of who got access. */
+      actor?: string;
+      /** User and groups in the certificate. Undefined: an administrator. */
       identity?: ClientIdentity;
       ttlMs?: number;
     }): Promise<{ sealed: string }> {

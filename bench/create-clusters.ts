@@ -4,8 +4,8 @@ import { ServiceError, WithStartWorkflowOperation, type Client } from '@temporal
 import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { parseManifest } from '../api/read/parse-manifest.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
-import type { AdmissionResult } from '../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId, commandUpdate } from '../workflows/contracts/messages.ts';
+import type { ResultOf } from '../cli/temporal/run-workflow.ts';
 
 const manifest = readFileSync(new URL('../examples/in-memory.yaml', import.meta.url), 'utf8')
   .replace(/replicas: 3\n {2}version/, 'replicas: 1\n  version')
@@ -47,7 +47,7 @@ async function create(client: Client, desired: DesiredCluster): Promise<void> {
   const provisioned = Promise.withResolvers<void>();
   underWay.set(workflowId, { since: new Date(), isProvisioned: provisioned.resolve });
   const common = { taskQueue: controlTaskQueue };
-  const admitted: AdmissionResult = await client.workflow.execute(workflowTypes.admission, {
+  const admitted: ResultOf<'admitCluster'> = await client.workflow.execute('admitCluster', {
     ...common,
     workflowId: `${workflowId}/admission`,
     args: [{ desired }],

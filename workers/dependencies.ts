@@ -1,6 +1,5 @@
-import type { Client } from '@temporalio/client';
+import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
-import { WorkflowNotFoundError } from '@temporalio/client';
 import { defined } from '../api/defined.ts';
 import { knownReleases } from '../api/kubernetes-releases.mjs';
 import { providerOf } from '../api/provider-name.ts';
@@ -48,7 +47,7 @@ import { createStepLookup } from '../activities/temporal/step-lookup.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
 import { describeEndpoint, dockerEndpoint } from '../node-image/docker-endpoint.mjs';
 import { flannelImage, releaseOf, supportedMinors } from '../node-image/versions.mjs';
-import { controlTaskQueue, generationOf, workflowGeneration, workflowTypes } from '../workflows/contracts/contracts.ts';
+import { controlTaskQueue, generationOf, workflowGeneration } from '../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
 import { composeAlerts } from './alerts.ts';
@@ -62,18 +61,6 @@ import { createProviderLookup, createProviders } from './providers.ts';
 import { composeWatch } from './watch.ts';
 import { workerVersion } from './version.ts';
 
-/**
- * Types of the short workflows that the CLI starts. Support bundles leave their histories out, because they say nothing
- * about a cluster.
- */
-const requestTypes = Object.values(workflowTypes).filter(
-  (type) =>
-    type !== workflowTypes.cluster &&
-    type !== workflowTypes.adopt &&
-    type !== workflowTypes.adoptKubeadm &&
-    type !== workflowTypes.admission &&
-    type !== workflowTypes.backup,
-);
 
 /** Creates all activities with their real dependencies. This is the only place that chooses the implementations. */
 export async function composeActivities(request: { readonly config: WorkerConfig; readonly client: Client }) {
@@ -136,7 +123,6 @@ export async function composeActivities(request: { readonly config: WorkerConfig
         client: client.workflow,
         clusterWorkflowId,
         clusterQuery: clusterQuery.name,
-        requests: requestTypes,
       }),
       observe: (asked) => observing.observeCluster(asked),
     }),

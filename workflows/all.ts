@@ -2,41 +2,15 @@
 export { adoptCluster } from './cluster/adopt-cluster.ts';
 export { adoptKubeadm } from './cluster/adopt-kubeadm.ts';
 export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
-export { readAutoscalerLedger, simulateAutoscaling } from './requests/autoscaler-requests.ts';
 export { backupCluster } from './backup/backup-cluster.ts';
-export {
-  changeBackupSchedule,
-  confirmBackupKeyExport,
-  deleteBackup,
-  describeBackup,
-  exportBackupKeys,
-  listBackupKeys,
-  listBackups,
-  locateBackup,
-  observeBackups,
-  rotateBackupKey,
-  verifyBackup,
-} from './requests/backup-requests.ts';
 export { clusterWorkflow } from './cluster/cluster.ts';
-export { addHosts, checkHosts, cleanHosts, cordonHost, listHosts, removeHost } from './requests/host-requests.ts';
 export { planCluster } from './requests/plan-cluster.ts';
 export { recoverLostCluster } from './cluster/recover-lost-cluster.ts';
 export { recoverOntoNew } from './cluster/recover-onto-new.ts';
-export { checkBackup, checkSource } from './requests/recovery-requests.ts';
 export { restoreControlPlane } from './steps/restore-control-plane.ts';
 export { restartMachine } from './steps/restart-machine.ts';
 export { stopControlPlane } from './steps/stop-control-plane.ts';
-export {
-  admitCluster,
-  collectSupport,
-  describeInstallation,
-  issueKubeconfig,
-  issueMachineAccess,
-  observeCluster,
-  readHistory,
-  readMachineLogs,
-  readRevisions,
-} from './requests/requests.ts';
+export * from './requests/requests.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { deleteCluster } from './steps/delete-cluster.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';

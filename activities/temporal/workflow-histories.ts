@@ -2,14 +2,12 @@ import type { WorkflowClient } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import type { WorkflowHistories, WorkflowRun } from '../seams/workflow-histories.ts';
 
-/** Reads workflow histories from Temporal. */
+/** Reads workflow histories from Temporal. Its list leaves out the CLI's requests that only read (ADR 26). */
 export function createWorkflowHistories(deps: {
   readonly client: WorkflowClient;
   readonly clusterWorkflowId: (cluster: string) => string;
   /** Name of the query that returns the state of a running cluster's workflow. */
   readonly clusterQuery: string;
-  /** Types of the short workflows that the CLI starts. They are left out, because they say nothing about the cluster. */
-  readonly requests: readonly string[];
 }): WorkflowHistories {
   const { client } = deps;
   return {
@@ -18,7 +16,6 @@ export function createWorkflowHistories(deps: {
       const query = `WorkflowId = '${id}' OR WorkflowId STARTS_WITH '${id}/'`;
       const runs: WorkflowRun[] = [];
       for await (const { workflowId, runId, type, status } of client.list({ query })) {
-        if (deps.requests.includes(type)) continue;
         runs.push({ workflowId, runId, type, status: status.name });
         if (runs.length === limit) break;
       }

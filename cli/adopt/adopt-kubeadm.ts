@@ -1,7 +1,5 @@
 import { defined } from '../../api/defined.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { AdoptKubeadmInput, AdoptKubeadmResult } from '../../workflows/contracts/request-contracts.ts';
 import { currentActor } from '../actor.ts';
 import { ConflictError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
@@ -34,10 +32,10 @@ const timeoutMs = { look: 3 * 60_000, takeOver: 30 * 60_000 };
  */
 export async function adoptKubeadm(flags: AdoptKubeadmFlags): Promise<void> {
   const { host: hosts, name, takeOver, manifest, output } = flags;
-  const input: AdoptKubeadmInput = { hosts, actor: currentActor(), ...defined({ name, takeOver }) };
+  const input = { hosts, actor: currentActor(), ...defined({ name, takeOver }) };
   const { report, machines } = await withTemporal((session) =>
-    runWorkflow<AdoptKubeadmResult>(session, {
-      type: workflowTypes.adoptKubeadm,
+    runWorkflow(session, {
+      type: 'adoptKubeadm',
       idPrefix: `hosts/${hosts[0] ?? ''}/adopt`,
       input,
       timeoutMs: takeOver === true ? timeoutMs.takeOver : timeoutMs.look,

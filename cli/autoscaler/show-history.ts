@@ -2,9 +2,7 @@ import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.t
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { replicasField } from '../../domain/state/merge-apply.ts';
 import { autoscaler } from '../../domain/state/operation.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import type { LedgerInput } from '../../workflows/contracts/request-contracts.ts';
 import { writeValue } from '../output.ts';
 import { renderLedger, type ToldEntry } from '../render/autoscaler.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
@@ -15,9 +13,9 @@ import { writeData } from '../terminal.ts';
 export async function showHistory(cluster: string, { output }: { readonly output: 'table' | 'json' | 'yaml' }): Promise<void> {
   const entries = await withTemporal(async (session) => {
     const state = await fetchCluster(session, cluster);
-    const input: LedgerInput = { host: state.host, cluster: state.identity };
-    const ledger = await runWorkflow<{ readonly entries: readonly LedgerEntry[] }>(session, {
-      type: workflowTypes.autoscalerLedger,
+    const input = { host: state.host, cluster: state.identity };
+    const ledger = await runWorkflow(session, {
+      type: 'readAutoscalerLedger',
       idPrefix: `${clusterWorkflowId(cluster)}/autoscaler-ledger`,
       input,
     });

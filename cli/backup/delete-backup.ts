@@ -1,4 +1,3 @@
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
@@ -12,6 +11,6 @@ export async function deleteBackup({ cluster, id }: NamedBackup, flags: { readon
     what: 'a deleted backup is gone for good',
   });
   if (!agreed) return writeStory(`backup ${id} stays`);
-  await withTemporal((session) => askBackups(session, { type: workflowTypes.deleteBackup, cluster, what: 'delete-backup', input }));
+  await withTemporal((session) => askBackups(session, { type: 'deleteBackup', cluster, what: 'delete-backup', input }));
   writeStory(`backup ${id} of cluster ${cluster} is deleted`);
 }

@@ -2,8 +2,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { z } from 'zod';
-import type { BackupLocation, LocateBackupInput } from '../../workflows/contracts/backup-contracts.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
+import type { BackupLocation } from '../../workflows/contracts/backup-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { BackupDestinationError, BackupUnusableError, UsageError } from '../errors.ts';
 import { formatBytes } from '../render/bytes.ts';
@@ -29,10 +28,10 @@ export async function downloadBackup({ cluster, id }: NamedBackup, flags: { read
   }
   const location = await withTemporal(async (session) => {
     const answer = await askSealed(session, {
-      type: workflowTypes.locateBackup,
+      type: 'locateBackup',
       idPrefix: `${clusterWorkflowId(cluster)}/download-backup`,
       context: 'backup-location',
-      input: (recipient): LocateBackupInput => ({ cluster, id: backup, recipient }),
+      input: (recipient) => ({ cluster, id: backup, recipient }),
     });
     return locationSchema.parse(JSON.parse(answer));
   });

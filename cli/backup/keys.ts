@@ -1,8 +1,6 @@
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
-import type { ConfirmKeyExportInput, ExportBackupKeysInput } from '../../workflows/contracts/backup-contracts.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { currentActor } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
@@ -30,16 +28,16 @@ export async function exportKeys(filename: string): Promise<void> {
   }
   const keyIds = await withTemporal(async (session) => {
     const text = await askSealed(session, {
-      type: workflowTypes.exportBackupKeys,
+      type: 'exportBackupKeys',
       idPrefix: 'installation/export-backup-keys',
       context: 'backup-keys',
-      input: (recipient): ExportBackupKeysInput => ({ recipient }),
+      input: (recipient) => ({ recipient }),
     });
     const { keys } = exported.parse(JSON.parse(text));
     writePrivateFile(filename, `${JSON.stringify(JSON.parse(text), undefined, 2)}\n`);
-    const input: ConfirmKeyExportInput = { keyIds: keys.map(({ keyId }) => keyId), actor: currentActor() };
+    const input = { keyIds: keys.map(({ keyId }) => keyId), actor: currentActor() };
     await runWorkflow(session, {
-      type: workflowTypes.confirmBackupKeyExport,
+      type: 'confirmBackupKeyExport',
       idPrefix: 'installation/backup-key-exported',
       input,
       unchanged: `${filename} was written, and opens backups; the installation does not know that yet`,
@@ -58,8 +56,8 @@ export async function rotateKey(flags: { readonly yes?: true }): Promise<void> {
   });
   if (!agreed) return writeStory('the key stays');
   const [current] = await withTemporal((session) =>
-    runWorkflow<readonly BackupKeyView[]>(session, {
-      type: workflowTypes.rotateBackupKey,
+    runWorkflow(session, {
+      type: 'rotateBackupKey',
       idPrefix: 'installation/rotate-backup-key',
       unchanged: 'the key stays',
     }),

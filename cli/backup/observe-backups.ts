@@ -1,7 +1,6 @@
-import { backupCondition, type BackupFacts } from '../../domain/backup/backup-health.ts';
+import { backupCondition } from '../../domain/backup/backup-health.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { CliError } from '../errors.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { askBackups } from './request.ts';
@@ -14,8 +13,8 @@ const OBSERVE_TIMEOUT_MS = 20_000;
  */
 export async function observeBackups(session: TemporalSession, { name, uid }: ClusterIdentity): Promise<Condition> {
   try {
-    const facts = await askBackups<BackupFacts>(session, {
-      type: workflowTypes.observeBackups,
+    const facts = await askBackups(session, {
+      type: 'observeBackups',
       cluster: name,
       what: 'observe-backups',
       input: { cluster: name, uid },

@@ -1,29 +1,28 @@
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupKeyView, BackupList } from '../../domain/backup/backup-view.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { NotFoundError, UsageError } from '../errors.ts';
 import { listClusterNames } from '../temporal/clusters.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
+import { runWorkflow, type InputOf, type ResultOf, type WorkflowType } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 export type NamedBackup = { readonly cluster: string; readonly id: string };
 
 /** Runs a workflow that answers a question about backups. */
-export async function askBackups<Answer>(
+export async function askBackups<Type extends WorkflowType>(
   session: TemporalSession,
   question: {
-    readonly type: string;
+    readonly type: Type;
     readonly cluster: string;
     readonly what: string;
-    readonly input: unknown;
+    readonly input: InputOf<Type>;
     readonly unchanged?: string;
     readonly timeoutMs?: number;
   },
-): Promise<Answer> {
+): Promise<ResultOf<Type>> {
   const { type, cluster, what, input, unchanged = 'nothing was changed', timeoutMs } = question;
-  return runWorkflow<Answer>(session, {
+  return runWorkflow(session, {
     type,
     idPrefix: `${clusterWorkflowId(cluster)}/${what}`,
     input,
@@ -34,12 +33,12 @@ export async function askBackups<Answer>(
 }
 
 export async function fetchBackups(session: TemporalSession, cluster: string): Promise<BackupList> {
-  return askBackups(session, { type: workflowTypes.listBackups, cluster, what: 'backups', input: { cluster } });
+  return askBackups(session, { type: 'listBackups', cluster, what: 'backups', input: { cluster } });
 }
 
 export async function fetchKeys(session: TemporalSession): Promise<readonly BackupKeyView[]> {
   return runWorkflow(session, {
-    type: workflowTypes.listBackupKeys,
+    type: 'listBackupKeys',
     idPrefix: 'installation/backup-keys',
     unchanged: 'nothing was changed',
   });

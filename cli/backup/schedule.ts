@@ -10,10 +10,8 @@ import {
 import { checkCron, checkTimeZone, readCron } from '../../api/validation/cron.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
-import type { ScheduleInput } from '../../workflows/contracts/backup-contracts.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { currentActor } from '../actor.ts';
 import { UsageError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
@@ -54,9 +52,9 @@ type ScheduleChange =
 export async function changeSchedule(cluster: string, flags: ScheduleFlags): Promise<void> {
   const change = readChange(flags);
   const schedule = await withTemporal(async (session) => {
-    const input: ScheduleInput = { cluster, change: await keepWithCluster(session, cluster, change), actor: currentActor() };
-    return askBackups<BackupScheduleView | undefined>(session, {
-      type: workflowTypes.backupSchedule,
+    const input = { cluster, change: await keepWithCluster(session, cluster, change), actor: currentActor() };
+    return askBackups(session, {
+      type: 'changeBackupSchedule',
       cluster,
       what: 'change-backup-schedule',
       input,

@@ -1,6 +1,5 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
@@ -53,8 +52,8 @@ export function renderBackups({ backups }: BackupList, wide: boolean, now: numbe
 export async function describeBackup({ cluster, id }: NamedBackup, output: OutputFormat): Promise<void> {
   const input = { cluster, id: requireBackupId(id, cluster) };
   const { backup, location } = await withTemporal((session) =>
-    askBackups<{ readonly backup: ListedBackup; readonly location: string }>(session, {
-      type: workflowTypes.describeBackup,
+    askBackups(session, {
+      type: 'describeBackup',
       cluster,
       what: 'describe-backup',
       input,

@@ -1,6 +1,4 @@
 import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
-import type { VerifyBackupInput } from '../../workflows/contracts/backup-contracts.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
@@ -21,10 +19,10 @@ export async function verifyBackup(
   const verified = await withTemporal(async (session) => {
     const backup = named ?? (await newestBackup(session, cluster));
     const sealed = key === undefined ? {} : { key: await sealKey(session, key) };
-    const input: VerifyBackupInput = { cluster, id: backup, restore: flags.restore === true, ...sealed };
+    const input = { cluster, id: backup, restore: flags.restore === true, ...sealed };
     writeStory(`verifying backup ${backup} of cluster ${cluster}${flags.restore === true ? ', restoring it into an etcd of its own' : ''}`);
-    return askBackups<VerifiedBackup>(session, {
-      type: workflowTypes.verifyBackup,
+    return askBackups(session, {
+      type: 'verifyBackup',
       cluster,
       what: 'verify-backup',
       input,

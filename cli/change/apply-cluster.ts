@@ -2,7 +2,6 @@ import { WithStartWorkflowOperation } from '@temporalio/client';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../../workflows/contracts/contracts.ts';
-import type { AdmissionInput, AdmissionResult } from '../../workflows/contracts/request-contracts.ts';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
@@ -20,7 +19,7 @@ import { sealSecrets } from './seal-secrets.ts';
 import { deliverToCluster } from '../temporal/deliver-update.ts';
 import { isManaged } from '../temporal/is-managed.ts';
 import { requestMetadata } from '../temporal/request-metadata.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
+import { runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory } from '../terminal.ts';
 import { providerOf } from '../../api/provider-name.ts';
@@ -148,10 +147,10 @@ async function carryOut(
   return accepted;
 }
 
-async function admit(session: TemporalSession, desired: DesiredCluster): Promise<AdmissionResult> {
-  const input: AdmissionInput = { desired };
-  return runWorkflow<AdmissionResult>(session, {
-    type: workflowTypes.admission,
+async function admit(session: TemporalSession, desired: DesiredCluster): Promise<ResultOf<'admitCluster'>> {
+  const input = { desired };
+  return runWorkflow(session, {
+    type: 'admitCluster',
     idPrefix: `${clusterWorkflowId(desired.name)}/admission`,
     input,
     timeoutMs: ADMISSION_TIMEOUT_MS,
@@ -162,7 +161,7 @@ async function admit(session: TemporalSession, desired: DesiredCluster): Promise
 
 async function sendApply(
   session: TemporalSession,
-  admitted: AdmissionResult,
+  admitted: ResultOf<'admitCluster'>,
   { flags, changeRequest }: { readonly flags: ApplyFlags; readonly changeRequest: ChangeRequest },
 ): Promise<CommandAccepted> {
   const { desired, placement } = admitted;

@@ -8,7 +8,6 @@ import { carryOut, type SentCommand } from './send-command.ts';
 import { type TemporalSession, withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { ConflictError, InvalidManifestError, NotFoundError, NotSupportedError } from '../errors.ts';
@@ -59,8 +58,8 @@ const PLAN_TIMEOUT_MS = 60_000;
  * @throws CliError by kind of refusal, with all reasons
  */
 export async function requestPlan(session: TemporalSession, input: PlanInput): Promise<ClusterPlan> {
-  const plan = await runWorkflow<ClusterPlan>(session, {
-    type: workflowTypes.plan,
+  const plan = await runWorkflow(session, {
+    type: 'planCluster',
     idPrefix: `${clusterWorkflowId(input.cluster)}/plan`,
     input,
     timeoutMs: PLAN_TIMEOUT_MS,

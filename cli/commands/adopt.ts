@@ -2,8 +2,6 @@ import type { Command } from 'commander';
 import type { AdoptKubeadmFlags } from '../adopt/adopt-kubeadm.ts';
 import { currentActor } from '../actor.ts';
 import { ClusterUnreadableError, ConflictError } from '../errors.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { AdoptInput, AdoptResult } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { collectArgument } from '../flags.ts';
 import { outputOption } from '../output.ts';
@@ -26,11 +24,11 @@ export function registerAdopt(command: Command): void {
     .argument('<cluster...>', 'cluster/NAME or cluster NAME')
     .action(async (args: readonly string[]) => {
       const name = parseNameOf('cluster', args);
-      const input: AdoptInput = { name, actor: currentActor() };
+      const input = { name, actor: currentActor() };
       const { machines } = await withTemporal(async (session) => {
         const adopt = () =>
-          runWorkflow<AdoptResult>(session, {
-            type: workflowTypes.adopt,
+          runWorkflow(session, {
+            type: 'adoptCluster',
             idPrefix: `${clusterWorkflowId(name)}/adopt`,
             input,
             timeoutMs: ADOPT_TIMEOUT_MS,

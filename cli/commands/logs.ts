@@ -1,6 +1,4 @@
 import type { Command } from 'commander';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { MachineLogsInput } from '../../workflows/contracts/request-contracts.ts';
 import { UsageError } from '../errors.ts';
 import { countArgument } from '../flags.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
@@ -31,10 +29,10 @@ export function registerLogs(command: Command): void {
         const cluster = accessTo(state);
         const machine = machineReference(state, name);
         return askSealed(session, {
-          type: workflowTypes.logs,
+          type: 'readMachineLogs',
           idPrefix: `cluster/${state.identity.name}/machine/${name}/logs`,
           context: 'logs',
-          input: (recipient): MachineLogsInput => ({ cluster, machine, unit, lines, recipient }),
+          input: (recipient) => ({ cluster, machine, unit, lines, recipient }),
         });
       });
       if (text !== '') writeData(text);

@@ -1,6 +1,4 @@
 import type { Command } from 'commander';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { MachineAccessInput } from '../../workflows/contracts/request-contracts.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
 import { machineWithShell } from '../machine/machine-reference.ts';
 import { requireName } from '../arguments/resources.ts';
@@ -25,10 +23,10 @@ export function registerSsh(command: Command): void {
         const cluster = accessTo(state);
         const machine = machineWithShell(state, name);
         const answer = await askSealed(session, {
-          type: workflowTypes.access,
+          type: 'issueMachineAccess',
           idPrefix: `cluster/${state.identity.name}/machine/${name}/access`,
           context: 'machine-access',
-          input: (recipient): MachineAccessInput => ({ cluster, machine, recipient }),
+          input: (recipient) => ({ cluster, machine, recipient }),
         });
         return parseMachineAccess(answer);
       });

@@ -1,7 +1,5 @@
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { unknownObservation, type ClusterObservation } from '../../domain/state/observation.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { ObserveInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { CliError } from '../errors.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
@@ -15,10 +13,10 @@ const OBSERVE_TIMEOUT_MS = 20_000;
  */
 export async function observeCluster(session: TemporalSession, { identity, allocation }: ClusterState): Promise<ClusterObservation> {
   if (allocation === undefined) return unknownObservation('nothing has been allocated yet', Date.now());
-  const input: ObserveInput = { cluster: { identity, allocation } };
+  const input = { cluster: { identity, allocation } };
   try {
-    return await runWorkflow<ClusterObservation>(session, {
-      type: workflowTypes.observe,
+    return await runWorkflow(session, {
+      type: 'observeCluster',
       idPrefix: `${clusterWorkflowId(identity.name)}/observe`,
       input,
       timeoutMs: OBSERVE_TIMEOUT_MS,

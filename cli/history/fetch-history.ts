@@ -1,11 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { HistoryInput, HistoryPage } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { NotFoundError } from '../errors.ts';
 import { fetchProgress, type Progress } from '../follow/progress.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
+import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { allWaits } from '../describe/waiting-next.ts';
 import { assembleHistory } from './assemble-history.ts';
@@ -40,10 +38,10 @@ type Journal = Pick<ClusterHistory, 'uid' | 'clusters' | 'earlier'> & { readonly
 async function fetchJournal(session: TemporalSession, question: HistoryQuestion): Promise<Journal> {
   const { limit, ...asked } = question;
   let journal: readonly JournalEntry[] = [];
-  let input: HistoryInput = { ...asked, limit };
+  let input: InputOf<'readHistory'> = { ...asked, limit };
   for (;;) {
-    const page = await runWorkflow<HistoryPage>(session, {
-      type: workflowTypes.history,
+    const page = await runWorkflow(session, {
+      type: 'readHistory',
       idPrefix: `${clusterWorkflowId(question.name)}/history`,
       input,
       unchanged: 'nothing was changed',

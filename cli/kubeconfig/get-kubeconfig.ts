@@ -1,8 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { ClusterAccessReference, KubeconfigInput } from '../../workflows/contracts/request-contracts.ts';
+import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor } from '../actor.ts';
 import { ConflictError, UsageError } from '../errors.ts';
@@ -47,10 +46,10 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
 export async function fetchKubeconfig(session: TemporalSession, name: string, holder: KubeconfigHolder = {}): Promise<string> {
   const cluster = accessTo(await fetchCluster(session, name));
   return askSealed(session, {
-    type: workflowTypes.kubeconfig,
+    type: 'issueKubeconfig',
     idPrefix: `${clusterWorkflowId(name)}/kubeconfig`,
     context: 'kubeconfig',
-    input: (recipient): KubeconfigInput => ({ cluster, recipient, actor: currentActor(), ...holder }),
+    input: (recipient) => ({ cluster, recipient, actor: currentActor(), ...holder }),
   });
 }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { readVariable } from '../../node-image/environment.mjs';
-import { takeOverWorkflowId, workflowGeneration, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { takeOverWorkflowId, workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
 import { ConflictError, SetupError } from '../errors.ts';
 import { exemptServer } from '../temporal/proxies.ts';
@@ -63,8 +63,8 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
  * @throws NoWorkerError, or the error of the worker's own checks
  */
 export async function describeInstallation(session: TemporalSession, timeoutMs: number): Promise<InstallationDescription> {
-  return runWorkflow<InstallationDescription>(session, {
-    type: workflowTypes.installation,
+  return runWorkflow(session, {
+    type: 'describeInstallation',
     idPrefix: 'installation/describe',
     timeoutMs,
     unchanged: 'nothing was changed',

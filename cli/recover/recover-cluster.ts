@@ -3,7 +3,6 @@ import { isOpen } from '../../domain/state/operation.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
 import { recover } from '../../domain/commands/recover.ts';
-import type { CheckBackupInput, RecoverLostInput, RecoverLostResult } from '../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor } from '../actor.ts';
@@ -70,14 +69,14 @@ type Wanted = {
 async function begin(session: TemporalSession, { name, state, key, flags }: Wanted): Promise<string | undefined> {
   const where = `cluster ${name}`;
   const actor = currentActor();
-  const input: CheckBackupInput = {
+  const input = {
     cluster: name,
     ...(state === undefined ? {} : { uid: state.identity.uid }),
     ...(flags.backup === undefined || flags.backup === 'newest' ? {} : { id: flags.backup }),
     ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
   };
   const question = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
-  const backup = await runWorkflow<CheckedBackup>(session, { type: workflowTypes.checkBackup, input, ...question });
+  const backup = await runWorkflow(session, { type: 'checkBackup', input, ...question });
   const changes = state === undefined ? lossesOfLost(backup) : decide(state, backup);
   tellOfBackup(backup, changes);
   if (
@@ -92,9 +91,9 @@ async function begin(session: TemporalSession, { name, state, key, flags }: Want
   const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
   const why = flags.reason === undefined ? {} : { reason: flags.reason };
   const { operationId } = await (state === undefined
-    ? runWorkflow<RecoverLostResult>(session, {
+    ? runWorkflow(session, {
         type: workflowTypes.recoverLost,
-        input: { name, uid: backup.cluster.uid, backup: restorable, changes, actor, ...why } satisfies RecoverLostInput,
+        input: { name, uid: backup.cluster.uid, backup: restorable, changes, actor, ...why },
         ...question,
         idPrefix: `${clusterWorkflowId(name)}/recover`,
         unchanged: 'no machine was touched',

@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { decideRecoverOnto } from '../../domain/recovery/decide-recover-onto.ts';
-import type { CheckSourceInput, RecoverLostResult, RecoverOntoInput, SourceAnswer } from '../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor } from '../actor.ts';
@@ -10,13 +9,13 @@ import { readKeyFile, sealKey } from '../backup/key-file.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError, UsageError } from '../errors.ts';
 import { runFollowed } from '../follow/run-followed.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
+import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 import { CHECK_TIMEOUT_MS, findCluster, tellOfBackup, type RecoverFlags } from './recover-cluster.ts';
 
 export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true };
-type Source = Pick<CheckSourceInput, 'from' | 'id'>;
+type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;
 
 const unchanged = 'nothing was made, and no cluster was touched';
 
@@ -94,9 +93,9 @@ async function begin(
 ): Promise<string | undefined> {
   const actor = currentActor();
   const common = { timeoutMs: CHECK_TIMEOUT_MS, where: `cluster ${name}` };
-  const input: CheckSourceInput = { name, ...source, ...(key === undefined ? {} : { key: await sealKey(session, key), actor }) };
-  const { checked, answers } = await runWorkflow<SourceAnswer>(session, {
-    type: workflowTypes.checkSource,
+  const input = { name, ...source, ...(key === undefined ? {} : { key: await sealKey(session, key), actor }) };
+  const { checked, answers } = await runWorkflow(session, {
+    type: 'checkSource',
     input,
     ...common,
     idPrefix: `${clusterWorkflowId(name)}/check-source`,
@@ -117,9 +116,9 @@ async function begin(
     what: `making cluster ${name} from a backup`,
   });
   if (!agreed) return undefined;
-  const { operationId } = await runWorkflow<RecoverLostResult>(session, {
+  const { operationId } = await runWorkflow(session, {
     type: workflowTypes.recoverOnto,
-    input: { name, checked, allowClone, changes, actor, ...defined({ reason: flags.reason }) } satisfies RecoverOntoInput,
+    input: { name, checked, allowClone, changes, actor, ...defined({ reason: flags.reason }) },
     ...common,
     idPrefix: `${clusterWorkflowId(name)}/recover-onto`,
     unchanged: 'no machine was made',

@@ -1,16 +1,14 @@
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { RevisionsAnswer, RevisionsInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
+import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Fetches revisions from the store.
  * @throws NotFoundError if the cluster or revision does not exist
  */
-export async function fetchRevisions(session: TemporalSession, input: RevisionsInput): Promise<RevisionsAnswer> {
-  return runWorkflow<RevisionsAnswer>(session, {
-    type: workflowTypes.revisions,
+export async function fetchRevisions(session: TemporalSession, input: InputOf<'readRevisions'>): Promise<ResultOf<'readRevisions'>> {
+  return runWorkflow(session, {
+    type: 'readRevisions',
     idPrefix: `${clusterWorkflowId(input.name)}/revisions`,
     input,
     where: `cluster ${input.name}`,

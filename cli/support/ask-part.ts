@@ -1,7 +1,5 @@
 import { gunzipSync } from 'node:zlib';
 import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { SupportInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { GeneralError } from '../errors.ts';
 import { askSealedBytes } from '../temporal/sealed-answers.ts';
@@ -15,10 +13,10 @@ const TIMEOUT_MS = 90_000;
  */
 export async function askPart(session: TemporalSession, name: string, part: SupportPart): Promise<SupportAnswer> {
   const answer = await askSealedBytes(session, {
-    type: workflowTypes.support,
+    type: 'collectSupport',
     idPrefix: `${clusterWorkflowId(name)}/support`,
     context: 'support',
-    input: (recipient): SupportInput => ({ name, part, recipient }),
+    input: (recipient) => ({ name, part, recipient }),
     timeoutMs: TIMEOUT_MS,
   });
   const value: unknown = JSON.parse(gunzipSync(answer).toString('utf8'));

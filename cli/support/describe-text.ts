@@ -1,7 +1,5 @@
 import pc from 'picocolors';
 import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
-import { workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { ClusterObservation, ObserveInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { CliError } from '../errors.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
@@ -36,9 +34,9 @@ async function describe(session: TemporalSession, name: string): Promise<string>
   const state = await fetchCluster(session, name);
   const { identity, allocation } = state;
   if (allocation === undefined) return `cluster ${name}: nothing has been allocated yet\n`;
-  const input: ObserveInput = { cluster: { identity, allocation } };
-  const observation = await runWorkflow<ClusterObservation>(session, {
-    type: workflowTypes.observe,
+  const input = { cluster: { identity, allocation } };
+  const observation = await runWorkflow(session, {
+    type: 'observeCluster',
     idPrefix: `${clusterWorkflowId(name)}/observe`,
     input,
   });

@@ -1,8 +1,8 @@
-import type { WorkflowStartOptions } from '@temporalio/client';
+import type { SearchAttributePair } from '@temporalio/common';
 import { clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
 import { currentActor } from '../actor.ts';
 
-type Metadata = Pick<WorkflowStartOptions, 'staticSummary' | 'typedSearchAttributes'>;
+type Metadata = { readonly staticSummary: string; readonly typedSearchAttributes?: SearchAttributePair[] };
 
 /**
  * Returns the summary and search attributes that the Web UI shows for a workflow: what was requested, for which

@@ -1,22 +1,33 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isGrpcServiceError } from '@temporalio/client';
+import type { SearchAttributePair } from '@temporalio/common';
+import type * as workflows from '../../workflows/all.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { requestMetadata } from './request-metadata.ts';
 import { translateFailure } from './failures.ts';
 import { noWorker, type Attempt } from './no-answer.ts';
 import { writeTrace } from '../terminal.ts';
 import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
+import { requestsDivision } from '../../workflows/contracts/search-attributes.ts';
 
 const POLLER_CHECK_MS = 1_000;
 /** Milliseconds after which a worker counts as gone. A poll lasts up to a minute. */
 const POLLER_GONE_MS = 75_000;
 
-export type WorkflowRequest = Omit<Attempt, 'session'> & {
-  /** Type of the workflow, one of workflowTypes. */
-  readonly type: string;
+export type WorkflowType = keyof typeof workflows;
+export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[Type]>[0];
+export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof workflows)[Type]>>;
+
+/** Requests that change something. Temporal lists all others only on demand, so that they do not bury these and the steps. */
+const listed: ReadonlySet<WorkflowType> = new Set([
+ 'adoptCluster','adoptKubeadm','recoverLostCluster','recoverOntoNew','deleteBackup','changeBackupSchedule','rotateBackupKey','exportBackupKeys','addHosts','cleanHosts','cordonHost','removeHost']);
+
+type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
+  readonly type: Type;
   /** Beginning of the workflow's ID. A random end makes the ID unique. */
   readonly idPrefix: string;
-  readonly input?: unknown;
+  readonly input?: InputOf<Type>;
   readonly timeoutMs?: number;
 };
 
@@ -24,21 +35,24 @@ export type WorkflowRequest = Omit<Attempt, 'session'> & {
  * Starts a short workflow and waits for its result.
  * @throws NoWorkerError as soon as it is clear that no worker runs; CliError by kind of failure
  */
-export async function runWorkflow<Result>(session: TemporalSession, request: WorkflowRequest): Promise<Result> {
+export async function runWorkflow<Type extends WorkflowType>(session: TemporalSession, request: WorkflowRequest<Type>): Promise<ResultOf<Type>> {
   const { type, idPrefix, input, timeoutMs = 60_000, ...attempt } = request;
   const workflowId = `${idPrefix}-${randomBytes(4).toString('hex')}`;
   const abort = new AbortController();
   const startedAt = performance.now();
-  try {
-    const handle = await withDeadline(session, () =>
-      session.client.start<(...args: readonly unknown[]) => Promise<Result>>(type, {
+  const { typedSearchAttributes = [], ...metadata } = requestMetadata(idPrefix);
+  const start = (...attributes: readonly SearchAttributePair[]) => withDeadline(session, () =>
+      session.client.start<(...args: readonly unknown[]) => Promise<ResultOf<Type>>>(type, {
         taskQueue: controlTaskQueue,
         workflowId,
         args: input === undefined ? [] : [input],
         workflowExecutionTimeout: timeoutMs,
-        ...requestMetadata(idPrefix),
+        typedSearchAttributes: [...typedSearchAttributes, ...attributes],
+...metadata,
       }),
     );
+  try {
+    const handle = await (listed.has(type) ? start() : startUnlisted(start));
     try {
       return await Promise.race([
         session.connection.withDeadline(Date.now() + timeoutMs + 5_000, () =>
@@ -56,6 +70,18 @@ export async function runWorkflow<Result>(session: TemporalSession, request: Wor
   } finally {
     abort.abort();
     writeTrace(`workflow ${type} (${workflowId}): ${sinceMs(startedAt)}`);
+  }
+}
+
+/** Starts a workflow in the division of requests, or in the main list if the server reserves divisions for itself (ADR 26). */
+async function startUnlisted<Handle>(start: (...attributes: readonly SearchAttributePair[]) => Promise<Handle>): Promise<Handle> {
+  try {
+    return await start(requestsDivision);
+  } catch (error) {
+    const cause = error instanceof Error ? error.cause : undefined;
+    if (!isGrpcServiceError(cause) || !cause.details.includes(requestsDivision.key.name)) throw error;
+    writeTrace(`Temporal lists this request among the clusters' workflows: ${cause.details}`);
+    return start();
   }
 }
 

@@ -1,27 +1,29 @@
 import { defined } from '../../api/defined.ts';
 import { createSealingKeyPair, unseal } from '../../api/secrets/sealed-box.ts';
 import type { SealedAnswer } from '../../workflows/contracts/request-contracts.ts';
-import { runWorkflow } from './run-workflow.ts';
+import { runWorkflow, type InputOf, type ResultOf, type WorkflowType } from './run-workflow.ts';
 import type { TemporalSession } from './session.ts';
 
-export type SealedQuestion = {
-  readonly type: string;
+type SealedType = { [Type in WorkflowType]: ResultOf<Type> extends SealedAnswer ? Type : never }[WorkflowType];
+
+type SealedQuestion<Type extends SealedType> = {
+  readonly type: Type;
   readonly idPrefix: string;
   /** Purpose for which the answer is encrypted. */
   readonly context: string;
-  readonly input: (recipient: string) => unknown;
+  readonly input: (recipient: string) => InputOf<Type>;
   readonly timeoutMs?: number;
 };
 
 /** Returns an encrypted answer as text. */
-export async function askSealed(session: TemporalSession, question: SealedQuestion): Promise<string> {
+export async function askSealed<Type extends SealedType>(session: TemporalSession, question: SealedQuestion<Type>): Promise<string> {
   return Buffer.from(await askSealedBytes(session, question)).toString('utf8');
 }
 
 /** Runs a workflow whose answer only this process can decrypt. The key pair exists only for this request. */
-export async function askSealedBytes(session: TemporalSession, question: SealedQuestion): Promise<Uint8Array> {
+export async function askSealedBytes<Type extends SealedType>(session: TemporalSession, question: SealedQuestion<Type>): Promise<Uint8Array> {
   const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await runWorkflow<SealedAnswer>(session, {
+  const { sealed } = await runWorkflow(session, {
     type: question.type,
     idPrefix: question.idPrefix,
     input: question.input(publicKey),

@@ -3,7 +3,7 @@ import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterHandle } from './cluster-fixture.ts';
 
@@ -13,7 +13,7 @@ export function ofVersion(desired: DesiredCluster, version: string): DesiredClus
 }
 
 export async function planOf(env: TestWorkflowEnvironment, desired: DesiredCluster): Promise<ClusterPlan> {
-  return env.client.workflow.execute(workflowTypes.plan, {
+  return env.client.workflow.execute('planCluster', {
     workflowId: `test/plan/${desired.name}/${randomUUID()}`,
     taskQueue: controlTaskQueue,
     args: [{ cluster: desired.name, command: 'apply', request: { desired } }],
@@ -22,7 +22,7 @@ export async function planOf(env: TestWorkflowEnvironment, desired: DesiredClust
 
 /** Applies a manifest as the CLI does after a person has agreed to the plan. */
 export async function applyAgreed(env: TestWorkflowEnvironment, desired: DesiredCluster, plan: Pick<ClusterPlan, 'order'>) {
-  const admitted = await env.client.workflow.execute(workflowTypes.admission, {
+  const admitted = await env.client.workflow.execute('admitCluster', {
     workflowId: `test/admit/${desired.name}/${randomUUID()}`,
     taskQueue: controlTaskQueue,
     args: [{ desired }],

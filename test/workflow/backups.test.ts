@@ -45,16 +45,16 @@ const back = (cluster: string, more: Partial<BackupInput> = {}): Promise<BackupR
   });
 };
 
-const list = (cluster: string): Promise<BackupList> => ask(workflowTypes.listBackups, { cluster });
+const list = (cluster: string): Promise<BackupList> => ask('listBackups', { cluster });
 const health = async (cluster: string, uid: string) => {
-  const { status, reason } = backupCondition(cluster, await ask<BackupFacts>(workflowTypes.observeBackups, { cluster, uid }), Date.now());
+  const { status, reason } = backupCondition(cluster, await ask<BackupFacts>('observeBackups', { cluster, uid }), Date.now());
   return `${status}/${reason}`;
 };
 const partition = (world: SimulatedWorld, cluster: string, machine: string, partitioned: boolean) =>
   world.client.call('control/setPartitioned', { cluster, machine, partitioned }, anyAnswer());
 const scheduled = async (cluster: string) => (await list(cluster)).backups.filter(({ origin }) => origin === 'scheduled');
 const change = (cluster: string, wanted: ScheduleQuestion) =>
-  ask<BackupScheduleView>(workflowTypes.backupSchedule, { cluster, change: wanted, actor: 'tester' });
+  ask<BackupScheduleView>('changeBackupSchedule', { cluster, change: wanted, actor: 'tester' });
 
 /** Sets a backup schedule as the CLI does. */
 const keep = async (cluster: string, changeRequest: ScheduleRequest): Promise<BackupScheduleView> => {
@@ -85,7 +85,7 @@ test('a backup is taken, listed, verified and reported as healthy, and only its 
     expect(await list('kept')).toMatchObject({ backups: [{ id: backup.id, bytes: backup.bytes }], unreadable: [] });
     expect(await list('other')).toMatchObject({ backups: [], unreadable: [] });
 
-    const verified = await ask<VerifiedBackup>(workflowTypes.verifyBackup, { cluster: 'kept', id: backup.id, restore: false });
+    const verified = await ask<VerifiedBackup>('verifyBackup', { cluster: 'kept', id: backup.id, restore: false });
     expect(verified).toMatchObject({ id: backup.id, bytes: backup.bytes, etcd: backup.etcd });
     expect(verified.parts.map(({ path }) => path)).toEqual([
       'revisions.json',
@@ -93,32 +93,32 @@ test('a backup is taken, listed, verified and reported as healthy, and only its 
       'control-plane-files.tar',
       'etcd-snapshot.db',
     ]);
-    expect(await causeOf(ask(workflowTypes.verifyBackup, { cluster: 'kept', id: backup.id, restore: true }))).toContain(
+    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: true }))).toContain(
       'NotSimulatedError',
     );
 
     expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
     const { publicKey, privateKey } = createSealingKeyPair();
-    const { sealed } = await ask<{ sealed: string }>(workflowTypes.exportBackupKeys, { recipient: publicKey });
+    const { sealed } = await ask<{ sealed: string }>('exportBackupKeys', { recipient: publicKey });
     const file = Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
-    await ask(workflowTypes.confirmBackupKeyExport, { keyIds: [backup.keyId], actor: 'tester' });
+    await ask('confirmBackupKeyExport', { keyIds: [backup.keyId], actor: 'tester' });
     expect(await health('kept', identity.uid)).toBe('True/Fresh');
 
-    await ask(workflowTypes.rotateBackupKey, {});
+    await ask('rotateBackupKey', {});
     expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
     const second = await back('kept');
     expect(second.backup.keyId).not.toBe(backup.keyId);
-    const { sealingKey } = await ask<InstallationDescription>(workflowTypes.installation, {});
+    const { sealingKey } = await ask<InstallationDescription>('describeInstallation', {});
     const key = seal(sealingKey, file, 'backup-key');
-    const verify = (id: string) => ask<VerifiedBackup>(workflowTypes.verifyBackup, { cluster: 'kept', id, restore: false, key });
+    const verify = (id: string) => ask<VerifiedBackup>('verifyBackup', { cluster: 'kept', id, restore: false, key });
     expect((await verify(backup.id)).id).toBe(backup.id);
     expect(await causeOf(verify(second.backup.id))).toMatch(/^BackupKeyError: .*was sealed to backup key/);
 
-    expect(await causeOf(ask(workflowTypes.verifyBackup, { cluster: 'kept', id: '../kept', restore: false }))).toContain(
+    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: '../kept', restore: false }))).toContain(
       'BackupNotFoundError',
     );
-    expect(await causeOf(ask(workflowTypes.deleteBackup, { cluster: 'other', id: backup.id }))).toContain('BackupNotFoundError');
-    await ask(workflowTypes.deleteBackup, { cluster: 'kept', id: backup.id });
+    expect(await causeOf(ask('deleteBackup', { cluster: 'other', id: backup.id }))).toContain('BackupNotFoundError');
+    await ask('deleteBackup', { cluster: 'kept', id: backup.id });
     expect((await list('kept')).backups.map(({ id }) => id)).toEqual([second.backup.id]);
   });
 });
@@ -151,7 +151,7 @@ test('a backup without a healthy member fails, is not listed, and does not affec
     await partition(world, identity.uid, backup.etcd.machine, true);
     expect(await causeOf(back('vanish'))).toMatch(/vanish/);
     await partition(world, identity.uid, backup.etcd.machine, false);
-    const facts = await ask<BackupFacts>(workflowTypes.observeBackups, { cluster: 'vanish', uid: identity.uid });
+    const facts = await ask<BackupFacts>('observeBackups', { cluster: 'vanish', uid: identity.uid });
     expect(facts).toMatchObject({ count: 1, newest: { id: backup.id }, failure: { message: expect.stringContaining('vanish') } });
     expect(await causeOf(back('nobody'))).toContain('ClusterNotFoundError');
     expect((await list('vanish')).backups).toHaveLength(1);
@@ -159,7 +159,7 @@ test('a backup without a healthy member fails, is not listed, and does not affec
     await back('vanish');
     expect((await list('vanish')).backups).toHaveLength(1);
     await expect
-      .poll(() => ask<BackupFacts>(workflowTypes.observeBackups, { cluster: 'vanish', uid: identity.uid }))
+      .poll(() => ask<BackupFacts>('observeBackups', { cluster: 'vanish', uid: identity.uid }))
       .not.toHaveProperty('failure');
   });
 });
@@ -232,7 +232,7 @@ test('a schedule set by a command returns with an adopted cluster, and a manifes
 
     await clusterHandle(env(), 'said').terminate('its database is lost');
     await handle().delete();
-    await ask<AdoptResult>(workflowTypes.adopt, { name: 'said', actor: 'tester' } satisfies AdoptInput);
+    await ask<AdoptResult>('adoptCluster', { name: 'said', actor: 'tester' } satisfies AdoptInput);
     await untilState(env(), 'said', operationEnded);
     expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: true });
     expect(await keep('said', { kind: 'pause', paused: false })).toMatchObject({ pausedNow: false });

@@ -2,13 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
-import type { BackupInput, CheckBackupInput } from '../../workflows/contracts/backup-contracts.ts';
+import type { BackupInput } from '../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterHandle, operationEnded, operationOf, untilState } from './cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { useTemporal } from './temporal.ts';
 import { anyAnswer } from './simulator-calls.ts';
+import type { InputOf } from '../../cli/temporal/run-workflow.ts';
 
 const { env } = useTemporal();
 
@@ -21,7 +22,7 @@ const run = <Answer>(type: string, input: unknown): Promise<Answer> =>
 
 const back = (cluster: string): Promise<BackupResult> =>
   run(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' } satisfies BackupInput);
-const check = (input: CheckBackupInput): Promise<CheckedBackup> => run(workflowTypes.checkBackup, input);
+const check = (input: InputOf<'checkBackup'>): Promise<CheckedBackup> => run('checkBackup', input);
 
 const write = (world: SimulatedWorld, cluster: string, key: string) =>
   world.client.call('control/write', { cluster, key, value: key }, anyAnswer());

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { controlTaskQueue, type workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { countCalls, desiredCluster, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
 import { useTemporal } from './temporal.ts';
+import type { WorkflowType } from '../../cli/temporal/run-workflow.ts';
 
 const { env } = useTemporal();
 
@@ -20,7 +21,7 @@ const machine = { name: 'asked-control-plane-x2f9k', uid: 'uid-1', sshPort: 22_1
 const recipient = 'one-use key';
 
 type Request = {
-  readonly type: (typeof workflowTypes)[keyof typeof workflowTypes];
+  readonly type: WorkflowType;
   readonly input: object;
   readonly answer: object;
   /** Name of the activity, if it differs from the workflow's, and the number of its calls. */

@@ -8,12 +8,13 @@ import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { wantedTemplates } from '../../domain/rollout/wanted-templates.ts';
-import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { HistoryPage, PlanInput, RevisionsAnswer, RevisionsInput } from '../../workflows/contracts/request-contracts.ts';
+import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
+import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterHandle, operationOf, refusedAs, untilState } from './cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { useTemporal } from './temporal.ts';
+import type { InputOf, ResultOf } from '../../cli/temporal/run-workflow.ts';
 
 const { env } = useTemporal();
 
@@ -34,9 +35,9 @@ async function ask<Answer>(type: string, input: unknown): Promise<Answer> {
     args: [input],
   });
 }
-const readRevisions = (input: RevisionsInput) => ask<RevisionsAnswer>(workflowTypes.revisions, input);
-const plan = (input: PlanInput) => ask<ClusterPlan>(workflowTypes.plan, input);
-const journal = async (name: string) => (await ask<HistoryPage>(workflowTypes.history, { name, limit: 500 })).entries;
+const readRevisions = (input: InputOf<'readRevisions'>) => ask<ResultOf<'readRevisions'>>('readRevisions', input);
+const plan = (input: PlanInput) => ask<ClusterPlan>('planCluster', input);
+const journal = async (name: string) => (await ask<ResultOf<'readHistory'>>('readHistory', { name, limit: 500 })).entries;
 
 /** Changes the template of the workers. */
 function changed(desired: DesiredCluster): DesiredCluster {

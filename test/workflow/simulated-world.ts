@@ -19,12 +19,12 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { ActivityGuard } from '../../workers/activity-interceptor.ts';
 import { composeActivities } from '../../workers/dependencies.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { AdmissionResult } from '../../workflows/contracts/request-contracts.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
 import { runWorkers, untilState, workerOptions } from './cluster-fixture.ts';
 import { startSimulator } from './simulator-process.ts';
 import { unlessItHangs } from './simulator-calls.ts';
+import type { ResultOf } from '../../cli/temporal/run-workflow.ts';
 
 const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.meta.url));
 
@@ -124,7 +124,7 @@ export async function applyDesired(
   desired: DesiredCluster,
   options: { readonly continueAsNewEveryPass?: boolean } = {},
 ): Promise<CommandAccepted> {
-  const admitted: AdmissionResult = await env.client.workflow.execute(workflowTypes.admission, {
+  const admitted: ResultOf<'admitCluster'> = await env.client.workflow.execute('admitCluster', {
     workflowId: `test/admit/${desired.name}/${randomUUID()}`,
     taskQueue: controlTaskQueue,
     args: [{ desired }],

@@ -11,3 +11,12 @@ export const clusterPhaseKey = defineSearchAttributeKey('ClusterPhase', SearchAt
 export const kubernetesVersionKey = defineSearchAttributeKey('KubernetesVersion', SearchAttributeType.KEYWORD);
 export const clusterHealthyKey = defineSearchAttributeKey('ClusterHealthy', SearchAttributeType.BOOL);
 export const clusterBlockedKey = defineSearchAttributeKey('ClusterBlocked', SearchAttributeType.BOOL);
+
+/**
+ * Marks requests that only read. Temporal leaves a workflow with this built-in attribute out of every list whose filter
+ * does not name the attribute (ADR 26).
+ */
+export const requestsDivision = {
+  key: defineSearchAttributeKey('TemporalNamespaceDivision', SearchAttributeType.KEYWORD),
+  value: 'requests',
+};

@@ -1,71 +1,65 @@
 import { proxyActivities } from '@temporalio/workflow';
+import type { createBackupRequestActivities } from '../../activities/backup-request-activities.ts';
+import type { createBackupScheduleActivities } from '../../activities/backup-schedule-activities.ts';
 import type { createHistoryActivities } from '../../activities/history-activities.ts';
+import type { createInventoryActivities } from '../../activities/inventory-activities.ts';
 import type { createObserveActivities } from '../../activities/observe-activities.ts';
+import type { createRecoverOntoActivities } from '../../activities/recover-onto-activities.ts';
+import type { createRecoveryRequestActivities } from '../../activities/recovery-request-activities.ts';
 import type { createRequestActivities } from '../../activities/request-activities.ts';
 import type { createSupportActivities } from '../../activities/support-activities.ts';
-import { admission, interactive, once } from '../contracts/activity-options.ts';
-import type {
-  AdmissionInput,
-  AdmissionResult,
-  ClusterObservation,
-  HistoryInput,
-  HistoryPage,
-  InstallationDescription,
-  KubeconfigInput,
-  MachineAccessInput,
-  MachineLogsInput,
-  ObserveInput,
-  RevisionsAnswer,
-  RevisionsInput,
-  SealedAnswer,
-  SupportInput,
-} from '../contracts/request-contracts.ts';
+import { admission, interactive, once, quick, survey, transferOnce } from '../contracts/activity-options.ts';
+import { onHost, type HostActivities } from '../contracts/host-activities.ts';
 
 /**
- * Short workflows with which the CLI reads or requests something, because it can talk only to Temporal. Each runs one
- * activity, and the workflow remains as a visible record.
+ * Short workflows with which the CLI reads or requests something, because it can talk only to Temporal. Most are the
+ * proxy of one activity, and have that activity's name, input and result (ADR 26).
  */
 
-type Requests = ReturnType<typeof createRequestActivities> &
-  ReturnType<typeof createObserveActivities> &
-  ReturnType<typeof createHistoryActivities>;
+type Requests = ReturnType<typeof createBackupRequestActivities> & ReturnType<typeof createBackupScheduleActivities> & ReturnType<typeof createHistoryActivities> & ReturnType<typeof createInventoryActivities> & ReturnType<typeof createObserveActivities> & ReturnType<typeof createRecoverOntoActivities> & ReturnType<typeof createRecoveryRequestActivities> & ReturnType<typeof createRequestActivities> & ReturnType<typeof createSupportActivities>;
 
-const now = proxyActivities<Requests>(interactive);
-const first = proxyActivities<Requests>(admission);
-const support = proxyActivities<ReturnType<typeof createSupportActivities>>(once);
+const answering = proxyActivities<Requests>(interactive);
+const surveying = proxyActivities<Requests>(survey);
+const reading = proxyActivities<Requests>(transferOnce);
 
-export async function describeInstallation(): Promise<InstallationDescription> {
-  return now.describeInstallation();
+export const { describeInstallation, observeCluster, readHistory, readRevisions } = answering;
+export const { issueKubeconfig, issueMachineAccess, readMachineLogs } = answering;
+export const { admitCluster } = proxyActivities<Requests>(admission);
+export const { collectSupport } = proxyActivities<Requests>(once);
+
+export const { listBackups, describeBackup, observeBackups, locateBackup, listBackupKeys, exportBackupKeys, rotateBackupKey } = answering;
+export const { deleteBackup, confirmBackupKeyExport } = proxyActivities<Requests>(quick);
+export const { verifyBackup, checkBackup } = reading;
+/** The timeout is longer, because the cluster workflow may be busy before it updates its schedule. */
+export const { changeBackupSchedule } = proxyActivities<Requests>({ ...interactive, startToCloseTimeout: '60 seconds' });
+
+/** Checks a backup before a new cluster is created from it. `answers`: the cluster in the backup still answers. */
+export async function checkSource(input: Parameters<Requests['checkSource']>[0]) {
+  const checked = await reading.checkSource(input);
+  const answers = await onHost(checked.host, { summary: 'does the cluster in the backup answer?' }).quick.isSourceServing(checked);
+  return { checked, answers };
 }
 
-export async function admitCluster(input: AdmissionInput): Promise<AdmissionResult> {
-  return first.admitCluster(input);
+export const { listHosts, cordonHost, removeHost } = answering;
+export const { checkHosts } = surveying;
+
+/** Adds hosts in parallel. Returns one result for each, in the order of the request. */
+export async function addHosts({ hosts }: { readonly hosts: readonly Parameters<Requests['addHost']>[0][] }) {
+  return Promise.all(hosts.map((host) => surveying.addHost(host)));
 }
 
-export async function issueKubeconfig(input: KubeconfigInput): Promise<SealedAnswer> {
-  return now.issueKubeconfig(input);
+/** Removes what Kubernetes has left on hosts. Hosts that are not clean afterwards stay in quarantine. */
+export async function cleanHosts({ names }: { readonly names: readonly string[] }): Promise<void> {
+  await Promise.all(names.map((name) => surveying.cleanHost({ name })));
 }
 
-export async function readMachineLogs(input: MachineLogsInput): Promise<SealedAnswer> {
-  return now.readMachineLogs(input);
+/** Input of an activity that runs on the cluster's provider host, as the cluster's autoscaler does. */
+type OnHost<Name extends keyof HostActivities> = Parameters<HostActivities[Name]>[0] & { readonly host: string };
+
+export async function simulateAutoscaling({ host, ...request }: OnHost<'simulateAutoscaling'>) {
+  return onHost(host, { summary: 'simulate' }).brief.simulateAutoscaling(request);
 }
 
-export async function issueMachineAccess(input: MachineAccessInput): Promise<SealedAnswer> {
-  return now.issueMachineAccess(input);
-}
-
-export async function observeCluster(input: ObserveInput): Promise<ClusterObservation> {
-  return now.observeCluster(input);
-}
-
-export async function readHistory(input: HistoryInput): Promise<HistoryPage> {
-  return now.readHistory(input);
-}
-
-export async function readRevisions(input: RevisionsInput): Promise<RevisionsAnswer> {
-  return now.readRevisions(input);
-}
-
-export async function collectSupport(input: SupportInput): Promise<SealedAnswer> {
-  return support.collectSupport(input);
+export async function readAutoscalerLedger({ host, cluster }: OnHost<'readAutoscalerLedger'>) {
+  return onHost(host, { summary: 'read the ledger' }).brief.readAutoscalerLedger({ cluster });
 }

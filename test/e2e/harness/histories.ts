@@ -2,6 +2,9 @@ import type { Client } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import { z } from 'zod';
 
+/** Filter for all of Slipway's workflows, including the requests that Temporal lists only on demand. */
+export const withRequests = 'TemporalNamespaceDivision IS NULL OR TemporalNamespaceDivision = "requests"';
+
 export type WorkflowDump = {
   readonly workflowId: string;
   readonly runId: string;
@@ -21,7 +24,7 @@ export type HistoryEventJson = HistoryJson['events'][number];
 /** Returns all workflows of the namespace with their histories, closed ones included, oldest first. */
 export async function dumpHistories(client: Client, workflowIdPrefix = ''): Promise<readonly WorkflowDump[]> {
   const dumps: WorkflowDump[] = [];
-  for await (const execution of client.workflow.list()) {
+  for await (const execution of client.workflow.list({ query: withRequests })) {
     const { workflowId, runId, type, status, memo, searchAttributes } = execution;
     if (!workflowId.startsWith(workflowIdPrefix)) continue;
     const history = await client.workflow.getHandle(workflowId, runId).fetchHistory();
@@ -81,7 +84,7 @@ function scheduledType(event: HistoryEventJson): readonly string[] {
 /** Returns the current details that the Web UI queries from each workflow, closed ones included. They are in no history. */
 export async function readCurrentDetails(client: Client): Promise<readonly unknown[]> {
   const details: unknown[] = [];
-  for await (const { workflowId, runId } of client.workflow.list()) {
+  for await (const { workflowId, runId } of client.workflow.list({ query: withRequests })) {
     details.push(await client.workflow.getHandle(workflowId, runId).query('__temporal_workflow_metadata'));
   }
   return details;
@@ -90,6 +93,6 @@ export async function readCurrentDetails(client: Client): Promise<readonly unkno
 /** Returns the IDs of all open workflows. */
 export async function listOpenWorkflows(client: Client): Promise<readonly string[]> {
   const open: string[] = [];
-  for await (const { workflowId } of client.workflow.list({ query: 'ExecutionStatus = "Running"' })) open.push(workflowId);
+  for await (const { workflowId } of client.workflow.list({ query: `(${withRequests}) AND ExecutionStatus = "Running"` })) open.push(workflowId);
   return open.toSorted();
 }

@@ -1,5 +1,6 @@
 import type { Client } from '@temporalio/client';
 import { setTimeout as delay } from 'node:timers/promises';
+import { withRequests } from './histories.ts';
 
 /**
  * Collects heartbeats, last failures and current details of running workflows until `stop`. Temporal drops this data
@@ -9,7 +10,7 @@ export function watchPending(client: Client): { readonly stop: () => Promise<str
   const looks = new Set<string>();
   const abort = new AbortController();
   const look = async (): Promise<void> => {
-    for await (const { workflowId } of client.workflow.list({ query: 'ExecutionStatus = "Running"' })) {
+    for await (const { workflowId } of client.workflow.list({ query: `(${withRequests}) AND ExecutionStatus = "Running"` })) {
       const { raw } = await client.workflow.getHandle(workflowId).describe();
       looks.add(decodeText(raw));
     }

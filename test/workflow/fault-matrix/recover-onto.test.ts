@@ -5,13 +5,7 @@ import { z } from 'zod';
 import type { BackupResult } from '../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { draw } from '../../../simulator/rules/random.ts';
-import type {
-  BackupInput,
-  CheckSourceInput,
-  RecoverLostResult,
-  RecoverOntoInput,
-  SourceAnswer,
-} from '../../../workflows/contracts/backup-contracts.ts';
+import type { BackupInput, RecoverLostResult, RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { until } from '../../e2e/harness/until.ts';
@@ -21,6 +15,7 @@ import { useTemporal } from '../temporal.ts';
 import { createMatrixWorld, type MatrixWorld } from './matrix-world.ts';
 import { rowOf } from './rows.ts';
 import { readHeld, readRecords } from './snapshot.ts';
+import type { InputOf, ResultOf } from '../../../cli/temporal/run-workflow.ts';
 
 const seed = inject('faultMatrixSeed');
 /** Kinds of faults. After one life for each, every activity was killed in every way. */
@@ -40,7 +35,7 @@ const old = 'original';
 
 const { env } = useTemporal();
 let world: MatrixWorld;
-let source: SourceAnswer;
+let source: ResultOf<'checkSource'>;
 
 const run = <Answer>(type: string, input: unknown): Promise<Answer> =>
   env().client.workflow.execute<(given: unknown) => Promise<Answer>>(type, {
@@ -76,7 +71,7 @@ beforeAll(async () => {
     actor: 'tester',
   } satisfies BackupInput);
   await write(uid, 'after');
-  source = await run<SourceAnswer>(workflowTypes.checkSource, { name: 'any', from: old, id: backup.id } satisfies CheckSourceInput);
+  source = await run<ResultOf<'checkSource'>>('checkSource', { name: 'any', from: old, id: backup.id } satisfies InputOf<'checkSource'>);
 });
 afterAll(async () => world.remove());
 

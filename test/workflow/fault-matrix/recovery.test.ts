@@ -5,7 +5,7 @@ import type { BackupResult } from '../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import type { CheckedBackup } from '../../../domain/recovery/checked-backup.ts';
 import { draw } from '../../../simulator/rules/random.ts';
-import type { BackupInput, CheckBackupInput, RecoverLostInput, RecoverLostResult } from '../../../workflows/contracts/backup-contracts.ts';
+import type { BackupInput, RecoverLostInput, RecoverLostResult } from '../../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { note } from '../../e2e/harness/note.ts';
@@ -19,6 +19,7 @@ import { rowOf } from './rows.ts';
 import { readHeld, readRecords } from './snapshot.ts';
 import { untilAnswered } from './until-answered.ts';
 import { anyAnswer } from '../simulator-calls.ts';
+import type { InputOf } from '../../../cli/temporal/run-workflow.ts';
 
 const seed = inject('faultMatrixSeed');
 /** Kinds of faults. After one life for each, every activity was killed in every way. */
@@ -53,7 +54,7 @@ async function createCluster(): Promise<void> {
   uid = (await look(operationEnded)).identity.uid;
   await write('before');
   const taken = await run<BackupResult>(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' } satisfies BackupInput);
-  backup = await run<CheckedBackup>(workflowTypes.checkBackup, { cluster, uid, id: taken.backup.id } satisfies CheckBackupInput);
+  backup = await run<CheckedBackup>('checkBackup', { cluster, uid, id: taken.backup.id } satisfies InputOf<'checkBackup'>);
 }
 
 /** Writes a value that the backup does not have, and switches two of three members off for good. */

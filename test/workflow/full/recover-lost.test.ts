@@ -9,14 +9,7 @@ import { sealText } from '../../../api/secrets/sealed-text.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { BackupResult, BackupScheduleView } from '../../../domain/backup/backup-view.ts';
 import type { CheckedBackup } from '../../../domain/recovery/checked-backup.ts';
-import {
-  backupScheduleId,
-  type BackupInput,
-  type CheckBackupInput,
-  type RecoverLostInput,
-  type RecoverLostResult,
-  type ScheduleInput,
-} from '../../../workflows/contracts/backup-contracts.ts';
+import { backupScheduleId, type BackupInput, type RecoverLostInput, type RecoverLostResult } from '../../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, SealedAnswer } from '../../../workflows/contracts/request-contracts.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';
@@ -24,6 +17,7 @@ import { clusterHandle, operationEnded, operationOf, untilState } from '../clust
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
 import { useTemporal } from '../temporal.ts';
 import { anyAnswer } from '../simulator-calls.ts';
+import type { InputOf } from '../../../cli/temporal/run-workflow.ts';
 
 const { env } = useTemporal();
 
@@ -33,7 +27,7 @@ const run = <Answer>(type: string, input?: unknown): Promise<Answer> =>
     taskQueue: controlTaskQueue,
     args: input === undefined ? [] : [input],
   });
-const sealingKey = async (): Promise<string> => (await run<InstallationDescription>(workflowTypes.installation)).sealingKey;
+const sealingKey = async (): Promise<string> => (await run<InstallationDescription>('describeInstallation')).sealingKey;
 
 const write = (world: SimulatedWorld, cluster: string, key: string) =>
   world.client.call('control/write', { cluster, key, value: key }, anyAnswer());
@@ -53,12 +47,12 @@ async function withFile(desired: DesiredCluster): Promise<DesiredCluster> {
 
 async function exportKeys(): Promise<string> {
   const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await run<SealedAnswer>(workflowTypes.exportBackupKeys, { recipient: publicKey });
+  const { sealed } = await run<SealedAnswer>('exportBackupKeys', { recipient: publicKey });
   return Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
 }
 
 const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
-const settled: ScheduleInput = { cluster: 'sim-lost', change: { kind: 'show', settled: true }, actor: 'tester' };
+const settled: InputOf<'changeBackupSchedule'> = { cluster: 'sim-lost', change: { kind: 'show', settled: true }, actor: 'tester' };
 
 /** Waits until the store has the cluster's final state, which the backup will contain. */
 async function untilRecorded(world: SimulatedWorld, uid: string): Promise<void> {
@@ -77,7 +71,7 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     await clusterHandle(env(), 'sim-lost').executeUpdate(commandUpdate('schedule'), {
       args: [{ change: { kind: 'set', schedule }, actor: 'tester' }],
     });
-    await run<BackupScheduleView>(workflowTypes.backupSchedule, settled);
+    await run<BackupScheduleView>('changeBackupSchedule', settled);
     await clusterHandle(env(), 'sim-lost').executeUpdate(commandUpdate('pause'), {
       args: [{ paused: true, actor: 'tester', reason: 'the audit' }],
     });
@@ -101,9 +95,9 @@ test('a cluster that Temporal and the store have lost is recovered from its back
 
   const after = await createSimulatedWorld(env(), 50, before);
   await after.withWorkers(async () => {
-    const asked: CheckBackupInput = { cluster: 'sim-lost' };
-    await expect(run(workflowTypes.checkBackup, asked)).rejects.toMatchObject({ cause: { cause: { type: 'BackupKeyError' } } });
-    const checked = await run<CheckedBackup>(workflowTypes.checkBackup, {
+    const asked: InputOf<'checkBackup'> = { cluster: 'sim-lost' };
+    await expect(run('checkBackup', asked)).rejects.toMatchObject({ cause: { cause: { type: 'BackupKeyError' } } });
+    const checked = await run<CheckedBackup>('checkBackup', {
       ...asked,
       key: seal(await sealingKey(), lost.keys, 'backup-key'),
       actor: 'tester',
@@ -118,7 +112,7 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     expect(operationOf(state)).toMatchObject({ phase: 'Succeeded', verb: 'recover' });
     // The recovery ran during the pause, which still applies to later operations.
     expect(state.paused).toMatchObject({ actor: 'tester', reason: 'the audit' });
-    expect(await run<BackupScheduleView>(workflowTypes.backupSchedule, settled)).toMatchObject({
+    expect(await run<BackupScheduleView>('changeBackupSchedule', settled)).toMatchObject({
       ...schedule,
       source: 'command',
       note: expect.stringContaining('set by tester'),

@@ -14,14 +14,7 @@ import { sealText } from '../../../api/secrets/sealed-text.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { BackupResult, BackupScheduleView } from '../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
-import type {
-  BackupInput,
-  CheckSourceInput,
-  RecoverLostResult,
-  RecoverOntoInput,
-  ScheduleInput,
-  SourceAnswer,
-} from '../../../workflows/contracts/backup-contracts.ts';
+import type { BackupInput, RecoverLostResult, RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, SealedAnswer } from '../../../workflows/contracts/request-contracts.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';
@@ -29,6 +22,7 @@ import { clusterHandle, operationEnded, operationOf, untilState } from '../clust
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
 import { useTemporal } from '../temporal.ts';
 import { anyAnswer, unlessItHangs } from '../simulator-calls.ts';
+import type { InputOf, ResultOf } from '../../../cli/temporal/run-workflow.ts';
 
 const { env } = useTemporal();
 
@@ -40,13 +34,13 @@ const run = <Answer>(type: string, input?: unknown): Promise<Answer> =>
   });
 const back = async (cluster: string): Promise<string> =>
   (await run<BackupResult>(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' } satisfies BackupInput)).backup.id;
-const check = (input: CheckSourceInput): Promise<SourceAnswer> => run(workflowTypes.checkSource, input);
-const recover = async (name: string, { checked }: SourceAnswer, allowClone = false): Promise<ClusterState> => {
+const check = (input: InputOf<'checkSource'>): Promise<ResultOf<'checkSource'>> => run('checkSource', input);
+const recover = async (name: string, { checked }: ResultOf<'checkSource'>, allowClone = false): Promise<ClusterState> => {
   const input: RecoverOntoInput = { name, checked, allowClone, changes: ['told'], actor: 'tester' };
   const { operationId } = await run<RecoverLostResult>(workflowTypes.recoverOnto, input);
   return untilState(env(), name, (seen) => operationOf(seen).id === operationId && operationEnded(seen));
 };
-const sealingKey = async (): Promise<string> => (await run<InstallationDescription>(workflowTypes.installation)).sealingKey;
+const sealingKey = async (): Promise<string> => (await run<InstallationDescription>('describeInstallation')).sealingKey;
 
 const write = (world: SimulatedWorld, cluster: string, key: string) =>
   world.client.call('control/write', { cluster, key, value: key }, anyAnswer());
@@ -101,13 +95,13 @@ async function withFile(desired: DesiredCluster): Promise<DesiredCluster> {
 
 async function exportKeys(): Promise<string> {
   const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await run<SealedAnswer>(workflowTypes.exportBackupKeys, { recipient: publicKey });
+  const { sealed } = await run<SealedAnswer>('exportBackupKeys', { recipient: publicKey });
   return Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
 }
 
 const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
 const scheduleOf = (cluster: string) =>
-  run<BackupScheduleView>(workflowTypes.backupSchedule, { cluster, change: { kind: 'show' }, actor: 'tester' } satisfies ScheduleInput);
+  run<BackupScheduleView>('changeBackupSchedule', { cluster, change: { kind: 'show' }, actor: 'tester' } satisfies InputOf<'changeBackupSchedule'>);
 
 /** Checks a cluster that was made from another cluster's backup. */
 async function expectMade(world: SimulatedWorld, state: ClusterState, keys: 'kept' | 'own'): Promise<void> {
