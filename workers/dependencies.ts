@@ -61,7 +61,6 @@ import { createProviderLookup, createProviders } from './providers.ts';
 import { composeWatch } from './watch.ts';
 import { workerVersion } from './version.ts';
 
-
 /** Creates all activities with their real dependencies. This is the only place that chooses the implementations. */
 export async function composeActivities(request: { readonly config: WorkerConfig; readonly client: Client }) {
   const { config, client } = request;

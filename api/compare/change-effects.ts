@@ -62,7 +62,12 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
 /** Fields that are read only when a Machine is removed, so changing them needs no other work. */
 const deletionFields = (owner: string): readonly Field[] => [
   { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.deletion.nodeDrainTimeoutSeconds`, effect: 'record', show: inSeconds },
-  { path: ['deletion', 'volumeDetachTimeoutMs'], field: `${owner}.deletion.nodeVolumeDetachTimeoutSeconds`, effect: 'record', show: inSeconds },
+  {
+    path: ['deletion', 'volumeDetachTimeoutMs'],
+    field: `${owner}.deletion.nodeVolumeDetachTimeoutSeconds`,
+    effect: 'record',
+    show: inSeconds,
+  },
 ];
 
 const CONFIG = 'spec.kubeadmConfigSpec';

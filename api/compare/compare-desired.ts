@@ -169,7 +169,9 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
 const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, unhealthyRange, ...rest }: MachineHealthCheck) => ({
   ...rest,
   owners: owners.map(({ role, name }) => `${role === 'worker' ? 'MachineDeployment' : 'KubeadmControlPlane'}/${name}`),
-  unhealthyNodeConditions: nodeConditions.map(({ type, status, timeoutSeconds }) => `${type}=${status} for ${writeSeconds(timeoutSeconds)}`),
+  unhealthyNodeConditions: nodeConditions.map(
+    ({ type, status, timeoutSeconds }) => `${type}=${status} for ${writeSeconds(timeoutSeconds)}`,
+  ),
   ...defined({ unhealthyLessThanOrEqualTo: maxUnhealthy }),
   ...(unhealthyRange === undefined ? {} : { unhealthyInRange: `[${unhealthyRange.min}-${unhealthyRange.max}]` }),
 });

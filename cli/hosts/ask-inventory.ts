@@ -4,19 +4,18 @@ import type { TemporalSession } from '../temporal/session.ts';
 /** Time limit for checking hosts. It is enough for a thousand hosts of which many are off. */
 const surveyTimeoutMs = 21 * 60_000;
 
-
 /**
  * For each request: the beginning of the workflow's ID in the Web UI, the message about what stayed unchanged, and a
  * time limit if it checks many hosts.
  */
-const questions =  {
-    listHosts: { idPrefix: 'inventory/list', unchanged: 'nothing was changed' },
-    addHosts: { idPrefix: 'inventory/add', unchanged: 'hosts may have been added: slipway host list shows them', timeoutMs: surveyTimeoutMs },
-    checkHosts: { idPrefix: 'inventory/check', unchanged: 'nothing was changed on the hosts', timeoutMs: surveyTimeoutMs },
-    cleanHosts: { idPrefix: 'inventory/clean', unchanged: 'what was not cleaned stays in quarantine', timeoutMs: surveyTimeoutMs },
-    cordonHost: { idPrefix: 'inventory/cordon', unchanged: 'nothing was changed' },
-    removeHost: { idPrefix: 'inventory/remove', unchanged: 'nothing was changed' },
-  };
+const questions = {
+  listHosts: { idPrefix: 'inventory/list', unchanged: 'nothing was changed' },
+  addHosts: { idPrefix: 'inventory/add', unchanged: 'hosts may have been added: slipway host list shows them', timeoutMs: surveyTimeoutMs },
+  checkHosts: { idPrefix: 'inventory/check', unchanged: 'nothing was changed on the hosts', timeoutMs: surveyTimeoutMs },
+  cleanHosts: { idPrefix: 'inventory/clean', unchanged: 'what was not cleaned stays in quarantine', timeoutMs: surveyTimeoutMs },
+  cordonHost: { idPrefix: 'inventory/cordon', unchanged: 'nothing was changed' },
+  removeHost: { idPrefix: 'inventory/remove', unchanged: 'nothing was changed' },
+};
 
 /** Sends a request about the inventory to the worker, because only the worker can read it. */
 export async function askInventory<Type extends keyof typeof questions>(

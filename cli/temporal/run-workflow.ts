@@ -21,7 +21,19 @@ export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof wor
 
 /** Requests that change something. Temporal lists all others only on demand, so that they do not bury these and the steps. */
 const listed: ReadonlySet<WorkflowType> = new Set([
- 'adoptCluster','adoptKubeadm','recoverLostCluster','recoverOntoNew','deleteBackup','changeBackupSchedule','rotateBackupKey','exportBackupKeys','addHosts','cleanHosts','cordonHost','removeHost']);
+  'adoptCluster',
+  'adoptKubeadm',
+  'recoverLostCluster',
+  'recoverOntoNew',
+  'deleteBackup',
+  'changeBackupSchedule',
+  'rotateBackupKey',
+  'exportBackupKeys',
+  'addHosts',
+  'cleanHosts',
+  'cordonHost',
+  'removeHost',
+]);
 
 type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
   readonly type: Type;
@@ -35,20 +47,24 @@ type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
  * Starts a short workflow and waits for its result.
  * @throws NoWorkerError as soon as it is clear that no worker runs; CliError by kind of failure
  */
-export async function runWorkflow<Type extends WorkflowType>(session: TemporalSession, request: WorkflowRequest<Type>): Promise<ResultOf<Type>> {
+export async function runWorkflow<Type extends WorkflowType>(
+  session: TemporalSession,
+  request: WorkflowRequest<Type>,
+): Promise<ResultOf<Type>> {
   const { type, idPrefix, input, timeoutMs = 60_000, ...attempt } = request;
   const workflowId = `${idPrefix}-${randomBytes(4).toString('hex')}`;
   const abort = new AbortController();
   const startedAt = performance.now();
   const { typedSearchAttributes = [], ...metadata } = requestMetadata(idPrefix);
-  const start = (...attributes: readonly SearchAttributePair[]) => withDeadline(session, () =>
+  const start = (...attributes: readonly SearchAttributePair[]) =>
+    withDeadline(session, () =>
       session.client.start<(...args: readonly unknown[]) => Promise<ResultOf<Type>>>(type, {
         taskQueue: controlTaskQueue,
         workflowId,
         args: input === undefined ? [] : [input],
         workflowExecutionTimeout: timeoutMs,
         typedSearchAttributes: [...typedSearchAttributes, ...attributes],
-...metadata,
+        ...metadata,
       }),
     );
   try {

@@ -21,7 +21,10 @@ export async function askSealed<Type extends SealedType>(session: TemporalSessio
 }
 
 /** Runs a workflow whose answer only this process can decrypt. The key pair exists only for this request. */
-export async function askSealedBytes<Type extends SealedType>(session: TemporalSession, question: SealedQuestion<Type>): Promise<Uint8Array> {
+export async function askSealedBytes<Type extends SealedType>(
+  session: TemporalSession,
+  question: SealedQuestion<Type>,
+): Promise<Uint8Array> {
   const { publicKey, privateKey } = createSealingKeyPair();
   const { sealed } = await runWorkflow(session, {
     type: question.type,

@@ -116,7 +116,9 @@ function section(title: string, fields: readonly SchemaRow[], findEffect: (path:
 
 function effectOf(kind: Kind, path: string): string {
   const written = `${path.replaceAll('[]', '')}.`;
-  const [field] = fieldsOf(kind).filter((one) => written.startsWith(`${one.field}.`)).toSorted((a, b) => b.field.length - a.field.length);
+  const [field] = fieldsOf(kind)
+    .filter((one) => written.startsWith(`${one.field}.`))
+    .toSorted((a, b) => b.field.length - a.field.length);
   return field === undefined ? '' : effects[field.effect ?? 'rollout'];
 }
 

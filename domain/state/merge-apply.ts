@@ -152,7 +152,6 @@ export function storedName(field: string): string {
   return field.replace(/^Dev(.*\.spec)\.backend(?:\.docker)?\./, 'Docker$1.');
 }
 
-
 /** Returns the stored name of an owner's field spec.rollout.after. */
 function restartField({ role, name }: Owner): string {
   return `${kindOf(role)}/${name}.spec.rolloutAfter`;

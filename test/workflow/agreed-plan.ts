@@ -1,11 +1,10 @@
-import { randomUUID } from 'node:crypto';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterHandle } from './cluster-fixture.ts';
+import { runRequest } from './temporal.ts';
 
 export function ofVersion(desired: DesiredCluster, version: string): DesiredCluster {
   const machineDeployments = desired.machineDeployments.map((deployment) => ({ ...deployment, version }));
@@ -13,20 +12,12 @@ export function ofVersion(desired: DesiredCluster, version: string): DesiredClus
 }
 
 export async function planOf(env: TestWorkflowEnvironment, desired: DesiredCluster): Promise<ClusterPlan> {
-  return env.client.workflow.execute('planCluster', {
-    workflowId: `test/plan/${desired.name}/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [{ cluster: desired.name, command: 'apply', request: { desired } }],
-  });
+  return runRequest(env, 'planCluster', { cluster: desired.name, command: 'apply', request: { desired } });
 }
 
 /** Applies a manifest as the CLI does after a person has agreed to the plan. */
 export async function applyAgreed(env: TestWorkflowEnvironment, desired: DesiredCluster, plan: Pick<ClusterPlan, 'order'>) {
-  const admitted = await env.client.workflow.execute('admitCluster', {
-    workflowId: `test/admit/${desired.name}/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [{ desired }],
-  });
+  const admitted = await runRequest(env, 'admitCluster', { desired });
   const request: ApplyRequest = {
     ...admitted,
     actor: 'tester',

@@ -5,18 +5,10 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { createSealingKeyPair, seal, unseal } from '../../api/secrets/sealed-box.ts';
 import { DEFAULT_BACKUP_SCHEDULE } from '../../api/backup-schedule.ts';
-import { backupCondition, type BackupFacts } from '../../domain/backup/backup-health.ts';
-import type {
-  BackupList,
-  BackupResult,
-  BackupScheduleView,
-  ScheduleQuestion,
-  ScheduleRequest,
-  VerifiedBackup,
-} from '../../domain/backup/backup-view.ts';
+import { backupCondition } from '../../domain/backup/backup-health.ts';
+import type { BackupList, BackupResult, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
 import { backupScheduleId, type BackupInput } from '../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
-import type { AdoptInput, AdoptResult, InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
 import { clusterHandle, operationEnded, operationOf, untilState } from './cluster-fixture.ts';
@@ -24,16 +16,7 @@ import { applyDesired, createSimulatedWorld, simulatedDesired, type SimulatedWor
 import { useTemporal } from './temporal.ts';
 import { anyAnswer } from './simulator-calls.ts';
 
-const { env } = useTemporal();
-
-type RequestType = (typeof workflowTypes)[keyof typeof workflowTypes];
-
-const ask = <Answer>(type: RequestType, input: unknown): Promise<Answer> =>
-  env().client.workflow.execute<(input: unknown) => Promise<Answer>>(type, {
-    workflowId: `test/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [input],
-  });
+const { env, ask } = useTemporal();
 
 const back = (cluster: string, more: Partial<BackupInput> = {}): Promise<BackupResult> => {
   const input: BackupInput = { cluster, origin: 'manual', actor: 'tester', ...more };
@@ -47,17 +30,16 @@ const back = (cluster: string, more: Partial<BackupInput> = {}): Promise<BackupR
 
 const list = (cluster: string): Promise<BackupList> => ask('listBackups', { cluster });
 const health = async (cluster: string, uid: string) => {
-  const { status, reason } = backupCondition(cluster, await ask<BackupFacts>('observeBackups', { cluster, uid }), Date.now());
+  const { status, reason } = backupCondition(cluster, await ask('observeBackups', { cluster, uid }), Date.now());
   return `${status}/${reason}`;
 };
 const partition = (world: SimulatedWorld, cluster: string, machine: string, partitioned: boolean) =>
   world.client.call('control/setPartitioned', { cluster, machine, partitioned }, anyAnswer());
 const scheduled = async (cluster: string) => (await list(cluster)).backups.filter(({ origin }) => origin === 'scheduled');
-const change = (cluster: string, wanted: ScheduleQuestion) =>
-  ask<BackupScheduleView>('changeBackupSchedule', { cluster, change: wanted, actor: 'tester' });
+const change = (cluster: string, wanted: ScheduleQuestion) => ask('changeBackupSchedule', { cluster, change: wanted, actor: 'tester' });
 
 /** Sets a backup schedule as the CLI does. */
-const keep = async (cluster: string, changeRequest: ScheduleRequest): Promise<BackupScheduleView> => {
+const keep = async (cluster: string, changeRequest: ScheduleRequest) => {
   await clusterHandle(env(), cluster).executeUpdate(commandUpdate('schedule'), { args: [{ change: changeRequest, actor: 'tester' }] });
   return change(cluster, { kind: 'show', settled: true });
 };
@@ -85,7 +67,7 @@ test('a backup is taken, listed, verified and reported as healthy, and only its 
     expect(await list('kept')).toMatchObject({ backups: [{ id: backup.id, bytes: backup.bytes }], unreadable: [] });
     expect(await list('other')).toMatchObject({ backups: [], unreadable: [] });
 
-    const verified = await ask<VerifiedBackup>('verifyBackup', { cluster: 'kept', id: backup.id, restore: false });
+    const verified = await ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: false });
     expect(verified).toMatchObject({ id: backup.id, bytes: backup.bytes, etcd: backup.etcd });
     expect(verified.parts.map(({ path }) => path)).toEqual([
       'revisions.json',
@@ -93,30 +75,26 @@ test('a backup is taken, listed, verified and reported as healthy, and only its 
       'control-plane-files.tar',
       'etcd-snapshot.db',
     ]);
-    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: true }))).toContain(
-      'NotSimulatedError',
-    );
+    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: true }))).toContain('NotSimulatedError');
 
     expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
     const { publicKey, privateKey } = createSealingKeyPair();
-    const { sealed } = await ask<{ sealed: string }>('exportBackupKeys', { recipient: publicKey });
+    const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
     const file = Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
     await ask('confirmBackupKeyExport', { keyIds: [backup.keyId], actor: 'tester' });
     expect(await health('kept', identity.uid)).toBe('True/Fresh');
 
-    await ask('rotateBackupKey', {});
+    await ask('rotateBackupKey');
     expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
     const second = await back('kept');
     expect(second.backup.keyId).not.toBe(backup.keyId);
-    const { sealingKey } = await ask<InstallationDescription>('describeInstallation', {});
+    const { sealingKey } = await ask('describeInstallation');
     const key = seal(sealingKey, file, 'backup-key');
-    const verify = (id: string) => ask<VerifiedBackup>('verifyBackup', { cluster: 'kept', id, restore: false, key });
+    const verify = (id: string) => ask('verifyBackup', { cluster: 'kept', id, restore: false, key });
     expect((await verify(backup.id)).id).toBe(backup.id);
     expect(await causeOf(verify(second.backup.id))).toMatch(/^BackupKeyError: .*was sealed to backup key/);
 
-    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: '../kept', restore: false }))).toContain(
-      'BackupNotFoundError',
-    );
+    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: '../kept', restore: false }))).toContain('BackupNotFoundError');
     expect(await causeOf(ask('deleteBackup', { cluster: 'other', id: backup.id }))).toContain('BackupNotFoundError');
     await ask('deleteBackup', { cluster: 'kept', id: backup.id });
     expect((await list('kept')).backups.map(({ id }) => id)).toEqual([second.backup.id]);
@@ -151,16 +129,14 @@ test('a backup without a healthy member fails, is not listed, and does not affec
     await partition(world, identity.uid, backup.etcd.machine, true);
     expect(await causeOf(back('vanish'))).toMatch(/vanish/);
     await partition(world, identity.uid, backup.etcd.machine, false);
-    const facts = await ask<BackupFacts>('observeBackups', { cluster: 'vanish', uid: identity.uid });
+    const facts = await ask('observeBackups', { cluster: 'vanish', uid: identity.uid });
     expect(facts).toMatchObject({ count: 1, newest: { id: backup.id }, failure: { message: expect.stringContaining('vanish') } });
     expect(await causeOf(back('nobody'))).toContain('ClusterNotFoundError');
     expect((await list('vanish')).backups).toHaveLength(1);
     await rm(join(world.folder, 'backups', 'vanish'), { recursive: true });
     await back('vanish');
     expect((await list('vanish')).backups).toHaveLength(1);
-    await expect
-      .poll(() => ask<BackupFacts>('observeBackups', { cluster: 'vanish', uid: identity.uid }))
-      .not.toHaveProperty('failure');
+    await expect.poll(() => ask('observeBackups', { cluster: 'vanish', uid: identity.uid })).not.toHaveProperty('failure');
   });
 });
 
@@ -232,7 +208,7 @@ test('a schedule set by a command returns with an adopted cluster, and a manifes
 
     await clusterHandle(env(), 'said').terminate('its database is lost');
     await handle().delete();
-    await ask<AdoptResult>('adoptCluster', { name: 'said', actor: 'tester' } satisfies AdoptInput);
+    await ask('adoptCluster', { name: 'said', actor: 'tester' });
     await untilState(env(), 'said', operationEnded);
     expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: true });
     expect(await keep('said', { kind: 'pause', paused: false })).toMatchObject({ pausedNow: false });

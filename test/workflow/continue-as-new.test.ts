@@ -1,23 +1,12 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { sendCommand } from '../../cli/change/send-command.ts';
-import { openSession, type TemporalSession } from '../../cli/temporal/session.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { applyCluster, clusterHandle, desiredCluster, operationEnded, refusedAs, untilState, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
+import { useTemporal, sessionOf } from './temporal.ts';
 
 const { env } = useTemporal();
-let session: TemporalSession;
-beforeEach(async () => {
-  session = await openSession({
-    address: env().address,
-    namespace: env().client.options.namespace,
-    origin: 'environment',
-    connection: { address: env().address },
-  });
-});
-afterEach(() => session.connection.close());
 
 const pool = (cluster: string): Owner => ({ role: 'worker', name: `${cluster}-md-0` });
 
@@ -32,11 +21,11 @@ test('commands sent between two runs of a workflow are carried out exactly once'
     await restless('restless');
     const pauses = Array.from({ length: 16 }, (_, index) => ({ paused: index % 2 === 0, actor: `caller-${index}` }));
     for (const command of pauses) {
-      const { result } = await sendCommand(session, { cluster: 'restless', command: 'pause', request: command });
+      const { result } = await sendCommand(sessionOf(env()), { cluster: 'restless', command: 'pause', request: command });
       expect(result).toBe(command.paused ? 'started' : 'resumed');
     }
     const scales = Array.from({ length: 12 }, (_, index) => ({ owner: pool('restless'), replicas: (index % 3) + 1, actor: 'tester' }));
-    await Promise.all(scales.map((command) => sendCommand(session, { cluster: 'restless', command: 'scale', request: command })));
+    await Promise.all(scales.map((command) => sendCommand(sessionOf(env()), { cluster: 'restless', command: 'scale', request: command })));
     const { operations } = await untilState(env(), 'restless', operationEnded);
     expect(new Set(operations.map(({ id }) => id)).size).toBe(operations.length);
   });

@@ -1,27 +1,16 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { findViews } from '../../cli/get/find-views.ts';
 import { sendCommand } from '../../cli/change/send-command.ts';
 import { findClusters } from '../../cli/temporal/clusters.ts';
 import { findOwnerCluster } from '../../cli/temporal/owners.ts';
-import { openSession, type TemporalSession } from '../../cli/temporal/session.ts';
 import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { applyCluster, clusterHandle, desiredCluster, operationEnded, untilState, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
+import { useTemporal, sessionOf } from './temporal.ts';
 
 const { env } = useTemporal();
-let session: TemporalSession;
-beforeEach(async () => {
-  session = await openSession({
-    address: env().address,
-    namespace: env().client.options.namespace,
-    origin: 'environment',
-    connection: { address: env().address },
-  });
-});
-afterEach(() => session.connection.close());
 
 const pool = (cluster: string) => ({ role: 'worker', name: `${cluster}-md-0` }) as const;
 const written = async (name: string) => readClusterSummary((await clusterHandle(env(), name).describe()).memo);
@@ -49,12 +38,12 @@ test('a cluster at rest is listed without a query to its workflow, and never wit
 
     const owner = pool('quiet');
     for (const replicas of [2, 3, 1, 2]) {
-      await sendCommand(session, { cluster: 'quiet', command: 'scale', request: { owner, replicas, actor: 'tester' } });
-      const found = await findViews(session, { kind: 'cluster', names: [], cluster: undefined });
+      await sendCommand(sessionOf(env()), { cluster: 'quiet', command: 'scale', request: { owner, replicas, actor: 'tester' } });
+      const found = await findViews(sessionOf(env()), { kind: 'cluster', names: [], cluster: undefined });
       expect(found).toMatchObject([{ name: 'other' }, { name: 'quiet', machineDeployments: [{ replicas }] }]);
     }
-    await sendCommand(session, { cluster: 'other', command: 'pause', request: { paused: true, actor: 'tester' } });
-    expect(await findViews(session, { kind: 'cluster', names: [], cluster: undefined })).toMatchObject([
+    await sendCommand(sessionOf(env()), { cluster: 'other', command: 'pause', request: { paused: true, actor: 'tester' } });
+    expect(await findViews(sessionOf(env()), { kind: 'cluster', names: [], cluster: undefined })).toMatchObject([
       { name: 'other', paused: { actor: 'tester' } },
       { name: 'quiet' },
     ]);
@@ -62,16 +51,16 @@ test('a cluster at rest is listed without a query to its workflow, and never wit
     await untilResting('other');
   });
   // No worker runs now, so no query could be answered.
-  expect((await findClusters(session, () => true)).map(({ cluster }) => cluster.name)).toEqual(['other', 'quiet']);
-  expect(await findViews(session, { kind: 'machine', names: [], cluster: undefined })).toHaveLength(5);
-  expect(await findOwnerCluster(session, pool('quiet'), undefined)).toBe('quiet');
+  expect((await findClusters(sessionOf(env()), () => true)).map(({ cluster }) => cluster.name)).toEqual(['other', 'quiet']);
+  expect(await findViews(sessionOf(env()), { kind: 'machine', names: [], cluster: undefined })).toHaveLength(5);
+  expect(await findOwnerCluster(sessionOf(env()), pool('quiet'), undefined)).toBe('quiet');
 });
 
 test("an operation adds two events for the list to the workflow's history, however many steps it has", async () => {
   await withWorkers(env(), createFakeWorld(), async () => {
     await applyCluster(env(), desiredCluster('counted', 1, 1));
     await untilResting('counted');
-    await sendCommand(session, {
+    await sendCommand(sessionOf(env()), {
       cluster: 'counted',
       command: 'scale',
       request: { owner: pool('counted'), replicas: 6, actor: 'tester' },

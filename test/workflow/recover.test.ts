@@ -1,9 +1,7 @@
-import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
-import type { BackupInput } from '../../workflows/contracts/backup-contracts.ts';
-import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterHandle, operationEnded, operationOf, untilState } from './cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
@@ -11,18 +9,10 @@ import { useTemporal } from './temporal.ts';
 import { anyAnswer } from './simulator-calls.ts';
 import type { InputOf } from '../../cli/temporal/run-workflow.ts';
 
-const { env } = useTemporal();
+const { env, ask } = useTemporal();
 
-const run = <Answer>(type: string, input: unknown): Promise<Answer> =>
-  env().client.workflow.execute<(input: unknown) => Promise<Answer>>(type, {
-    workflowId: `test/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [input],
-  });
-
-const back = (cluster: string): Promise<BackupResult> =>
-  run(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' } satisfies BackupInput);
-const check = (input: InputOf<'checkBackup'>): Promise<CheckedBackup> => run('checkBackup', input);
+const back = (cluster: string): Promise<BackupResult> => ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' });
+const check = (input: InputOf<'checkBackup'>): Promise<CheckedBackup> => ask('checkBackup', input);
 
 const write = (world: SimulatedWorld, cluster: string, key: string) =>
   world.client.call('control/write', { cluster, key, value: key }, anyAnswer());

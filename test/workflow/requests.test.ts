@@ -1,9 +1,11 @@
-import { expect, test } from 'vitest';
+import { expect, test, onTestFinished } from 'vitest';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { countCalls, desiredCluster, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
-import type { WorkflowType } from '../../cli/temporal/run-workflow.ts';
+import { useTemporal, sessionOf } from './temporal.ts';
+import { type WorkflowType, runWorkflow } from '../../cli/temporal/run-workflow.ts';
+import { withRequests } from '../e2e/harness/histories.ts';
+import { requestsDivision } from '../../workflows/contracts/search-attributes.ts';
 
 const { env } = useTemporal();
 
@@ -88,3 +90,31 @@ test('a request from a terminal fails quickly instead of retrying for long', asy
     expect(countCalls(world, 'observeCluster')).toBe(2);
   });
 });
+
+test('a request that changes something is in the list, and one that only reads is found by its division', async () => {
+  await withWorkers(env(), createFakeWorld(), async () => {
+    await runWorkflow(sessionOf(env()), { type: 'listHosts', idPrefix: 'divided/list', input: {} });
+    await runWorkflow(sessionOf(env()), { type: 'removeHost', idPrefix: 'divided/remove', input: { name: 'one' } });
+  });
+  await expect.poll(() => listTypes('TemporalNamespaceDivision="requests"')).toEqual(['listHosts']);
+  await expect.poll(() => listTypes('WorkflowId STARTS_WITH "divided/"')).toEqual(['removeHost']);
+  expect(await listTypes(`(${withRequests}) AND WorkflowId STARTS_WITH "divided/"`)).toEqual(['listHosts', 'removeHost']);
+});
+
+test('a server that refuses the division still answers the request, and lists it', async () => {
+  // This server refuses an attribute that it does not know.
+  const { key } = requestsDivision;
+  requestsDivision.key = { ...key, name: 'RefusedDivision' };
+  onTestFinished(() => void (requestsDivision.key = key));
+  await withWorkers(env(), createFakeWorld(), async () => {
+    const answer = await runWorkflow(sessionOf(env()), { type: 'describeInstallation', idPrefix: 'refused/describe' });
+    expect(answer).toMatchObject({ installation: 'test' });
+  });
+  await expect.poll(() => listTypes('WorkflowId STARTS_WITH "refused/"')).toEqual(['describeInstallation']);
+});
+
+async function listTypes(query: string): Promise<readonly string[]> {
+  const types: string[] = [];
+  for await (const { type } of env().client.workflow.list({ query })) types.push(type);
+  return types.toSorted();
+}

@@ -1,22 +1,19 @@
-import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { APPROVE_BEFORE_ANNOTATION } from '../../api/approval-gates.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
-import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { wantedTemplates } from '../../domain/rollout/wanted-templates.ts';
-import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterHandle, operationOf, refusedAs, untilState } from './cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { useTemporal } from './temporal.ts';
-import type { InputOf, ResultOf } from '../../cli/temporal/run-workflow.ts';
+import type { InputOf } from '../../cli/temporal/run-workflow.ts';
 
-const { env } = useTemporal();
+const { env, ask } = useTemporal();
 
 const actor = 'tester';
 const pool = (name: string): Owner => ({ role: 'worker', name: `${name}-md-0` });
@@ -28,16 +25,9 @@ const workersOf = ({ machines }: ClusterState) =>
     .map(({ name }) => name)
     .toSorted();
 
-async function ask<Answer>(type: string, input: unknown): Promise<Answer> {
-  return env().client.workflow.execute<(...args: readonly unknown[]) => Promise<Answer>>(type, {
-    workflowId: `test/${type}/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [input],
-  });
-}
-const readRevisions = (input: InputOf<'readRevisions'>) => ask<ResultOf<'readRevisions'>>('readRevisions', input);
-const plan = (input: PlanInput) => ask<ClusterPlan>('planCluster', input);
-const journal = async (name: string) => (await ask<ResultOf<'readHistory'>>('readHistory', { name, limit: 500 })).entries;
+const readRevisions = (input: InputOf<'readRevisions'>) => ask('readRevisions', input);
+const plan = (input: PlanInput) => ask('planCluster', input);
+const journal = async (name: string) => (await ask('readHistory', { name, limit: 500 })).entries;
 
 /** Changes the template of the workers. */
 function changed(desired: DesiredCluster): DesiredCluster {
@@ -105,7 +95,7 @@ test('a pool is restarted, paused and resumed, and the journal records each comm
       action: 'restart',
       actor,
       reason: 'a new base image',
-      changes: [expect.stringContaining('spec.rolloutAfter: unset')],
+      changes: [expect.stringContaining('spec.rollout.after: unset')],
     });
   });
 });

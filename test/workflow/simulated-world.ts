@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -24,7 +23,7 @@ import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/mess
 import { runWorkers, untilState, workerOptions } from './cluster-fixture.ts';
 import { startSimulator } from './simulator-process.ts';
 import { unlessItHangs } from './simulator-calls.ts';
-import type { ResultOf } from '../../cli/temporal/run-workflow.ts';
+import { runRequest } from './temporal.ts';
 
 const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.meta.url));
 
@@ -124,11 +123,7 @@ export async function applyDesired(
   desired: DesiredCluster,
   options: { readonly continueAsNewEveryPass?: boolean } = {},
 ): Promise<CommandAccepted> {
-  const admitted: ResultOf<'admitCluster'> = await env.client.workflow.execute('admitCluster', {
-    workflowId: `test/admit/${desired.name}/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [{ desired }],
-  });
+  const admitted = await runRequest(env, 'admitCluster', { desired });
   const startWorkflowOperation = new WithStartWorkflowOperation(workflowTypes.cluster, {
     workflowId: clusterWorkflowId(desired.name),
     taskQueue: controlTaskQueue,

@@ -1,19 +1,23 @@
+import { randomUUID } from 'node:crypto';
 import { relative, sep } from 'node:path';
 import v8 from 'node:v8';
 import vm from 'node:vm';
-import { WorkflowNotFoundError, type ConnectionPlugin } from '@temporalio/client';
+import { WorkflowNotFoundError, type ConnectionPlugin, WorkflowClient } from '@temporalio/client';
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { afterAll, afterEach, beforeAll, expect, inject } from 'vitest';
 import { dynamicConfigArgs, searchAttributes } from '../../cli/local/temporal-server.ts';
 import { toolPath } from '../../node-image/tool-paths.mjs';
 import { fetchHistories, replay } from './replay-histories.ts';
+import type { TemporalSession } from '../../cli/temporal/session.ts';
+import type { InputOf, ResultOf, WorkflowType } from '../../cli/temporal/run-workflow.ts';
+import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 
 /**
  * Creates a namespace of Temporal's dev server for one test file, and at the end replays all workflows that ran in it.
  * With `isShared`, workflows of one test continue in the next.
  */
-export function useTemporal({ isShared = false }: { readonly isShared?: boolean } = {}): { readonly env: () => TestWorkflowEnvironment } {
+export function useTemporal({ isShared = false }: { readonly isShared?: boolean } = {}) {
   let env: TestWorkflowEnvironment | undefined;
   beforeAll(async () => {
     installRuntime();
@@ -35,11 +39,34 @@ export function useTemporal({ isShared = false }: { readonly isShared?: boolean 
       await env.teardown();
     }
   });
+  const current = (): TestWorkflowEnvironment => {
+    if (env === undefined) throw new Error('Temporal is not up yet: use it inside a test');
+    return env;
+  };
+  return { env: current, ask: <Type extends WorkflowType>(type: Type, input?: InputOf<Type>) => runRequest(current(), type, input) };
+}
+
+/** Runs a workflow on the control queue, and returns its result. */
+export function runRequest<Type extends WorkflowType>(
+  env: TestWorkflowEnvironment,
+  type: Type,
+  input?: InputOf<Type>,
+): Promise<ResultOf<Type>> {
+  return env.client.workflow.execute<(input: unknown) => Promise<ResultOf<Type>>>(type, {
+    workflowId: `test/${type}/${randomUUID()}`,
+    taskQueue: controlTaskQueue,
+    args: [input],
+  });
+}
+
+/** Returns a session of the CLI with the test's server and namespace. */
+export function sessionOf({ address, connection, client }: TestWorkflowEnvironment): TemporalSession {
+  const { namespace } = client.options;
   return {
-    env: () => {
-      if (env === undefined) throw new Error('Temporal is not up yet: use it inside a test');
-      return env;
-    },
+    target: { address, namespace, origin: 'environment', connection: {} },
+    connection,
+    client: client.workflow,
+    openClient: new WorkflowClient({ connection, namespace, queryRejectCondition: 'NOT_OPEN' }),
   };
 }
 

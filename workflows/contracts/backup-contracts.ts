@@ -25,19 +25,14 @@ export type BackupInput = {
   readonly keep?: BackupRetention;
 };
 
-
-
 export type BackupLocation = ({ readonly kind: 'file'; readonly path: string } | { readonly kind: 'url'; readonly url: string }) & {
   readonly bytes: number;
 };
-
-
 
 /** Returns the ID of a cluster's backup schedule. Temporal appends the time to the ID of each scheduled run. */
 export function backupScheduleId(cluster: string): string {
   return `cluster/${cluster}/backup-schedule`;
 }
-
 
 /**
  * Input of `recoverLostCluster`, for a cluster without a workflow. `backup` is the answer of `checkBackup`. `changes`
@@ -52,7 +47,6 @@ export type RecoverLostInput = {
   readonly reason?: string;
 };
 export type RecoverLostResult = { readonly operationId: string };
-
 
 /** Input of `recoverOntoNew`. `checked` is the answer of `checkSource`. `changes` lists what the user has confirmed. */
 export type RecoverOntoInput = {

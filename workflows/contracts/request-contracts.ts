@@ -25,7 +25,6 @@ export type InstallationDescription = {
   readonly kubernetesVersions: readonly string[];
 };
 
-
 /**
  * Input of `planCluster`, which returns what a command would do without changing anything. For an apply, the worker
  * also previews what `admitCluster` would do.
@@ -37,8 +36,6 @@ export type PlanInput = { readonly cluster: string } & (
 
 /** An encrypted answer. Only the CLI that sent the one-time public key can read it (api/secrets/sealed-box.ts). */
 export type SealedAnswer = { readonly sealed: string };
-
-
 
 export type MachineAccess = {
   readonly host: string;
@@ -52,13 +49,6 @@ export type MachineAccess = {
 
 export type ClusterAccessReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 export type MachineReference = SshReach & { readonly name: string; readonly uid: string };
-
-export type { ClusterObservation } from '../../domain/state/observation.ts';
-
-
-
-
-
 
 /**
  * Input of `adoptCluster`, which starts a cluster workflow again from the store, the Machines' labels and the Nodes.

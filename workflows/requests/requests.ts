@@ -16,7 +16,15 @@ import { onHost, type HostActivities } from '../contracts/host-activities.ts';
  * proxy of one activity, and have that activity's name, input and result (ADR 26).
  */
 
-type Requests = ReturnType<typeof createBackupRequestActivities> & ReturnType<typeof createBackupScheduleActivities> & ReturnType<typeof createHistoryActivities> & ReturnType<typeof createInventoryActivities> & ReturnType<typeof createObserveActivities> & ReturnType<typeof createRecoverOntoActivities> & ReturnType<typeof createRecoveryRequestActivities> & ReturnType<typeof createRequestActivities> & ReturnType<typeof createSupportActivities>;
+type Requests = ReturnType<typeof createBackupRequestActivities> &
+  ReturnType<typeof createBackupScheduleActivities> &
+  ReturnType<typeof createHistoryActivities> &
+  ReturnType<typeof createInventoryActivities> &
+  ReturnType<typeof createObserveActivities> &
+  ReturnType<typeof createRecoverOntoActivities> &
+  ReturnType<typeof createRecoveryRequestActivities> &
+  ReturnType<typeof createRequestActivities> &
+  ReturnType<typeof createSupportActivities>;
 
 const answering = proxyActivities<Requests>(interactive);
 const surveying = proxyActivities<Requests>(survey);

@@ -13,13 +13,13 @@ export async function installAddons(input: StepInput): Promise<StepReport> {
 }
 
 export async function applyAddons(input: StepInput, { skippable }: StepRun): Promise<void> {
-    const scope = clusterScope(input);
-    const { network, networkAddon, resourceSets = [] } = input.desired;
-    const { podCIDR, apiServerPort } = network;
-    if (networkAddon === undefined) {
-      await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort }));
-    }
-    for (const set of resourceSets) {
-      await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
-    }
+  const scope = clusterScope(input);
+  const { network, networkAddon, resourceSets = [] } = input.desired;
+  const { podCIDR, apiServerPort } = network;
+  if (networkAddon === undefined) {
+    await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort }));
+  }
+  for (const set of resourceSets) {
+    await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
+  }
 }

@@ -93,6 +93,8 @@ export async function readCurrentDetails(client: Client): Promise<readonly unkno
 /** Returns the IDs of all open workflows. */
 export async function listOpenWorkflows(client: Client): Promise<readonly string[]> {
   const open: string[] = [];
-  for await (const { workflowId } of client.workflow.list({ query: `(${withRequests}) AND ExecutionStatus = "Running"` })) open.push(workflowId);
+  for await (const { workflowId } of client.workflow.list({ query: `(${withRequests}) AND ExecutionStatus = "Running"` })) {
+    open.push(workflowId);
+  }
   return open.toSorted();
 }

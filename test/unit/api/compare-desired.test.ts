@@ -88,7 +88,7 @@ describe('compareDesired', () => {
     [
       'customImage: registry.example.com:5000/slipway/node:v1.34.4',
       'customImage: a/b:c',
-      'DockerMachineTemplate(KubeadmControlPlane/full-cp).spec.template.spec.customImage',
+      'DevMachineTemplate(KubeadmControlPlane/full-cp).spec.template.spec.backend.docker.customImage',
       'registry.example.com:5000/slipway/node:v1.34.4',
       'a/b:c',
       'rollout',

@@ -8,6 +8,7 @@ import { formatPath } from '../../../api/validation/hidden.ts';
 import { EXAMPLES, listFields, readPath, type FieldExample } from './support/field-examples.ts';
 import { bareCluster, parseFields, parseGoodFields } from './support/parse-good.ts';
 import { bare, makeManifest } from './support/small-manifest.ts';
+import { storedName } from '../../../domain/state/merge-apply.ts';
 
 const problemsOf = (documents: Parameters<typeof parseFields>[0]) => {
   const result = parseFields(documents);
@@ -125,5 +126,7 @@ describe('secrets and changes', () => {
   test.for(EXAMPLES.changes)('a change of %s %s has its expected effect', ([kind, path, value, field, effect]) => {
     const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(path), value }));
     expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
+    // Overrides of released versions are stored under the names of v1beta1.
+    expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
   });
 });

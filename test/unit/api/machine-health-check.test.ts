@@ -113,12 +113,17 @@ describe('MachineHealthCheck', () => {
     if (none === undefined || some === undefined || other === undefined) throw new Error('three manifests');
     const owners = ['KubeadmControlPlane/demo-cp', 'MachineDeployment/demo-md'];
     expect(compareDesired(none, some)).toEqual([
-      { field: 'MachineHealthCheck/demo-check', from: undefined, to: { owners, nodeConditions: [] }, effect: 'record' },
+      { field: 'MachineHealthCheck/demo-check', from: undefined, to: { owners, unhealthyNodeConditions: [] }, effect: 'record' },
     ]);
     expect(compareDesired(some, none)).toMatchObject([{ field: 'MachineHealthCheck/demo-check', to: undefined, effect: 'record' }]);
     expect(compareDesired(some, other)).toEqual([
       { field: 'MachineHealthCheck/demo-check.spec.selector', from: owners, to: owners.slice(0, 1), effect: 'record' },
-      { field: 'MachineHealthCheck/demo-check.spec.unhealthyRange', from: undefined, to: '[1-3]', effect: 'record' },
+      {
+        field: 'MachineHealthCheck/demo-check.spec.remediation.triggerIf.unhealthyInRange',
+        from: undefined,
+        to: '[1-3]',
+        effect: 'record',
+      },
     ]);
   });
 });

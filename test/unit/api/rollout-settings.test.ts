@@ -209,9 +209,9 @@ describe('a change of rollout settings', () => {
         ofControlPlane('machineTemplate.nodeDrainTimeout', '90s'),
       ),
     ).toEqual([
-      { field: control('machineTemplate.nodeDrainTimeout'), from: undefined, to: '90s', effect: 'record' },
-      { field: control('rolloutAfter'), from: undefined, to: '2026-03-09T09:00:00.000Z', effect: 'record' },
-      { field: control('rolloutBefore.certificatesExpiryDays'), from: undefined, to: 21, effect: 'record' },
+      { field: control('machineTemplate.spec.deletion.nodeDrainTimeoutSeconds'), from: undefined, to: 90, effect: 'record' },
+      { field: control('rollout.after'), from: undefined, to: '2026-03-09T09:00:00.000Z', effect: 'record' },
+      { field: control('rollout.before.certificatesExpiryDays'), from: undefined, to: 21, effect: 'record' },
     ]);
   });
 

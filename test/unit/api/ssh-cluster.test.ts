@@ -175,7 +175,7 @@ describe('a change of an SSH cluster', () => {
   test('a cluster cannot move from containers to hosts', () => {
     const changes = compareDesired(parseGood(writeManifest()).cluster, read(alone));
     expect(changes.filter(({ effect }) => effect === 'immutable')).toEqual([
-      { field: 'Cluster/demo.spec.infrastructureRef.kind', from: 'DockerCluster', to: 'SSHCluster', effect: 'immutable' },
+      { field: 'Cluster/demo.spec.infrastructureRef.kind', from: 'DevCluster', to: 'SSHCluster', effect: 'immutable' },
     ]);
   });
 });

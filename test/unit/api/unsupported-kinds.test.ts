@@ -4,7 +4,7 @@ import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
 
 const NO_PROVIDER =
-  'Slipway makes machines with Docker and kubeadm: use DockerCluster, DockerMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
+  'Slipway makes machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
 const WITH_KUBEADM = 'Slipway makes clusters with kubeadm';
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 
@@ -24,11 +24,11 @@ describe('refuses a known but unsupported kind, and says what to use instead', (
     ['cluster.x-k8s.io/v1beta2', 'MachinePool', 'use a MachineDeployment'],
     ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachinePool', 'use a MachineDeployment'],
     ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachine', 'use a DevMachineTemplate'],
-    ['infrastructure.cluster.x-k8s.io/v1beta2', 'AWSCluster', 'use a DockerCluster, or an SSHCluster for machines that you own'],
+    ['infrastructure.cluster.x-k8s.io/v1beta2', 'AWSCluster', 'use a DevCluster, or an SSHCluster for machines that you own'],
     [
       'infrastructure.cluster.x-k8s.io/v1beta1',
       'VSphereMachineTemplate',
-      'use a DockerMachineTemplate, or an SSHMachineTemplate for machines that you own',
+      'use a DevMachineTemplate, or an SSHMachineTemplate for machines that you own',
     ],
     ['infrastructure.cluster.x-k8s.io/v1beta1', 'AzureMachinePool', 'use a MachineDeployment'],
     ['infrastructure.cluster.x-k8s.io/v1beta1', 'Metal3ClusterTemplate', WRITE_OUT],

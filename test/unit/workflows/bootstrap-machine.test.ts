@@ -59,6 +59,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
     facts: profile,
   });
   const run: StepRun = {
+    isOneActivity: false,
     phase: async (_name, work) => work(activities),
     skippable: async (_name, work) => work(activities),
     gaveUp: () => undefined,

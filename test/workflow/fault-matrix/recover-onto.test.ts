@@ -1,12 +1,10 @@
-import { randomUUID } from 'node:crypto';
 import { ServiceError } from '@temporalio/client';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { z } from 'zod';
-import type { BackupResult } from '../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { draw } from '../../../simulator/rules/random.ts';
-import type { BackupInput, RecoverLostResult, RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
-import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
+import type { RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
+import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { operationEnded, operationOf, untilState } from '../cluster-fixture.ts';
@@ -15,7 +13,7 @@ import { useTemporal } from '../temporal.ts';
 import { createMatrixWorld, type MatrixWorld } from './matrix-world.ts';
 import { rowOf } from './rows.ts';
 import { readHeld, readRecords } from './snapshot.ts';
-import type { InputOf, ResultOf } from '../../../cli/temporal/run-workflow.ts';
+import type { ResultOf } from '../../../cli/temporal/run-workflow.ts';
 
 const seed = inject('faultMatrixSeed');
 /** Kinds of faults. After one life for each, every activity was killed in every way. */
@@ -33,16 +31,10 @@ const own = [
 const lifeTimeoutMs = 20 * 60_000;
 const old = 'original';
 
-const { env } = useTemporal();
+const { env, ask } = useTemporal();
 let world: MatrixWorld;
 let source: ResultOf<'checkSource'>;
 
-const run = <Answer>(type: string, input: unknown): Promise<Answer> =>
-  env().client.workflow.execute<(given: unknown) => Promise<Answer>>(type, {
-    workflowId: `test/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [input],
-  });
 const write = (cluster: string, key: string) =>
   world.simulator.call('control/write', { cluster, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() });
 
@@ -65,19 +57,19 @@ beforeAll(async () => {
   await applyDesired(env(), simulatedDesired(old, 1, 1));
   const { uid } = (await look(old, operationEnded)).identity;
   await write(uid, 'before');
-  const { backup } = await run<BackupResult>(workflowTypes.backup, {
+  const { backup } = await ask(workflowTypes.backup, {
     cluster: old,
     origin: 'manual',
     actor: 'tester',
-  } satisfies BackupInput);
+  });
   await write(uid, 'after');
-  source = await run<ResultOf<'checkSource'>>('checkSource', { name: 'any', from: old, id: backup.id } satisfies InputOf<'checkSource'>);
+  source = await ask('checkSource', { name: 'any', from: old, id: backup.id });
 });
 afterAll(async () => world.remove());
 
 async function recoverOnto(name: string): Promise<void> {
   const input: RecoverOntoInput = { name, checked: source.checked, allowClone: true, changes: [], actor: 'tester' };
-  const { operationId } = await Promise.race([run<RecoverLostResult>(workflowTypes.recoverOnto, input), world.worker.broken]);
+  const { operationId } = await Promise.race([ask(workflowTypes.recoverOnto, input), world.worker.broken]);
   const state = await look(
     name,
     (seen) => operationOf(seen).id === operationId && (operationEnded(seen) || operationOf(seen).phase === 'Blocked'),

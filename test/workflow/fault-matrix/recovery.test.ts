@@ -1,12 +1,10 @@
-import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { z } from 'zod';
-import type { BackupResult } from '../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import type { CheckedBackup } from '../../../domain/recovery/checked-backup.ts';
 import { draw } from '../../../simulator/rules/random.ts';
-import type { BackupInput, RecoverLostInput, RecoverLostResult } from '../../../workflows/contracts/backup-contracts.ts';
-import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
+import type { RecoverLostInput } from '../../../workflows/contracts/backup-contracts.ts';
+import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { until } from '../../e2e/harness/until.ts';
@@ -19,7 +17,6 @@ import { rowOf } from './rows.ts';
 import { readHeld, readRecords } from './snapshot.ts';
 import { untilAnswered } from './until-answered.ts';
 import { anyAnswer } from '../simulator-calls.ts';
-import type { InputOf } from '../../../cli/temporal/run-workflow.ts';
 
 const seed = inject('faultMatrixSeed');
 /** Kinds of faults. After one life for each, every activity was killed in every way. */
@@ -29,17 +26,11 @@ const own = ['stopControlPlane', 'setBackends', 'deliverSnapshot', 'runKubeadm r
 const lifeTimeoutMs = 20 * 60_000;
 const cluster = 'recovered';
 
-const { env } = useTemporal();
+const { env, ask } = useTemporal();
 let world: MatrixWorld;
 let uid = '';
 let backup: CheckedBackup;
 
-const run = <Answer>(type: string, input: unknown): Promise<Answer> =>
-  env().client.workflow.execute<(given: unknown) => Promise<Answer>>(type, {
-    workflowId: `test/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: [input],
-  });
 const write = (key: string) =>
   world.simulator.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() });
 const look = (done: (state: ClusterState) => boolean) => untilAnswered(world, cluster, done);
@@ -53,8 +44,8 @@ async function createCluster(): Promise<void> {
   await applyDesired(env(), simulatedDesired(cluster, 3, 1));
   uid = (await look(operationEnded)).identity.uid;
   await write('before');
-  const taken = await run<BackupResult>(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' } satisfies BackupInput);
-  backup = await run<CheckedBackup>('checkBackup', { cluster, uid, id: taken.backup.id } satisfies InputOf<'checkBackup'>);
+  const taken = await ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' });
+  backup = await ask('checkBackup', { cluster, uid, id: taken.backup.id });
 }
 
 /** Writes a value that the backup does not have, and switches two of three members off for good. */
@@ -86,7 +77,7 @@ async function recoverLost(): Promise<string> {
     for (const key of await world.store.list(prefix)) await world.store.delete(key);
   }
   const input: RecoverLostInput = { name: cluster, uid, backup: restorable(), changes: [], actor: 'tester' };
-  return (await run<RecoverLostResult>(workflowTypes.recoverLost, input)).operationId;
+  return (await ask(workflowTypes.recoverLost, input)).operationId;
 }
 
 /** Checks a cluster after its recovery, whichever workers were killed. */

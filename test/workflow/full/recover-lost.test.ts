@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
@@ -7,11 +6,8 @@ import { createSealingKeyPair, seal, unseal } from '../../../api/secrets/sealed-
 import { DEFAULT_BACKUP_SCHEDULE } from '../../../api/backup-schedule.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import type { BackupResult, BackupScheduleView } from '../../../domain/backup/backup-view.ts';
-import type { CheckedBackup } from '../../../domain/recovery/checked-backup.ts';
-import { backupScheduleId, type BackupInput, type RecoverLostInput, type RecoverLostResult } from '../../../workflows/contracts/backup-contracts.ts';
-import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
-import type { InstallationDescription, SealedAnswer } from '../../../workflows/contracts/request-contracts.ts';
+import { backupScheduleId, type RecoverLostInput } from '../../../workflows/contracts/backup-contracts.ts';
+import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { clusterHandle, operationEnded, operationOf, untilState } from '../cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
@@ -19,15 +15,9 @@ import { useTemporal } from '../temporal.ts';
 import { anyAnswer } from '../simulator-calls.ts';
 import type { InputOf } from '../../../cli/temporal/run-workflow.ts';
 
-const { env } = useTemporal();
+const { env, ask } = useTemporal();
 
-const run = <Answer>(type: string, input?: unknown): Promise<Answer> =>
-  env().client.workflow.execute<(...args: readonly unknown[]) => Promise<Answer>>(type, {
-    workflowId: `test/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: input === undefined ? [] : [input],
-  });
-const sealingKey = async (): Promise<string> => (await run<InstallationDescription>('describeInstallation')).sealingKey;
+const sealingKey = async (): Promise<string> => (await ask('describeInstallation')).sealingKey;
 
 const write = (world: SimulatedWorld, cluster: string, key: string) =>
   world.client.call('control/write', { cluster, key, value: key }, anyAnswer());
@@ -47,7 +37,7 @@ async function withFile(desired: DesiredCluster): Promise<DesiredCluster> {
 
 async function exportKeys(): Promise<string> {
   const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await run<SealedAnswer>('exportBackupKeys', { recipient: publicKey });
+  const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
   return Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
 }
 
@@ -71,16 +61,16 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     await clusterHandle(env(), 'sim-lost').executeUpdate(commandUpdate('schedule'), {
       args: [{ change: { kind: 'set', schedule }, actor: 'tester' }],
     });
-    await run<BackupScheduleView>('changeBackupSchedule', settled);
+    await ask('changeBackupSchedule', settled);
     await clusterHandle(env(), 'sim-lost').executeUpdate(commandUpdate('pause'), {
       args: [{ paused: true, actor: 'tester', reason: 'the audit' }],
     });
     await untilRecorded(before, identity.uid);
-    const { backup } = await run<BackupResult>(workflowTypes.backup, {
+    const { backup } = await ask(workflowTypes.backup, {
       cluster: 'sim-lost',
       origin: 'manual',
       actor: 'tester',
-    } satisfies BackupInput);
+    });
     await write(before, identity.uid, 'after');
     const keys = await exportKeys();
     await clusterHandle(env(), 'sim-lost').terminate('its database is lost');
@@ -96,8 +86,8 @@ test('a cluster that Temporal and the store have lost is recovered from its back
   const after = await createSimulatedWorld(env(), 50, before);
   await after.withWorkers(async () => {
     const asked: InputOf<'checkBackup'> = { cluster: 'sim-lost' };
-    await expect(run('checkBackup', asked)).rejects.toMatchObject({ cause: { cause: { type: 'BackupKeyError' } } });
-    const checked = await run<CheckedBackup>('checkBackup', {
+    await expect(ask('checkBackup', asked)).rejects.toMatchObject({ cause: { cause: { type: 'BackupKeyError' } } });
+    const checked = await ask('checkBackup', {
       ...asked,
       key: seal(await sealingKey(), lost.keys, 'backup-key'),
       actor: 'tester',
@@ -105,14 +95,14 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     expect(checked).toMatchObject({ id: backup.id, cluster: { uid } });
     const { etcdRevision: _revision, bytes: _bytes, ...restorable } = checked;
     const input: RecoverLostInput = { name: 'sim-lost', uid, backup: restorable, changes: [], actor: 'tester' };
-    const { operationId } = await run<RecoverLostResult>(workflowTypes.recoverLost, input);
-    await expect(run(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { type: 'Conflict' } });
+    const { operationId } = await ask(workflowTypes.recoverLost, input);
+    await expect(ask(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { type: 'Conflict' } });
 
     const state = await untilState(env(), 'sim-lost', (seen) => operationOf(seen).id === operationId && operationEnded(seen));
     expect(operationOf(state)).toMatchObject({ phase: 'Succeeded', verb: 'recover' });
     // The recovery ran during the pause, which still applies to later operations.
     expect(state.paused).toMatchObject({ actor: 'tester', reason: 'the audit' });
-    expect(await run<BackupScheduleView>('changeBackupSchedule', settled)).toMatchObject({
+    expect(await ask('changeBackupSchedule', settled)).toMatchObject({
       ...schedule,
       source: 'command',
       note: expect.stringContaining('set by tester'),
@@ -132,9 +122,9 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     const records = createClusterRecords(await openFileStore(join(after.folder, 'store')));
     expect(await records.findByName('sim-lost')).toMatchObject({ identity: { uid }, desired: state.desired });
     expect((await records.listRevisions(uid)).map(({ revision }) => revision)).toEqual([1, 2]);
-    await run<BackupResult>(workflowTypes.backup, { cluster: 'sim-lost', origin: 'manual', actor: 'tester' } satisfies BackupInput);
+    await ask(workflowTypes.backup, { cluster: 'sim-lost', origin: 'manual', actor: 'tester' });
     await clusterHandle(env(), 'sim-lost').executeUpdate(commandUpdate('delete'), { args: [{ actor: 'tester' }] });
     await clusterHandle(env(), 'sim-lost').result();
-    await expect(run(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { cause: { type: 'ClusterDeletedError' } } });
+    await expect(ask(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { cause: { type: 'ClusterDeletedError' } } });
   });
 });

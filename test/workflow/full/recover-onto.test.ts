@@ -12,11 +12,9 @@ import { createSealingKeyPair, seal, unseal } from '../../../api/secrets/sealed-
 import { DEFAULT_BACKUP_SCHEDULE } from '../../../api/backup-schedule.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import type { BackupResult, BackupScheduleView } from '../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
-import type { BackupInput, RecoverLostResult, RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
-import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
-import type { InstallationDescription, SealedAnswer } from '../../../workflows/contracts/request-contracts.ts';
+import type { RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
+import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { clusterHandle, operationEnded, operationOf, untilState } from '../cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
@@ -24,23 +22,17 @@ import { useTemporal } from '../temporal.ts';
 import { anyAnswer, unlessItHangs } from '../simulator-calls.ts';
 import type { InputOf, ResultOf } from '../../../cli/temporal/run-workflow.ts';
 
-const { env } = useTemporal();
+const { env, ask } = useTemporal();
 
-const run = <Answer>(type: string, input?: unknown): Promise<Answer> =>
-  env().client.workflow.execute<(...args: readonly unknown[]) => Promise<Answer>>(type, {
-    workflowId: `test/${randomUUID()}`,
-    taskQueue: controlTaskQueue,
-    args: input === undefined ? [] : [input],
-  });
 const back = async (cluster: string): Promise<string> =>
-  (await run<BackupResult>(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' } satisfies BackupInput)).backup.id;
-const check = (input: InputOf<'checkSource'>): Promise<ResultOf<'checkSource'>> => run('checkSource', input);
+  (await ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' })).backup.id;
+const check = (input: InputOf<'checkSource'>): Promise<ResultOf<'checkSource'>> => ask('checkSource', input);
 const recover = async (name: string, { checked }: ResultOf<'checkSource'>, allowClone = false): Promise<ClusterState> => {
   const input: RecoverOntoInput = { name, checked, allowClone, changes: ['told'], actor: 'tester' };
-  const { operationId } = await run<RecoverLostResult>(workflowTypes.recoverOnto, input);
+  const { operationId } = await ask(workflowTypes.recoverOnto, input);
   return untilState(env(), name, (seen) => operationOf(seen).id === operationId && operationEnded(seen));
 };
-const sealingKey = async (): Promise<string> => (await run<InstallationDescription>('describeInstallation')).sealingKey;
+const sealingKey = async (): Promise<string> => (await ask('describeInstallation')).sealingKey;
 
 const write = (world: SimulatedWorld, cluster: string, key: string) =>
   world.client.call('control/write', { cluster, key, value: key }, anyAnswer());
@@ -95,13 +87,17 @@ async function withFile(desired: DesiredCluster): Promise<DesiredCluster> {
 
 async function exportKeys(): Promise<string> {
   const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await run<SealedAnswer>('exportBackupKeys', { recipient: publicKey });
+  const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
   return Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
 }
 
 const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
 const scheduleOf = (cluster: string) =>
-  run<BackupScheduleView>('changeBackupSchedule', { cluster, change: { kind: 'show' }, actor: 'tester' } satisfies InputOf<'changeBackupSchedule'>);
+  ask('changeBackupSchedule', {
+    cluster,
+    change: { kind: 'show' },
+    actor: 'tester',
+  });
 
 /** Checks a cluster that was made from another cluster's backup. */
 async function expectMade(world: SimulatedWorld, state: ClusterState, keys: 'kept' | 'own'): Promise<void> {

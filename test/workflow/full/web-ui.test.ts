@@ -1,13 +1,12 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { requestMetadata } from '../../../cli/temporal/request-metadata.ts';
 import { currentActor } from '../../../cli/actor.ts';
-import { controlTaskQueue } from '../../../workflows/contracts/contracts.ts';
 import { useBrowser } from '../browser/use-browser.ts';
 import { webUi, type WebUi } from '../browser/web-ui.ts';
 import { applyCluster, countCalls, desiredCluster, isBlocked, operationEnded, untilState, withWorkers } from '../cluster-fixture.ts';
 import { createFakeWorld } from '../fake-activities.ts';
-import { useTemporal } from '../temporal.ts';
+import { useTemporal, sessionOf } from '../temporal.ts';
+import { runWorkflow } from '../../../cli/temporal/run-workflow.ts';
 
 /** Reads from a real browser's page what a person sees of clusters in Temporal's Web UI. */
 
@@ -36,21 +35,15 @@ beforeAll(async () => {
   const before = countCalls(world, 'waitForSsh');
   await applyCluster(env(), desiredCluster('busy', 1, 1));
   await untilState(env(), 'busy', () => countCalls(world, 'waitForSsh') === before + 2);
-  const workflowId = 'cluster/demo/kubeconfig';
-  await env().client.workflow.execute('issueKubeconfig', {
-    workflowId,
-    taskQueue: controlTaskQueue,
-    args: [{}],
-    ...requestMetadata(workflowId),
-  });
+  await runWorkflow(sessionOf(env()), { type: 'readHistory', idPrefix: 'cluster/demo/history', input: { name: 'demo', limit: 1 } });
 });
 afterAll(async () => {
   over.resolve(undefined);
   await working;
 });
 
-test('one filter lists a cluster with its state, its steps and requests to it', async () => {
-  const rows = await ui().list('ClusterName="demo"', 4);
+test('one filter lists a cluster with its state and its steps, but no request that only reads', async () => {
+  const rows = await ui().list('ClusterName="demo"', 3);
   const entity = {
     Type: 'clusterWorkflow',
     ClusterPhase: 'Provisioned',
@@ -60,7 +53,7 @@ test('one filter lists a cluster with its state, its steps and requests to it', 
   };
   expect(rows.get('cluster/demo')).toMatchObject(entity);
   const types = [...rows.values()].map((row) => row['Type'] ?? '').toSorted();
-  expect(types).toEqual(['clusterWorkflow', 'initControlPlane', 'issueKubeconfig', 'joinMachine']);
+  expect(types).toEqual(['clusterWorkflow', 'initControlPlane', 'joinMachine']);
   expect([...rows.keys()].every((id) => id === 'cluster/demo' || id.startsWith('cluster/demo/'))).toBe(true);
   expect([...rows.values()].every((row) => row['ClusterName'] === 'demo')).toBe(true);
 });
@@ -125,8 +118,9 @@ test("a step's page names its activities by Machine and purpose, and shows its p
 });
 
 test("a request's page shows who sent it", async () => {
-  await ui().open('cluster/demo/kubeconfig', 'user-metadata');
-  const summary = ui().metadata('Summary').getByText('demo: kubeconfig');
+  const [workflowId = ''] = (await ui().list('TemporalNamespaceDivision="requests"', 1)).keys();
+  await ui().open(workflowId, 'user-metadata');
+  const summary = ui().metadata('Summary').getByText('demo: history');
   await summary.waitFor();
-  expect(await summary.innerText()).toBe(`demo: kubeconfig, asked for by ${currentActor()}`);
+  expect(await summary.innerText()).toBe(`demo: history, asked for by ${currentActor()}`);
 });

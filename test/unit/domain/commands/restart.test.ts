@@ -26,7 +26,7 @@ describe('restart', () => {
     expect(after.operations.at(-1)).toMatchObject({
       verb: 'restart',
       phase: 'Running',
-      changes: ['MachineDeployment/demo-md-0.spec.rolloutAfter: unset → "2026-11-20T12:01:00.000Z"'],
+      changes: ['MachineDeployment/demo-md-0.spec.rollout.after: unset → "2026-11-20T12:01:00.000Z"'],
     });
     expect(after.revision).toBe(state.revision + 1);
   });
@@ -59,7 +59,7 @@ describe('restart', () => {
       { ...state, desired: { ...state.desired, controlPlane: { ...state.desired.controlPlane, rollout: { after: later + 60_000 } } } },
       controlPlaneOwner,
       'Conflict',
-      ' is replaced in 60 s (2026-11-20 12:02:00 UTC), by its manifest: take spec.rolloutAfter out of it first',
+      ' is replaced in 60 s (2026-11-20 12:02:00 UTC), by its manifest: take spec.rollout.after out of it first',
     ],
   ])('refuses to restart %s', (_what, cluster, owner, refusal, reason) => {
     const decision = restart(cluster, { owner, actor: 'ada@laptop' }, later);
@@ -79,7 +79,7 @@ describe('restart', () => {
     expect(applied.overrides?.map(({ field }) => field)).toEqual(['MachineDeployment/demo-md-0.spec.rolloutAfter']);
   });
 
-  test('a manifest with a later rolloutAfter than the restart replaces its time', () => {
+  test('a manifest with a later rollout.after than the restart replaces its time', () => {
     const after = { ...restarted(), operations: state.operations };
     const [pool] = state.desired.machineDeployments;
     if (pool === undefined) throw new Error('the sample has no pool');

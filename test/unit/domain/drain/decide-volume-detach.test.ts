@@ -25,7 +25,7 @@ describe('volumes of a Machine that is being removed', () => {
     [
       'at the limit',
       { attached: [data], timeoutMs: 60_000, elapsedMs: 60_000 },
-      { action: 'giveUp', reasons: ['nodeVolumeDetachTimeout of 60 s is over'] },
+      { action: 'giveUp', reasons: ['nodeVolumeDetachTimeoutSeconds of 60 s is over'] },
     ],
     ['without a limit, a day later', { attached: [data], elapsedMs: 86_400_000 }, { action: 'wait' }],
     ['a limit of 0 is none', { attached: [data], timeoutMs: 0, elapsedMs: 86_400_000 }, { action: 'wait' }],
