@@ -156,14 +156,16 @@ services:
         FROM node:24-bookworm-slim
         WORKDIR /opt/slipway
         COPY package.json package-lock.json ./
-        RUN npm install --omit=dev --no-save --no-audit --no-fund
+        RUN npm install --omit=dev --ignore-scripts --no-save --no-audit --no-fund
         COPY api api
         COPY domain domain
         COPY workflows workflows
         COPY activities activities
         COPY workers workers
         COPY node-image node-image
-        CMD ["node", "--import", "./workers/no-call-stacks.ts", "workers/main.ts"]
+        COPY packaging packaging
+        COPY simulator simulator
+        CMD ["node", "--import", "./workers/no-call-stacks.mjs", "workers/main.ts"]
     image: slipway/worker
     init: true
     restart: unless-stopped
@@ -177,6 +179,9 @@ services:
       TEMPORAL_ADDRESS: 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}
       TEMPORAL_NAMESPACE: slipway
       SLIPWAY_HOST: ${SLIPWAY_HOST:-local}
+      # glibc returns freed memory to the system.
+      MALLOC_ARENA_MAX: "2"
+      MALLOC_MMAP_THRESHOLD_: "131072"
       SLIPWAY_HOME: /var/lib/slipway
       SLIPWAY_STORE: /var/lib/slipway/store
       SLIPWAY_METRICS_ADDRESS: 127.0.0.1:${SLIPWAY_METRICS_PORT:-9464}

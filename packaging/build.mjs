@@ -3,12 +3,11 @@
  * Makes dist/, what an npm package of Slipway runs: the checkout's own layout, so that every file finds its
  * neighbours at the same places, with JavaScript for TypeScript and the workflows bundled. prepare.mjs runs it.
  */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
-import { bundleCommands } from './bundle-commands.mjs';
+import { bundleCommands, bundleWorker } from './bundle-programs.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
@@ -29,7 +28,9 @@ const bundled = await bundleCommands({ program, to: commands });
 for (const path of bundled) if (path.startsWith(join(dist, 'cli'))) rmSync(path);
 writeFileSync(program, "import '../commands/main.mjs';\n");
 
-const workflowsPath = join(dist, 'workflows', 'all.js');
-// As a checkout's worker loads them: workers/bundle-workflows.ts.
-const { code } = await bundleWorkflowCode({ workflowsPath, preloadModules: [workflowsPath], logger: new DefaultLogger('WARN') });
-writeFileSync(join(dist, 'workflow-bundle.js'), code);
+const worker = join(dist, 'workers', 'main.js');
+await bundleWorker({ program: worker, to: join(dist, 'worker') });
+writeFileSync(worker, "import '../worker/main.mjs';\n");
+
+const bundler = [join(root, 'packaging', 'workflow-code.mjs'), join(dist, 'workflows', 'all.js')];
+writeFileSync(join(dist, 'workflow-bundle.js'), execFileSync(process.execPath, bundler, { maxBuffer: Infinity }));

@@ -4,9 +4,10 @@ import { dirname, join, relative } from 'node:path';
 
 /**
  * Bundles of a checkout's modules, which hold for as long as all of them are as they were when it was made. Each has a file
- * below the checkout's root that says so: `npm ci` writes that of the commands, a worker that of the workflows.
+ * below the checkout's root that says so: `npm ci` writes those of commands and worker, a worker that of the workflows.
  */
 export const commandsBundle = 'node_modules/.cache/slipway-commands/bundle.json';
+export const workerBundle = 'node_modules/.cache/slipway-worker/bundle.json';
 export const workflowsBundle = 'node_modules/.cache/slipway-workflows.json';
 
 /** @typedef {{readonly mtimeMs: number, readonly hash: string}} SourceState */

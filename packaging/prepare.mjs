@@ -4,4 +4,4 @@
  * after each install in a checkout.
  */
 if (process.env['npm_package_resolved']) await import('./build.mjs');
-else await import('./checkout-commands.mjs');
+else await import('./checkout-programs.mjs');

@@ -7,7 +7,6 @@ import { createBackupCatalog } from '../activities/backup/backup-catalog.ts';
 import { createBackupKeys } from '../activities/backup/backup-keys.ts';
 import type { DestinationConfig } from '../activities/backup/destination-config.ts';
 import { createDirectoryDestination } from '../activities/backup/directory-destination.ts';
-import { createS3Destination } from '../activities/backup/s3-destination.ts';
 import type { EtcdTools } from '../activities/backup/throwaway-etcd.ts';
 import { createRecoverOntoActivities } from '../activities/recover-onto-activities.ts';
 import { createBackupReader, createRecoveryRequestActivities } from '../activities/recovery-request-activities.ts';
@@ -33,7 +32,7 @@ import type { WorkerConfig } from './config.ts';
 import { workerVersion } from './version.ts';
 
 /** Creates everything that concerns backups: destination, catalog, keys, schedules and activities. */
-export function composeBackups(deps: {
+export async function composeBackups(deps: {
   readonly config: WorkerConfig;
   readonly client: Client;
   readonly store: Store;
@@ -47,7 +46,7 @@ export function composeBackups(deps: {
   readonly now: () => number;
 }) {
   const { config, client, store, box, records, secrets, now } = deps;
-  const destination = createDestination(config.backups);
+  const destination = await createDestination(config.backups);
   const catalog = createBackupCatalog(destination);
   const keys = createBackupKeys({ store, box, now });
   const schedules = createBackupSchedules({
@@ -99,8 +98,11 @@ export function composeBackups(deps: {
   };
 }
 
-function createDestination(config: DestinationConfig): BackupDestination {
-  return config.kind === 's3' ? createS3Destination(config) : createDirectoryDestination(config);
+async function createDestination(config: DestinationConfig): Promise<BackupDestination> {
+  if (config.kind !== 's3') return createDirectoryDestination(config);
+  // Loaded only for a bucket, because the AWS SDK takes much memory.
+  const { createS3Destination } = await import('../activities/backup/s3-destination.ts');
+  return createS3Destination(config);
 }
 
 /** Returns the etcd programs that `slipway setup` installed on this host for a Kubernetes version. */

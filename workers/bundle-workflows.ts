@@ -1,17 +1,13 @@
-import { bundleWorkflowCode, type Logger, type WorkflowBundleOption } from '@temporalio/worker';
+import type { Logger, WorkflowBundleOption } from '@temporalio/worker';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { z } from 'zod';
 import { readBundle, workflowsBundle, writeBundle } from '../packaging/kept-bundle.mjs';
 
 const workflowsPath = fileURLToPath(new URL('../workflows/all.ts', import.meta.url));
-
-/**
- * Entry module of a checkout's workflows. preloadModules loads it once for all workflows, which makes starting and
- * caching them much cheaper. So these modules must not keep mutable state.
- */
-const workflowSources = { workflowsPath, preloadModules: [workflowsPath] };
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -28,9 +24,11 @@ export async function findWorkflows(logger: Logger): Promise<WorkflowBundleOptio
 export async function bundleWorkflows(logger: Logger): Promise<string> {
   const kept = readBundle(root, workflowsBundle)?.code;
   if (kept !== undefined) return kept;
-  const { code } = await bundleWorkflowCode({ ...workflowSources, logger });
+  // In a process of its own, because the worker would never get the bundler's memory back.
+  const bundler = join(root, 'packaging', 'workflow-code.mjs');
+  const { stdout: code } = await promisify(execFile)(process.execPath, [bundler, workflowsPath], { maxBuffer: Infinity });
   try {
-    writeBundle(root, workflowsBundle, { modules: [...modulesOf(code), join(root, 'package-lock.json')], code });
+    writeBundle(root, workflowsBundle, { modules: [...modulesOf(code), bundler, join(root, 'package-lock.json')], code });
   } catch (error) {
     logger.warn('the workflows will be bundled again at the next start', { error: error instanceof Error ? error.message : String(error) });
   }

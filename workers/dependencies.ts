@@ -80,7 +80,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
   const { runner, members, workload } = outside;
   const observing = createObserveActivities({ provider: outside, workload, now });
   const clusters = createClusterLookup(client.workflow, { workflowId: clusterWorkflowId, query: clusterQuery.name });
-  const backups = composeBackups({
+  const backups = await composeBackups({
     config,
     client,
     store,

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { readVariable } from '../../node-image/environment.mjs';
@@ -15,8 +15,15 @@ import { ownProgram, productRoot } from './own-program.ts';
 import { isRunning, runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
 import { lastLogLines, START_LIMIT_MS, startProcess, type StartedProcess } from './start-process.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
+import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
 
-const withoutCallStacks = ['--import', pathToFileURL(ownProgram('workers', 'no-call-stacks')).href];
+const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
+
+/**
+ * Makes glibc return freed memory to the system. By default each of the worker's twenty threads keeps an arena, and
+ * large blocks stay in it. The user's own settings take precedence.
+ */
+export const allocatorSettings = { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' } as const;
 
 export type RunningWorker = {
   readonly record: ProcessRecord;
@@ -71,13 +78,19 @@ export async function describeInstallation(session: TemporalSession, timeoutMs: 
   });
 }
 
+/** Returns the worker's bundle in a checkout whose sources are as `npm ci` found them, because it needs less memory. */
+function workerProgram(): string {
+  return readBundle(productRoot, workerBundle) === undefined ? ownProgram('workers') : join(productRoot, dirname(workerBundle), 'main.mjs');
+}
+
 async function startWorker(home: LocalHome, session: TemporalSession): Promise<RunningWorker> {
   const { address, namespace } = session.target;
   const log = join(home.logs, 'worker.log');
   const started = await startProcess({
     command: process.execPath,
-    args: [...(readVariable('SLIPWAY_CALL_STACKS') === '1' ? [] : withoutCallStacks), ownProgram('workers')],
+    args: [...(readVariable('SLIPWAY_CALL_STACKS') === '1' ? [] : withoutCallStacks), workerProgram()],
     env: {
+      ...allocatorSettings,
       ...exemptServer(process.env, address),
       SLIPWAY_HOME: home.root,
       SLIPWAY_STORE: home.store,

@@ -129,7 +129,7 @@ function installRuntime(): void {
   isInstalled = true;
   const filter = { core: 'ERROR', other: 'ERROR' } as const;
   Runtime.install({ logger: new DefaultLogger('ERROR'), telemetryOptions: { logging: { forward: {}, filter } } });
-  // workers/no-call-stacks.ts does the same for the threads of a worker.
+  // workers/no-call-stacks.mjs does the same for the threads of a worker.
   Object.assign(v8.promiseHooks, { createHook: () => () => undefined });
   runWithoutTimer();
   readBundleOnce();

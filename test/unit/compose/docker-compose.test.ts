@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { searchAttributes } from '../../../cli/local/temporal-server.ts';
 import { readWorkerConfig } from '../../../workers/config.ts';
 import { waitingTaskQueue } from '../../../workflows/contracts/contracts.ts';
+import { allocatorSettings } from '../../../cli/local/worker.ts';
 
 const text = readFileSync(new URL('../../../docker-compose.yml', import.meta.url), 'utf8');
 
@@ -98,6 +99,7 @@ describe('the worker service', () => {
   test('has valid settings, and keeps store and key in its volume', () => {
     const { metricsAddress, ...config } = readWorkerConfig(env);
     expect(config).toMatchObject({ host: 'local', store: '/var/lib/slipway/store', storeKeyFile: '/var/lib/slipway/keys/store.json' });
+    expect(env).toMatchObject(allocatorSettings);
     expect(metricsAddress).toBe('127.0.0.1:9464');
     expect(worker.volumes).toContain('slipway-home:/var/lib/slipway');
   });
@@ -110,7 +112,14 @@ describe('the worker service', () => {
 
   test('copies every folder that the worker imports', () => {
     const copied = [...(worker.build?.dockerfile_inline ?? '').matchAll(/^COPY (\S+) \1$/gm)].map(([, folder = '']) => folder);
-    expect(copied.toSorted()).toEqual(['activities', 'api', 'domain', 'node-image', 'workers', 'workflows']);
+    const root = new URL('../../../', import.meta.url).href;
+    const modules = new Set([`${root}workers/main.ts`, `${root}workflows/all.ts`]);
+    for (const module of modules) {
+      for (const [, path = ''] of readFileSync(new URL(module), 'utf8').matchAll(/ from '(\.[^']+\.(?:ts|mjs))'/g)) {
+        modules.add(new URL(path, module).href);
+      }
+    }
+    expect(new Set(copied)).toEqual(new Set([...modules].map((module) => module.slice(root.length).split('/')[0])));
   });
 });
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
 /**
- * All workflows of a worker share one copy of each module (workers/bundle-workflows.ts). A value that one workflow
+ * All workflows of a worker share one copy of each module (packaging/workflow-code.mjs). A value that one workflow
  * stored there would be visible to others, and missing in a replay.
  */
 const folders = ['workflows', 'domain'] as const;

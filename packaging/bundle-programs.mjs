@@ -1,23 +1,39 @@
 // @ts-check
-/**
- * Puts the modules of the command line, and what it uses of its packages, into few files: finding, reading and linking
- * hundreds of them is most of what a short command would take.
- */
 import { join, relative, sep } from 'node:path';
 import { build } from 'rolldown';
 
+/** @typedef {{program: string, to: string}} Paths the program's first module; the folder for the bundle, whose main.mjs runs it */
+
 /**
- * @param {{program: string, to: string}} paths the module that runs a command; the folder for the files, of which main.mjs is the program
- * @returns {Promise<readonly string[]>} the modules of Slipway's own that are in them
+ * Bundles the command line, because finding, reading and linking hundreds of modules is most of a short command's time.
+ * @param {Paths} paths
  */
-export async function bundleCommands({ program, to }) {
+export function bundleCommands(paths) {
+  return bundle(paths, []);
+}
+
+/**
+ * Bundles the worker, because Node keeps the text of every module in memory: 24 MB for the Kubernetes client alone.
+ * @param {Paths} paths
+ */
+export function bundleWorker(paths) {
+  // Temporal and pino start threads from files of their own. The AWS SDK is loaded only for a bucket.
+  return bundle(paths, [/^@temporalio\//, /^@aws-sdk\//, 'pino']);
+}
+
+/**
+ * @param {Paths} paths
+ * @param {readonly (string | RegExp)[]} external packages that stay outside
+ * @returns {Promise<readonly string[]>} Slipway's own modules in the bundle
+ */
+async function bundle({ program, to }, external) {
   /** @type {string[]} */
   const own = [];
   await build({
     input: { main: program },
     platform: 'node',
     // They have native parts.
-    external: ['ssh2', 'dockerode'],
+    external: ['ssh2', 'dockerode', ...external],
     plugins: [
       {
         name: 'temporal-messages',
@@ -40,8 +56,8 @@ export async function bundleCommands({ program, to }) {
       dir: to,
       entryFileNames: '[name].mjs',
       chunkFileNames: '[name].mjs',
-      // Names stay as they are in the causes that --verbose shows.
-      minify: { compress: true, mangle: false, codegen: true },
+      // Names stay as they are, for stack traces. With one character beyond Latin-1, V8 would need two bytes for each.
+      minify: { compress: true, mangle: false, codegen: { asciiOnly: true } },
     },
   });
   return own;

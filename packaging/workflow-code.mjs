@@ -1,0 +1,16 @@
+// @ts-check
+/** Prints the bundle of the workflows that the module in its argument exports. */
+import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
+
+const [workflowsPath = ''] = process.argv.slice(2);
+const { code } = await bundleWorkflowCode({
+  workflowsPath,
+  // Loads the modules once for all workflows, which makes starting and caching them much cheaper. So these modules must
+  // not keep mutable state.
+  preloadModules: [workflowsPath],
+  logger: new DefaultLogger('WARN'),
+  // A worker holds several copies of the source map. Stack traces need its positions, but not the text of the sources.
+  webpackConfigHook: (config) => ({ ...config, devtool: 'inline-nosources-source-map' }),
+});
+// With one character beyond Latin-1, V8 would need two bytes for each character of the bundle.
+process.stdout.write(code.replace(/[\u0100-\uffff]/g, (wide) => `\\u${wide.charCodeAt(0).toString(16).padStart(4, '0')}`));

@@ -1,0 +1,30 @@
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { z } from 'zod';
+import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
+import { bundleWorker } from '../../../packaging/bundle-programs.mjs';
+import { temporaryDirectory } from '../store/temporary-directory.ts';
+import type * as program from './list-nodes.ts';
+
+test("the libraries for certificates and Kubernetes work when they are bundled as the worker's are", async () => {
+  const pki = await createClusterPki(Date.now());
+  const { certificatePem: cert, privateKeyPem: key } = pki.ca;
+  const server = createServer({ cert, key, ca: cert, requestCert: true }, (_request, response) => {
+    response.setHeader('content-type', 'application/json');
+    response.end(JSON.stringify({ items: [{ metadata: { name: 'one', creationTimestamp: '2026-01-01T00:00:00Z' } }] }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const { port } = z.object({ port: z.number() }).parse(server.address());
+
+  const to = await temporaryDirectory();
+  await bundleWorker({ program: join(import.meta.dirname, 'list-nodes.ts'), to });
+  // With require, Node loads the bundle itself instead of Vitest.
+  const { listNodes }: typeof program = createRequire(import.meta.url)(join(to, 'main.mjs'));
+  expect(await listNodes(`https://127.0.0.1:${port}`, pki)).toMatchObject([
+    { metadata: { name: 'one', creationTimestamp: new Date('2026-01-01') } },
+  ]);
+});
