@@ -234,8 +234,8 @@ function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number)
   const until = (lastReplacement(state, owner) ?? Number.NEGATIVE_INFINITY) + retryPeriodSeconds * 1000;
   return before > 0 && until > now
     ? {
-        reasons: [`retryPeriod: the next of ${describeOwner(owner)} is replaced later`],
-        waitsFor: `the end of retryPeriod, which is ${retryPeriodSeconds} s`,
+        reasons: [`retryPeriodSeconds: the next of ${describeOwner(owner)} is replaced later`],
+        waitsFor: `the end of retryPeriodSeconds, which is ${retryPeriodSeconds} s`,
         ...defined({ until }),
       }
     : undefined;

@@ -30,7 +30,7 @@ export function lateStarts({
       {
         machine: machine.name,
         signal,
-        message: `Machine ${machine.name} has no Node ${seconds} s after its join began (nodeStartupTimeout)`,
+        message: `Machine ${machine.name} has no Node ${seconds} s after its join began (nodeStartupTimeoutSeconds)`,
         since: begunAt + seconds * 1000,
       },
     ];

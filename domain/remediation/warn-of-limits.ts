@@ -23,9 +23,9 @@ function limitOf(
 ): { readonly max: number; readonly said: string; readonly advice: string } | undefined {
   if (unhealthyRange !== undefined) {
     const { min, max } = unhealthyRange;
-    return { max, said: `unhealthyRange [${min}-${max}]`, advice: 'let the range end at 1 or more' };
+    return { max, said: `unhealthyInRange [${min}-${max}]`, advice: 'let the range end at 1 or more' };
   }
   if (maxUnhealthy === undefined) return undefined;
   const max = amountOf(maxUnhealthy, count, Math.floor);
-  return { max, said: `maxUnhealthy ${maxUnhealthy}`, advice: 'say maxUnhealthy: 1, or a larger share' };
+  return { max, said: `unhealthyLessThanOrEqualTo ${maxUnhealthy}`, advice: 'set it to 1, or to a larger share' };
 }

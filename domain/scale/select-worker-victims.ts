@@ -58,7 +58,7 @@ export function selectWorkerVictims<M extends WorkerMachine>(
     .slice(0, Math.max(0, count))
     .map(({ machine, tier }) => ({
       machine,
-      reasons: [tiers[tier]?.reason ?? '', ...(tier < policyTier ? [] : [`deletePolicy ${deletePolicy}`])].filter(
+      reasons: [tiers[tier]?.reason ?? '', ...(tier < policyTier ? [] : [`deletion.order ${deletePolicy}`])].filter(
         (reason) => reason !== '',
       ),
     }));

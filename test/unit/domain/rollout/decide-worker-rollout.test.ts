@@ -65,8 +65,8 @@ const order: readonly Row[] = [
   ['one that is marked goes first', 'ooo* n', goal(3, 1, 0), 0, ['o3']],
   ['a drain that a budget holds up has its place: nobody is made meanwhile', 'oo n', { ...goal(3, 1, 0), leaving: 1 }, 0, []],
   ['half of the surge is taken by it', 'oooo nnn', { ...goal(10, 4, 0), leaving: 5 }, 2, []],
-  ['deletePolicy Newest', 'ooo n', goal(3, 1, 0, 'Newest'), 0, ['o3']],
-  ['deletePolicy Random is decided by UIDs', 'ooo n', goal(3, 1, 0, 'Random'), 0, ['o1']],
+  ['deletion.order Newest', 'ooo n', goal(3, 1, 0, 'Newest'), 0, ['o3']],
+  ['deletion.order Random is decided by UIDs', 'ooo n', goal(3, 1, 0, 'Random'), 0, ['o1']],
 ];
 
 const together: readonly Row[] = [
@@ -103,7 +103,7 @@ test('the reasons of a removal say that the Machine is outdated, and why it was 
     { machine: 'o3', reasons: ['it is outdated', 'its Node is not Ready'] },
   ]);
   expect(decideWorkerRollout(pool('ooo n'), goal(3, 1, 0)).remove).toEqual([
-    { machine: 'o1', reasons: ['it is outdated', 'deletePolicy Oldest'] },
+    { machine: 'o1', reasons: ['it is outdated', 'deletion.order Oldest'] },
   ]);
 });
 

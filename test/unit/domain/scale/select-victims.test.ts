@@ -166,7 +166,7 @@ describe('selectWorkerVictims', () => {
   ])('removes workers in the order of deletePolicy %s', (deletePolicy, names) => {
     const victims = selectWorkerVictims(three, { count: 3, deletePolicy });
     expect(victims.map((victim) => victim.machine.name)).toEqual(names);
-    expect(victims[0]?.reasons).toEqual([`deletePolicy ${deletePolicy}`]);
+    expect(victims[0]?.reasons).toEqual([`deletion.order ${deletePolicy}`]);
   });
 
   test.each<DeletePolicy>(['Oldest', 'Newest', 'Random'])(
