@@ -1,6 +1,6 @@
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { replicasField } from '../../domain/state/merge-apply.ts';
+import { replicasField } from '../../domain/commands/merge-apply.ts';
 import { autoscaler } from '../../domain/state/operation.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { writeValue } from '../output.ts';

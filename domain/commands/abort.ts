@@ -1,15 +1,14 @@
 import { defined } from '../../api/defined.ts';
 import { sortRemovals, takeBack } from '../progress/take-back.ts';
 import { startOperation } from '../state/accept-command.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import type { FieldOverride } from '../state/merge-apply.ts';
 import type { Operation, OperationDecision } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf, ownersIn } from '../state/owner.ts';
-import { touchesOwner, type Scope, touches, withScopeOf } from '../state/scope.ts';
+import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
+import { touches, withDesired } from './change-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
-import { withDesired } from './change-cluster.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
 

@@ -1,8 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { knownAnnotations, withAnnotations } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { recordRolloutControl } from '../state/update-state.ts';
-import { accept, refuse, type Caller, type Decision } from './command.ts';
+import { recordRolloutControl, accept, refuse, type Caller, type Decision } from './command.ts';
 
 export type AnnotationChange = {
   /** Name of the Machine. */

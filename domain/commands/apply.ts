@@ -6,15 +6,23 @@ import { planChangedError } from '../plan/agreed-plan.ts';
 import { newCluster, startOperation } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
-import { mergeApply, type ApplyConflict, type MergedApply } from '../state/merge-apply.ts';
+import { mergeApply, type ApplyConflict, type MergedApply } from './merge-apply.ts';
 import type { AgreedPlan, OnFailure, Operation } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import type { PlanOrder } from '../state/plan-order-lanes.ts';
-import { scopeOfChanges, type Scope } from '../state/scope.ts';
+import type { Scope } from '../state/scope.ts';
+import {
+  scopeOfChanges,
+  changeDesired,
+  mayChange,
+  mayReplaceFor,
+  describeChange,
+  describeImpossible,
+  describeValue,
+} from './change-cluster.ts';
 import { bump } from '../state/update-state.ts';
 import { checkCoreDns } from '../version/check-coredns.ts';
 import { decideClusterVersions } from '../version/decide-cluster-versions.ts';
-import { changeDesired, mayChange, mayReplaceFor, describeChange, describeImpossible, describeValue } from './change-cluster.ts';
 import { checkGrowth } from './check-growth.ts';
 import { accept, operationFor, refuse, refuseStale, type Caller, type Decision } from './command.ts';
 

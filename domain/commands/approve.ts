@@ -2,8 +2,7 @@ import { APPROVE_BEFORE_ANNOTATION, approvalGates, type ApprovalGate } from '../
 import { waitingAt } from '../rollout/hold-rollout.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { recordRolloutControl } from '../state/update-state.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
 export type ApproveRequest = Caller & { readonly gate: ApprovalGate; readonly reason: string };

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { replicasField } from '../state/merge-apply.ts';
+import { replicasField } from './merge-apply.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
 import { autoscaler, type Operation } from '../state/operation.ts';

@@ -5,13 +5,13 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import { publishedBefore } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { type FieldOverride, storedName } from '../state/merge-apply.ts';
+import { currentOperation, type ClusterState, type FieldOverride } from '../state/cluster-state.ts';
+import { storedName } from './merge-apply.ts';
 import type { AgreedPlan, OnFailure, OperationVerb } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
-import { findDesired, type Owner } from '../state/owner.ts';
+import { findDesired, type Owner, kindOf } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
-import { includesScope, touchesOwner, type Scope, touches, scopeOfChanges } from '../state/scope.ts';
+import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
 
@@ -197,4 +197,30 @@ export function describeImpossible({ field, from, to }: DesiredChange): string {
 
 export function describeValue(value: unknown): string {
   return value === undefined ? 'unset' : JSON.stringify(value);
+}
+
+/**
+ * True if a field belongs to this owner or to a template that the owner refers to. `compareDesired` defines the names
+ * of fields.
+ */
+export function touches(field: string, { role, name }: Owner): boolean {
+  const object = `${kindOf(role)}/${name}`;
+  return field === object || field.startsWith(`${object}.`) || field.includes(`(${object})`);
+}
+
+/**
+ * Returns the owners that changes of the specification concern. Changes to the whole cluster or to Nodes belong to the
+ * control plane.
+ */
+export function scopeOfChanges(changes: readonly DesiredChange[], specifications: readonly DesiredCluster[]): NonNullable<Scope> {
+  const names = new Set(specifications.flatMap(({ machineDeployments }) => machineDeployments.map(({ name }) => name)));
+  const deployments = [...names]
+    .map((name): Owner => ({ role: 'worker', name }))
+    .filter((owner) => changes.some(({ field }) => touches(field, owner)));
+  const isOfCluster = changes.some(
+    ({ field, effect }) =>
+      effect === 'nodes' || !deployments.some((owner) => touches(field, owner) && field !== `${kindOf(owner.role)}/${owner.name}`),
+  );
+  const [controlPlane] = specifications.map(({ controlPlane: { name } }): Owner => ({ role: 'control-plane', name }));
+  return [...(isOfCluster && controlPlane !== undefined ? [controlPlane] : []), ...deployments];
 }

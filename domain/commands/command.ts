@@ -1,5 +1,10 @@
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { ClusterIdentity } from '../state/identity.ts';
+import { type Owner, describeOwner, ownersIn } from '../state/owner.ts';
+import type { RolloutSaying, RolloutControl } from '../state/rollout-control.ts';
+import { bump } from '../state/update-state.ts';
 
 /** Who sends a command, the reason, and the revision of the cluster that they saw. */
 export type Caller = {
@@ -106,4 +111,31 @@ export function refuseStale({ identity, revision }: ClusterState, { seenRevision
  */
 export function operationFor({ actor, reason }: Caller, changes: readonly string[], now: number) {
   return { actor, onFailure: 'block' as const, changes, now, ...defined({ reason }) };
+}
+
+/** Returns the error message for an unknown owner. It lists the owners that exist. */
+export function noSuchOwner(
+  { identity, desired }: { readonly identity: ClusterIdentity; readonly desired: DesiredCluster },
+  owner: Owner,
+): string {
+  return `cluster ${identity.name} has no ${describeOwner(owner)}; it has ${listOwners(desired)}`;
+}
+
+/**
+ * Records a person's decision for the journal, and its effect on rollouts. It starts no operation: the current one
+ * continues with the decision.
+ */
+export function recordRolloutControl(
+  state: ClusterState,
+  word: { readonly change?: Pick<RolloutControl, 'paused' | 'approvals'>; readonly saying: Omit<RolloutSaying, 'id' | 'operation'> },
+): ClusterState {
+  const { said = { count: 0, unsaved: [] } } = state.rollouts ?? {};
+  const operation = currentOperation(state)?.id ?? '';
+  const count = said.count + 1;
+  const saying: RolloutSaying = { ...word.saying, operation, id: `${operation}/word-${count}` };
+  return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
+}
+
+function listOwners(desired: DesiredCluster): string {
+  return ownersIn(desired).map(describeOwner).join(', ');
 }

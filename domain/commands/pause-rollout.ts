@@ -1,9 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import { pauseOf } from '../rollout/hold-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { describeOwner, findDesired, noSuchOwner, type Owner } from '../state/owner.ts';
-import { recordRolloutControl } from '../state/update-state.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
+import { noSuchOwner, recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
 /** `paused: false` resumes the rollout. */

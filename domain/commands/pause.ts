@@ -1,7 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { recordRolloutControl } from '../state/update-state.ts';
-import { accept, type Caller, type Decision } from './command.ts';
+import { recordRolloutControl, accept, type Caller, type Decision } from './command.ts';
 
 /** `paused: false` resumes the cluster. */
 export type PauseRequest = Caller & { readonly paused: boolean };

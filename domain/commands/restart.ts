@@ -4,10 +4,10 @@ import { describeDateTime } from '../../api/validation/dates.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { pauseReasons } from '../rollout/hold-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { describeOwner, findDesired, noSuchOwner, type Owner } from '../state/owner.ts';
+import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
+import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
 import { keepAgreed, mayRoll, setFields, describeChange } from './change-cluster.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 
 export type RestartRequest = Caller & { readonly owner: Owner };
 

@@ -1,8 +1,7 @@
 import { compareDesired } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { describeChange } from './change-cluster.ts';
+import { describeChange, touches } from './change-cluster.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
-import { touches } from '../state/scope.ts';
 import type { UndoTarget } from './undo.ts';
 import { withEarlierTemplate } from '../rollout/undo-template.ts';
 

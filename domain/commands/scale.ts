@@ -4,13 +4,13 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { replicasField } from '../state/merge-apply.ts';
+import { replicasField } from './merge-apply.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { describeOwner, findDesired, findOwner, noSuchOwner, type Owner } from '../state/owner.ts';
+import { describeOwner, findDesired, findOwner, type Owner } from '../state/owner.ts';
+import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { agreedBefore, keepAgreed, setFields, mayChange } from './change-cluster.ts';
 import { checkGrowth } from './check-growth.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 
 export type ScaleRequest = Caller & { readonly owner: Owner; readonly replicas: number };
 

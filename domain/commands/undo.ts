@@ -6,11 +6,10 @@ import { pauseReasons } from '../rollout/hold-rollout.ts';
 import { noWayBack } from '../rollout/point-of-no-return.ts';
 import { withEarlierTemplate } from '../rollout/undo-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { describeOwner, findDesired, noSuchOwner, ownersIn, type Owner } from '../state/owner.ts';
+import { describeOwner, findDesired, ownersIn, type Owner } from '../state/owner.ts';
+import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import type { PlanOrder } from '../state/plan-order-lanes.ts';
-import { touches } from '../state/scope.ts';
-import { mayReplaceFor, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { touches, mayReplaceFor, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
 import { withRolloutPause } from './pause-rollout.ts';
 
 /** The revision to return to, as stored. It contains references instead of secrets. */

@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { ClusterPlacement } from './identity.ts';
-import { withoutMarks } from './merge-apply.ts';
 import { isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb } from './operation.ts';
 import { includesScope } from './scope.ts';
 
@@ -92,4 +91,13 @@ function forgetOldest(operations: readonly Operation[]): readonly Operation[] {
 function phaseAtStart({ phase }: ClusterState, verb: OperationVerb): ClusterState['phase'] {
   if (verb === 'delete') return 'Deleting';
   return phase === 'Failed' ? 'Provisioning' : phase;
+}
+
+/**
+ * Returns the manifest for a cluster that does not exist yet. Replicas that were left out have Cluster API's default.
+ */
+export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
+  const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
+  const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);
+  return { ...manifest, controlPlane, machineDeployments };
 }

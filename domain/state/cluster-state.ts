@@ -11,7 +11,6 @@ import { joinedControlPlanes, type Machine } from './machine.ts';
 import type { ToldNotice } from './notice.ts';
 import { isOpen, type Operation } from './operation.ts';
 import type { Owner } from './owner.ts';
-import type { FieldOverride } from './merge-apply.ts';
 import type { Recovery } from './recovery.ts';
 import type { Remediation } from './remediation.ts';
 import type { Published } from './published-hashes.ts';
@@ -104,3 +103,21 @@ export function currentOperation({ operations }: Pick<ClusterState, 'operations'
 export function isInitialized(state: ClusterState): boolean {
   return joinedControlPlanes(state.machines).length > 0;
 }
+
+/**
+ * A field that a command or the autoscaler set after the last `apply`. `storedName` defines the names of fields.
+ */
+export type FieldOverride = {
+  /** Name of the field, for example "MachineDeployment/demo-md-0.spec.replicas". */
+  readonly field: string;
+  readonly actor: string;
+  /** ID of the operation that set the field, for example "demo-scale-2". */
+  readonly operation: string;
+  /** When the field was set (epoch milliseconds, workflow time). */
+  readonly at: number;
+  /**
+   * Set if the autoscaler changed the replicas: the number that a person had asked for before. A manifest that still
+   * has this number leaves the replicas to the autoscaler.
+   */
+  readonly instead?: number;
+};

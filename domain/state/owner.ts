@@ -1,5 +1,4 @@
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
-import type { ClusterIdentity } from './identity.ts';
 import type { Machine, MachineRole } from './machine.ts';
 
 /**
@@ -41,18 +40,6 @@ export function findOwner(
   machine: Pick<Machine, 'role' | 'owner'>,
 ): DesiredControlPlane | DesiredMachineDeployment | undefined {
   return machine.role === 'control-plane' ? desired.controlPlane : findDesired(desired, { role: 'worker', name: machine.owner });
-}
-
-/** Returns the error message for an unknown owner. It lists the owners that exist. */
-export function noSuchOwner(
-  { identity, desired }: { readonly identity: ClusterIdentity; readonly desired: DesiredCluster },
-  owner: Owner,
-): string {
-  return `cluster ${identity.name} has no ${describeOwner(owner)}; it has ${listOwners(desired)}`;
-}
-
-function listOwners(desired: DesiredCluster): string {
-  return ownersIn(desired).map(describeOwner).join(', ');
 }
 
 export function ownersIn({ controlPlane, machineDeployments }: DesiredCluster): readonly Owner[] {

@@ -1,5 +1,4 @@
-import { describeOwner, type Owner, kindOf } from './owner.ts';
-import type { DesiredChange } from '../../api/compare/compare-desired.ts';
+import { describeOwner, type Owner } from './owner.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 
 /** An owner of Machines, or one Machine of it. The add-ons and the endpoint belong to the control plane. */
@@ -33,32 +32,6 @@ export function describePart({ machine, ...owner }: ScopePart): string {
 
 function isSamePart(a: ScopePart, b: ScopePart): boolean {
   return a.role === b.role && a.name === b.name && a.machine === b.machine;
-}
-
-/**
- * True if a field belongs to this owner or to a template that the owner refers to. `compareDesired` defines the names
- * of fields.
- */
-export function touches(field: string, { role, name }: Owner): boolean {
-  const object = `${kindOf(role)}/${name}`;
-  return field === object || field.startsWith(`${object}.`) || field.includes(`(${object})`);
-}
-
-/**
- * Returns the owners that changes of the specification concern. Changes to the whole cluster or to Nodes belong to the
- * control plane.
- */
-export function scopeOfChanges(changes: readonly DesiredChange[], specifications: readonly DesiredCluster[]): NonNullable<Scope> {
-  const names = new Set(specifications.flatMap(({ machineDeployments }) => machineDeployments.map(({ name }) => name)));
-  const deployments = [...names]
-    .map((name): Owner => ({ role: 'worker', name }))
-    .filter((owner) => changes.some(({ field }) => touches(field, owner)));
-  const isOfCluster = changes.some(
-    ({ field, effect }) =>
-      effect === 'nodes' || !deployments.some((owner) => touches(field, owner) && field !== `${kindOf(owner.role)}/${owner.name}`),
-  );
-  const [controlPlane] = specifications.map(({ controlPlane: { name } }): Owner => ({ role: 'control-plane', name }));
-  return [...(isOfCluster && controlPlane !== undefined ? [controlPlane] : []), ...deployments];
 }
 
 /**

@@ -1,8 +1,7 @@
-import { currentOperation, type ClusterState } from './cluster-state.ts';
+import type { ClusterState } from './cluster-state.ts';
 import type { Evidence } from './evidence.ts';
 import type { Machine } from './machine.ts';
 import type { Operation } from './operation.ts';
-import type { RolloutSaying, RolloutControl } from './rollout-control.ts';
 
 /** Returns the state with a higher version. Every function that changes the state ends with it. */
 
@@ -26,21 +25,6 @@ export function blockOperation(state: ClusterState, id: string, evidence: Eviden
   const operation = state.operations.find((candidate) => candidate.id === id);
   if (operation === undefined || (operation.phase !== 'Running' && operation.phase !== 'Undoing')) return state;
   return withOperation(state, { ...operation, phase: 'Blocked', evidence });
-}
-
-/**
- * Records a person's decision for the journal, and its effect on rollouts. It starts no operation: the current one
- * continues with the decision.
- */
-export function recordRolloutControl(
-  state: ClusterState,
-  word: { readonly change?: Pick<RolloutControl, 'paused' | 'approvals'>; readonly saying: Omit<RolloutSaying, 'id' | 'operation'> },
-): ClusterState {
-  const { said = { count: 0, unsaved: [] } } = state.rollouts ?? {};
-  const operation = currentOperation(state)?.id ?? '';
-  const count = said.count + 1;
-  const saying: RolloutSaying = { ...word.saying, operation, id: `${operation}/word-${count}` };
-  return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
 }
 
 /** Removes the decisions that are already in the journal. */

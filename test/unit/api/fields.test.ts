@@ -8,7 +8,7 @@ import { formatPath } from '../../../api/validation/hidden.ts';
 import { EXAMPLES, listFields, readPath, type FieldExample } from './support/field-examples.ts';
 import { bareCluster, parseFields, parseGoodFields } from './support/parse-good.ts';
 import { bare, makeManifest } from './support/small-manifest.ts';
-import { storedName } from '../../../domain/state/merge-apply.ts';
+import { storedName } from '../../../domain/commands/merge-apply.ts';
 
 const problemsOf = (documents: Parameters<typeof parseFields>[0]) => {
   const result = parseFields(documents);

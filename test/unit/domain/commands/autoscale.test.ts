@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { autoscale, autoscaleGroup, type GroupChange } from '../../../../domain/commands/autoscale.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { mergeApply } from '../../../../domain/state/merge-apply.ts';
+import { mergeApply } from '../../../../domain/commands/merge-apply.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { accepted, now } from '../support/clusters.ts';
 

@@ -1,26 +1,10 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
-import { kindOf, type Owner } from './owner.ts';
+import { kindOf, type Owner } from '../state/owner.ts';
 import { RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';
-
-/**
- * A field that a command or the autoscaler set after the last `apply`. `storedName` defines the names of fields.
- */
-export type FieldOverride = {
-  /** Name of the field, for example "MachineDeployment/demo-md-0.spec.replicas". */
-  readonly field: string;
-  readonly actor: string;
-  /** ID of the operation that set the field, for example "demo-scale-2". */
-  readonly operation: string;
-  /** When the field was set (epoch milliseconds, workflow time). */
-  readonly at: number;
-  /**
-   * Set if the autoscaler changed the replicas: the number that a person had asked for before. A manifest that still
-   * has this number leaves the replicas to the autoscaler.
-   */
-  readonly instead?: number;
-};
+import type { FieldOverride } from '../state/cluster-state.ts';
+import { withoutMarks } from '../state/accept-command.ts';
 
 export type ApplyConflict = { readonly change: DesiredChange; readonly override: FieldOverride };
 
@@ -68,15 +52,6 @@ function leaveToAutoscaler(manifest: DesiredCluster, overrides: readonly FieldOv
     isSame(deployment) ? { ...deployment, replicasLeftOut: true as const } : deployment,
   );
   return { ...manifest, machineDeployments };
-}
-
-/**
- * Returns the manifest for a cluster that does not exist yet. Replicas that were left out have Cluster API's default.
- */
-export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
-  const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
-  const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);
-  return { ...manifest, controlPlane, machineDeployments };
 }
 
 /**
