@@ -7,6 +7,7 @@ import { renderTable } from '../render/table.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { askBackups, fetchBackups, requireBackupId, type NamedBackup } from './request.ts';
+import { isoTime } from '../../domain/status/cluster-view.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {
   const list = await withTemporal((session) => fetchBackups(session, cluster));
@@ -81,8 +82,4 @@ export async function describeBackup({ cluster, id }: NamedBackup, output: Outpu
 /** Returns a backup for JSON and YAML. Users rely on the keys, so they must not change. Times are in ISO 8601. */
 function viewBackup(backup: ListedBackup): object {
   return { kind: 'Backup', ...backup, createdAt: isoTime(backup.createdAt) };
-}
-
-function isoTime(milliseconds: number): string {
-  return new Date(milliseconds).toISOString();
 }

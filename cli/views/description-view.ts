@@ -52,14 +52,14 @@ export function viewWaiting({ kind, subject, what, why, waitsFor, person, since,
   };
 }
 
-function isoTime(milliseconds: number | undefined): string | null {
-  return milliseconds === undefined ? null : new Date(milliseconds).toISOString();
-}
-
 function viewNotice({ kind, subject, since, reasons, next = [], delivery, problem }: ToldNotice): object {
   return { kind, subject, since: isoTime(since), reasons, next, delivery, problem: problem ?? null };
 }
 
 function viewCondition({ type, status, reason, message, since }: Condition): object {
   return { type, status, reason, message, since: isoTime(since) };
+}
+
+export function isoTime(milliseconds: number | undefined): string | null {
+  return milliseconds === undefined ? null : new Date(milliseconds).toISOString();
 }

@@ -1,5 +1,5 @@
 import type { ClusterHistory, HistoryItem } from '../history/history.ts';
-import { viewWaiting } from './description-view.ts';
+import { viewWaiting, isoTime } from './description-view.ts';
 
 /**
  * Returns the value for `history -o json`. Users rely on the keys, so they must not change. Times are in ISO 8601;
@@ -47,10 +47,6 @@ function viewItem(item: HistoryItem): object {
       failed: phase.failed === true,
     })),
   };
-}
-
-function isoTime(milliseconds: number | undefined): string | null {
-  return milliseconds === undefined ? null : new Date(milliseconds).toISOString();
 }
 
 function seconds(from: number, to: number | undefined): number | null {

@@ -192,6 +192,6 @@ function viewReplicas(
   return { name: owner.name, version: owner.version, replicas: owner.replicas, running };
 }
 
-function isoTime(milliseconds: number): string {
+export function isoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();
 }

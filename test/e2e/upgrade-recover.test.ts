@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { docker } from './harness/docker.ts';
 import { expectSound } from './harness/expect-sound.ts';
 import { getNodes, kubectlFor, type Kubectl } from './harness/kubectl.ts';
-import { writeManifest } from './harness/manifest.ts';
+import { writeManifest, ofVersion } from './harness/manifest.ts';
 import { note } from './harness/note.ts';
 import { untilTrue } from './harness/until.ts';
 import { useInstallation } from './harness/use-installation.ts';
@@ -14,10 +14,6 @@ import { writeSequence } from './harness/write-sequence.ts';
 const [from, to] = [releaseBefore, newestRelease];
 const installed = useInstallation('upgrade');
 let cluster = '';
-
-function ofVersion(version: string) {
-  return { KubeadmControlPlane: { version }, MachineDeployment: { 'template.spec.version': version } };
-}
 
 async function versions(kubectl: Kubectl): Promise<readonly string[]> {
   return (await getNodes(kubectl)).map(({ status }) => status.nodeInfo.kubeletVersion);

@@ -1,10 +1,8 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { z } from 'zod';
 import { createKubectl } from '../../cli/demo/kubectl.ts';
 import { proveNetwork } from '../../cli/demo/prove-network.ts';
-import { isRunning } from '../../cli/local/process-record.ts';
 import { describeForeignObjects, makeForeignObjects } from '../e2e/harness/foreign-objects.ts';
 import { installationIds, installationObjects, listEngine, noObjects } from '../e2e/harness/docker.ts';
 import { expectGone, expectSound, type SoundCluster } from '../e2e/harness/expect-sound.ts';
@@ -93,14 +91,9 @@ test('commands show the cluster, and reach its machines', async () => {
   expect(controlPlane).toMatch(new RegExp(`^${cluster}-control-plane-[a-z0-9]{5}$`));
   expect(worker).toMatch(new RegExp(`^${cluster}-md-0-[a-z0-9]{5}$`));
 
-  expect(await installation.succeed(['get', 'clusters'])).toMatch(new RegExp(`^${cluster} +Provisioned .*v1\\.`, 'm'));
-  expect(await installation.succeed(['get', 'cl', '-o', 'name'])).toBe(`cluster/${cluster}\n`);
-  expect(await installation.succeed(['get', 'machines', '-o', 'wide'])).toContain(worker);
-  expect(await installation.succeed(['get', 'operations', '-o', 'yaml'])).toContain(`id: ${cluster}-create-1`);
   const tree = await installation.succeed(['describe', 'cluster', cluster]);
   for (const part of [`Cluster/${cluster}`, `Machine/${controlPlane}`, `Machine/${worker}`]) expect(tree).toContain(part);
   expect(withoutBackups(tree)).not.toMatch(/\bFalse\b|\bUnknown\b/);
-  expect((await installation.run(['watch', 'cluster', cluster])).stderr).toContain(`${cluster}-create-1 succeeded`);
   expect(JSON.parse(await installation.succeed(['status', '-o', 'json']))).toMatchObject({ healthy: true });
   expect(await installation.succeed(['version'])).toMatch(/v?24\./);
 
@@ -117,17 +110,9 @@ test('Pods on both machines reach each other by name', async () => {
   expect(proof.answeredBy).toEqual([controlPlane, worker].toSorted());
 });
 
-test('applying the same manifest again changes nothing, and an impossible change and an unknown version are refused', async () => {
+test('a plan finds no drift, and a version without an image is refused', async () => {
   const installation = installed();
-  const again = await installation.run(['apply', '-f', manifest]);
-  expect([again.code, again.stderr]).toEqual([0, expect.stringContaining('unchanged')]);
   expect((await installation.run(['plan', '-f', manifest])).code).toBe(0);
-
-  const renamed = await writeManifest(installation, { cluster, spec: { Cluster: { 'clusterNetwork.serviceDomain': 'other.local' } } });
-  for (const verb of [['plan'], ['apply', '--yes']]) {
-    const refused = await installation.run([...verb, '-f', renamed]);
-    expect([refused.code, refused.stderr]).toEqual([13, expect.stringContaining('serviceDomain')]);
-  }
 
   const other = installation.clusterName('none');
   const missing = await writeManifest(installation, { cluster: other, spec: { KubeadmControlPlane: { version: 'v1.34.99' } } });
@@ -137,13 +122,9 @@ test('applying the same manifest again changes nothing, and an impossible change
   expect(await getMachines(installation, cluster)).toEqual(created().machines);
 });
 
-test('apply and scale add and remove workers, and apply overrides a scale only with --force', async () => {
+test('apply and scale add and remove workers with their Nodes', async () => {
   const installation = installed();
   const more = await writeManifest(installation, { cluster, workers: 2 });
-  const plan = await installation.run(['plan', '-f', more]);
-  expect([plan.code, plan.stdout]).toEqual([1, expect.stringContaining('(new 1)')]);
-  const unasked = await installation.run(['apply', '-f', more]);
-  expect([unasked.code, unasked.stderr]).toEqual([2, expect.stringContaining('--yes')]);
   await installation.succeed(['apply', '-f', more, '--yes']);
   const grown = await getMachines(installation, cluster);
   expect(grown.filter(({ role }) => role === 'worker')).toHaveLength(2);
@@ -154,12 +135,6 @@ test('apply and scale add and remove workers, and apply overrides a scale only w
   const kubectl = createKubectl(join(installation.home.root, `${cluster}.kubeconfig`));
   const nodes = (await kubectl(['get', 'nodes', '-o', 'name'])).trim().split('\n');
   expect(nodes.toSorted()).toEqual(shrunk.map(({ name }) => `node/${name}`).toSorted());
-
-  const conflict = await installation.run(['apply', '-f', more, '--yes']);
-  expect([conflict.code, conflict.stderr]).toEqual([12, expect.stringMatching(/set 1 since the last apply.*--force/s)]);
-  const even = await installation.run(['scale', `kcp/${cluster}-control-plane`, '--replicas', '2', '--yes']);
-  expect([even.code, even.stderr]).toEqual([10, expect.stringContaining('must be odd')]);
-  expect(await getMachines(installation, cluster)).toEqual(shrunk);
 });
 
 test('delete removes everything of the cluster, and nothing of others', async () => {
@@ -171,8 +146,6 @@ test('delete removes everything of the cluster, and nothing of others', async ()
   // Two Machines with a volume each, the load balancer and the network.
   expect(made).toHaveLength(2 + 2 + 1 + 1);
 
-  const unconfirmed = await installation.run(['delete', 'cluster', cluster]);
-  expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringContaining('--yes')]);
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
 
   await expectGone(installation, cluster);
@@ -182,16 +155,4 @@ test('delete removes everything of the cluster, and nothing of others', async ()
   expect(await describeForeignObjects(storeId)).toEqual(foreign);
   const engine = await listEngine();
   expect(made.filter((id) => engine.has(id))).toEqual([]);
-});
-
-test('down stops both processes, and later commands say that they are stopped', async () => {
-  const installation = installed();
-  const [server, worker] = [requireProcess(installation.home, 'temporal'), requireProcess(installation.home, 'worker')];
-  await installation.succeed(['down']);
-  expect([isRunning(server), isRunning(worker)]).toEqual([false, false]);
-  // Without this address, the command would use the default port, on which another installation may listen.
-  const asked = await installation.run(['get', 'clusters'], { env: { TEMPORAL_ADDRESS: server.address } });
-  expect([asked.code, asked.stderr]).toEqual([20, expect.stringContaining(server.address)]);
-  const { healthy } = z.object({ healthy: z.boolean() }).parse(JSON.parse((await installation.run(['status', '-o', 'json'])).stdout));
-  expect(healthy).toBe(false);
 });

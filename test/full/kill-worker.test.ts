@@ -14,18 +14,14 @@ import { listLeftovers, openInstallationStore } from '../e2e/harness/store.ts';
 import { startWorkerUnderTest, type Announcement, type Reached, type WorkerUnderTest } from '../e2e/harness/start-worker-under-test.ts';
 import { until } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
+import { activityTypes, dumpHistories } from '../e2e/harness/histories.ts';
 
 const installed = useInstallation('kill-worker');
 
 const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));
-/**
- * Number of kills. Each costs a heartbeat timeout of ten seconds; test/full/kill-worker-everywhere.test.ts covers all
- * activities.
- */
-const killCount = 4;
 
 /** Types of activities in every create. */
-const types = [
+const inEveryCreate = [
   'admitCluster',
   'allocateNewCluster',
   'ensureInfrastructure',
@@ -37,11 +33,18 @@ const types = [
   'waitForNode',
 ];
 
-test('a create completes without a person although its worker is killed repeatedly', async () => {
-  const kills = chooseKills({ types, always: inMidstOfKubeadm, count: killCount, seed });
+test('a create completes although its worker is killed in every type of activity that it runs', async () => {
+  const installation = installed();
+  const size = { controlPlanes: 3, workers: 1 };
+  const cluster = installation.clusterName('ref');
+  await installation.succeed(['apply', '--yes', '-f', await writeManifest(installation, { cluster, ...size })]);
+  const types = activityTypes(await dumpHistories(await installation.temporal(), `cluster/${cluster}`));
+  expect(types).toEqual(expect.arrayContaining(inEveryCreate));
+  await deleteAlone(installation, cluster);
+
+  const kills = chooseKills({ types, always: inMidstOfKubeadm, seed });
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${kills.map(({ type, place }) => `${place} ${type}`).join(', ')}`);
-  const ran = await createUnderKills(installed(), { controlPlanes: 1, workers: 1 }, kills);
-  expect(ran).toEqual(expect.arrayContaining(types));
+  expect(await createUnderKills(installation, size, kills)).toEqual(expect.arrayContaining([...types]));
 });
 
 test('a worker that continues after its cluster was deleted creates nothing', async () => {

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { docker } from '../e2e/harness/docker.ts';
 import { expectSound } from '../e2e/harness/expect-sound.ts';
 import { getNodes, kubectlFor } from '../e2e/harness/kubectl.ts';
-import { writeManifest } from '../e2e/harness/manifest.ts';
+import { writeManifest, ofVersion } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
@@ -14,10 +14,6 @@ import { applyWorkload, untilPodRuns } from '../e2e/harness/workload.ts';
 const [from, to] = [releaseBefore, newestRelease];
 const installed = useInstallation('side-by-side');
 const operationsSchema = z.object({ items: z.array(z.object({ id: z.string(), verb: z.string(), phase: z.string(), actor: z.string() })) });
-
-function ofVersion(version: string) {
-  return { KubeadmControlPlane: { version }, MachineDeployment: { 'template.spec.version': version } };
-}
 
 test('a 3 + 2 cluster is upgraded while a pool is scaled, a worker is removed by hand and a budget delays a drain', async () => {
   const installation = installed();

@@ -7,7 +7,7 @@ import { askService, type Asked } from '../e2e/harness/ask-service.ts';
 import { readInside } from '../e2e/harness/docker.ts';
 import { expectSound } from '../e2e/harness/expect-sound.ts';
 import { getNodes, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
-import { writeManifest } from '../e2e/harness/manifest.ts';
+import { writeManifest, ofVersion } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
 import { applyServedWorkload, serviceUrl } from '../e2e/harness/served-workload.ts';
 import { until } from '../e2e/harness/until.ts';
@@ -19,10 +19,6 @@ const [from, to] = [releaseBefore, newestRelease];
 /** Permitted failures for clients during an upgrade. */
 const budget = { failedRequests: 0, failedRequestsByName: 0, lostWrites: 0 };
 const installed = useInstallation('upgrade-full');
-
-function ofVersion(version: string) {
-  return { KubeadmControlPlane: { version }, MachineDeployment: { 'template.spec.version': version } };
-}
 
 const podsSchema = z.object({
   items: z.array(

@@ -6,7 +6,7 @@ import { askService } from '../e2e/harness/ask-service.ts';
 import { expectSound } from '../e2e/harness/expect-sound.ts';
 import type { Installation } from '../e2e/harness/installation.ts';
 import { getNodes, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
-import { writeManifest } from '../e2e/harness/manifest.ts';
+import { writeManifest, ofVersion } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
 import { applyServedWorkload } from '../e2e/harness/served-workload.ts';
 import { untilTrue } from '../e2e/harness/until.ts';
@@ -21,11 +21,6 @@ const installed = useInstallation('all-minors');
 async function hasControlPlaneOf(version: string, installation: Installation, cluster: string): Promise<boolean> {
   return (await getMachines(installation, cluster)).some((machine) => machine.role === 'control-plane' && machine.version === version);
 }
-
-const ofVersion = (version: string) => ({
-  KubeadmControlPlane: { version },
-  MachineDeployment: { 'template.spec.version': version },
-});
 
 /**
  * Runs `kubectl logs` and `kubectl exec` for a Pod of the workload continuously, and counts the results by the version

@@ -43,24 +43,21 @@ export function parseInterruption(text: string): Interruption {
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**
- * Chooses the activity types in which a worker is killed, and when: all types or `count` of them, always including
- * those in `always`. The same seed gives the same choice. Places take turns, beginning with one that the seed chooses.
+ * Chooses for each type of activity when its worker is killed, unless `always` says so.
+ * The same seed gives the same choice. Places take turns, beginning with one that the seed chooses.
  */
 export function chooseKills(request: {
   readonly types: readonly string[];
   readonly always: Readonly<Record<string, Pick<Interruption, 'place' | 'afterMs'>>>;
-  readonly count: number;
   readonly seed: number;
 }): readonly Interruption[] {
-  const { types, always, count, seed } = request;
+  const { types, always, seed } = request;
   const random = seededRandom(seed);
   const others = types.filter((type) => always[type] === undefined);
-  const shuffled = others.map((type) => ({ type, rank: random() })).toSorted((a, b) => a.rank - b.rank);
-  const chosen = new Set(shuffled.slice(0, Math.max(0, count - Object.keys(always).length)).map(({ type }) => type));
   const first = Math.floor(random() * places.length);
   // A type in `always` that the create does not contain stays in the list, so that the test fails because it was never
   // interrupted.
-  const wanted = [...Object.keys(always), ...others.filter((type) => chosen.has(type))];
+  const wanted = [...Object.keys(always), ...others];
   return wanted.map((type, index) => ({
     type,
     signal: 'SIGKILL',

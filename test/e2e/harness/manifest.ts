@@ -43,3 +43,7 @@ export async function writeManifest(installation: Installation, request: Manifes
   await writeFile(file, documents.map(String).join('---\n'));
   return file;
 }
+
+export function ofVersion(version: string) {
+  return { KubeadmControlPlane: { version }, MachineDeployment: { 'template.spec.version': version } };
+}

@@ -15,6 +15,7 @@ import { waitForSsh } from '../../../activities/ssh/wait-for-ssh.ts';
 import { nodeImage, versions } from '../../../node-image/versions.mjs';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 import { createKeyPair, listen, type KeyPair } from '../../integration/ssh/in-process-server.ts';
+import { missingCapabilities } from '../../../activities/docker/capabilities.ts';
 
 /** A real machine with systemd and an SSH server, in a network of its own. */
 export type TestMachine = AsyncDisposable & {
@@ -47,7 +48,9 @@ export async function startMachine(): Promise<TestMachine> {
     ExposedPorts: { '22/tcp': {} },
     HostConfig: {
       CapAdd: ['ALL'],
-      CapDrop: missingCapabilities(),
+      CapDrop: [
+        ...(missingCapabilities(readFileSync('/proc/self/status', 'utf8'), readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8')) ?? []),
+      ],
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined'],
       MaskedPaths: [],
       ReadonlyPaths: [],
@@ -121,55 +124,4 @@ async function putKeys(container: Docker.Container, clientKey: KeyPair, hostKey:
   await once(tar, 'close');
   await container.putArchive(Buffer.concat(chunks), { path: '/' });
   await rm(folder, { recursive: true });
-}
-
-const CAPABILITIES = [
-  'CHOWN',
-  'DAC_OVERRIDE',
-  'DAC_READ_SEARCH',
-  'FOWNER',
-  'FSETID',
-  'KILL',
-  'SETGID',
-  'SETUID',
-  'SETPCAP',
-  'LINUX_IMMUTABLE',
-  'NET_BIND_SERVICE',
-  'NET_BROADCAST',
-  'NET_ADMIN',
-  'NET_RAW',
-  'IPC_LOCK',
-  'IPC_OWNER',
-  'SYS_MODULE',
-  'SYS_RAWIO',
-  'SYS_CHROOT',
-  'SYS_PTRACE',
-  'SYS_PACCT',
-  'SYS_ADMIN',
-  'SYS_BOOT',
-  'SYS_NICE',
-  'SYS_RESOURCE',
-  'SYS_TIME',
-  'SYS_TTY_CONFIG',
-  'MKNOD',
-  'LEASE',
-  'AUDIT_WRITE',
-  'AUDIT_CONTROL',
-  'SETFCAP',
-  'MAC_OVERRIDE',
-  'MAC_ADMIN',
-  'SYSLOG',
-  'WAKE_ALARM',
-  'BLOCK_SUSPEND',
-  'AUDIT_READ',
-  'PERFMON',
-  'BPF',
-  'CHECKPOINT_RESTORE',
-] as const;
-
-/** Returns the capabilities that this host lacks, which Docker therefore cannot give to a container (capabilities(7), by bit). */
-function missingCapabilities(): string[] {
-  const bounding = /^CapBnd:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? 'ffffffffff';
-  const bits = BigInt(`0x${bounding}`);
-  return CAPABILITIES.filter((_, bit) => ((bits >> BigInt(bit)) & 1n) === 0n).map((name) => `CAP_${name}`);
 }

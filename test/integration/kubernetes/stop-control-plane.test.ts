@@ -3,16 +3,9 @@ import { expect, test } from 'vitest';
 import { createRecoveryActivities } from '../../../activities/recovery-activities.ts';
 import type { CommandResult, SshTarget } from '../../../activities/seams/command-runner.ts';
 import { SshConnectionLostError, SshUnreachableError } from '../../../activities/ssh/errors.ts';
-import { machine } from '../../unit/domain/support/clusters.ts';
+import { machine, allocation } from '../../unit/domain/support/clusters.ts';
 
 const notAsked = async (): Promise<never> => Promise.reject(new Error('nobody asks for this'));
-const allocation = {
-  host: 'local',
-  subnet: '172.30.4.0/24',
-  gateway: '172.30.4.1',
-  loadBalancerAddress: '172.30.4.2',
-  apiServerHostPort: 20_001,
-};
 const cluster = { installation: 'i', name: 'demo', uid: 'u' };
 
 /** Runs one attempt of the activity. */

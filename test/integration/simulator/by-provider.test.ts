@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { byProvider } from '../../../activities/by-provider.ts';
 import type { Provider } from '../../../activities/seams/provider.ts';
 import { createSimulatorProvider } from '../../../activities/simulator/provider.ts';
+import { allocation } from '../../unit/domain/support/clusters.ts';
 
 /** A provider that answers each call with its own name. */
 function named(name: string): Provider {
@@ -28,13 +29,6 @@ const providers = byProvider(
   },
 );
 const { signal } = new AbortController();
-const allocation = {
-  host: 'local',
-  subnet: '172.30.1.0/24',
-  gateway: '172.30.1.1',
-  loadBalancerAddress: '172.30.1.2',
-  apiServerHostPort: 22_001,
-};
 
 test.each(['docker', 'simulator', 'paper'])(
   'each call for a cluster of %s goes to that provider, however the call names the cluster',

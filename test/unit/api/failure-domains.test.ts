@@ -1,15 +1,9 @@
 import { expect, test } from 'vitest';
-import { describeProblem } from '../../../api/read/manifest-problem.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsOf } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 
 const domains = (value: unknown) => ({ kind: 'DockerCluster', path: ['spec', 'failureDomains'], value });
 const chosen = (value: string) => ({ kind: 'MachineDeployment', path: ['spec', 'template', 'spec', 'failureDomain'], value });
-const problemsOf = (text: string): readonly string[] => {
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems.map(describeProblem);
-};
 
 test('reads failure domains sorted by name, and the one that a MachineDeployment chooses', () => {
   const { cluster } = parseGood(writeManifest(domains({ b: {}, a: { controlPlane: true, attributes: { room: '1' } } }), chosen('b')));

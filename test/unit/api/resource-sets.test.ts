@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { describeProblem } from '../../../api/read/manifest-problem.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsOf } from './support/parse-good.ts';
 import { configMap, NAMESPACE, NETWORK, resourceSet, secret, SET_TYPE, writeWith } from './support/provided-documents.ts';
 
 const named = (kind: string, name: string) => ({ kind, name });
@@ -11,10 +9,6 @@ const annotated = (value: string) => ({
   path: ['metadata', 'annotations'],
   value: { 'slipway.dev/network-addon': value },
 });
-const problemsOf = (text: string): readonly string[] => {
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems.map(describeProblem);
-};
 
 describe('a ClusterResourceSet that selects the Cluster', () => {
   test('applies its ConfigMaps and Secrets in the listed order, and the texts in each sorted by key', () => {

@@ -16,6 +16,7 @@ import { createCanaries } from '../../e2e/harness/canaries.ts';
 import { needle, pemLines, search, source } from '../../e2e/harness/secret-search.ts';
 import { sampleEntry, sampleMachine, sampleRecord } from '../../integration/store/sample-records.ts';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
+import { allocation } from '../domain/support/clusters.ts';
 
 const answerSchema = z.object({
   uid: z.string(),
@@ -26,13 +27,6 @@ const answerSchema = z.object({
   next: z.number().exactOptional(),
 });
 
-const allocation = {
-  host: 'local',
-  subnet: '172.30.7.0/24',
-  gateway: '172.30.7.1',
-  loadBalancerAddress: '172.30.7.2',
-  apiServerHostPort: 22_001,
-};
 const allParts: readonly SupportPart[] = [
   { kind: 'store' },
   { kind: 'state' },

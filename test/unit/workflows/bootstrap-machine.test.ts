@@ -4,16 +4,9 @@ import type { StepInput } from '../../../workflows/contracts/contracts.ts';
 import type { StepRun } from '../../../workflows/steps/perform-step.ts';
 import type { StepActivities } from '../../../workflows/steps/step-activities.ts';
 import { bootstrapMachine } from '../../../workflows/steps/bootstrap-machine.ts';
-import { acceptedCluster, machine } from '../domain/support/clusters.ts';
+import { acceptedCluster, machine, allocation } from '../domain/support/clusters.ts';
 
 const { identity, desired } = acceptedCluster();
-const allocation = {
-  host: 'local',
-  subnet: '172.30.4.0/24',
-  gateway: '172.30.4.1',
-  loadBalancerAddress: '172.30.4.2',
-  apiServerHostPort: 6443,
-};
 const input = (joining: ReturnType<typeof machine>): StepInput => ({
   stepId: 'a',
   generation: 1,

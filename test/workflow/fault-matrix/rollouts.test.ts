@@ -4,6 +4,7 @@ import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { simulatedDesired } from '../simulated-world.ts';
 import { describeMatrix } from './describe-matrix.ts';
 import type { DrivenCluster } from './scenario.ts';
+import { ofVersion } from '../agreed-plan.ts';
 
 const [from, to] = [releaseBefore, newestRelease];
 
@@ -26,11 +27,6 @@ describeMatrix({
   },
   end: 'gone',
 });
-
-function ofVersion(desired: DesiredCluster, version: string): DesiredCluster {
-  const machineDeployments = desired.machineDeployments.map((deployment) => ({ ...deployment, version }));
-  return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
-}
 
 /** Changes labels, which needs no new Machines. */
 function labelled(desired: DesiredCluster): DesiredCluster {

@@ -1,8 +1,7 @@
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { isMap } from '../../../../api/read/manifest-document.ts';
 import { describeProblem } from '../../../../api/read/manifest-problem.ts';
-import type { ManifestResult } from '../../../../api/read/parse-manifest.ts';
-import { parseDocuments, parseManifest } from '../../../../api/read/parse-manifest.ts';
+import { type ManifestResult, parseDocuments, parseManifest } from '../../../../api/read/parse-manifest.ts';
 import { bare, makeManifest } from './small-manifest.ts';
 
 type Good = { readonly cluster: DesiredCluster; readonly warnings: readonly string[] };
@@ -41,4 +40,9 @@ export const bareCluster = (kind: string): DesiredCluster => {
   const cluster = bareClusters.get(kind) ?? parseGoodFields(makeManifest(bare(kind))).cluster;
   bareClusters.set(kind, cluster);
   return cluster;
+};
+
+export const problemsOf = (text: string): readonly string[] => {
+  const result = parseManifest(text);
+  return result.ok ? [] : result.problems.map(describeProblem);
 };

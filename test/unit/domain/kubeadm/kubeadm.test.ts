@@ -17,15 +17,8 @@ import { kubeadmScript, resetScript, type KubeadmStage } from '../../../../domai
 import { renderAddonsConfig, renderUploadConfig } from '../../../../domain/kubeadm/render-upgrade.ts';
 import { upgradeScript } from '../../../../domain/kubeadm/upgrade-scripts.ts';
 import { releaseOf } from '../../../../node-image/versions.mjs';
-import { desired, machine } from '../support/clusters.ts';
+import { desired, machine, allocation } from '../support/clusters.ts';
 
-const allocation = {
-  host: 'local',
-  subnet: '172.30.4.0/24',
-  gateway: '172.30.4.1',
-  loadBalancerAddress: '172.30.4.2',
-  apiServerHostPort: 22_000,
-};
 const unusedToken = 'abcdef.0123456789abcdef';
 
 /** Reads a manifest. Together, the two example manifests set every field to a value other than its default. */

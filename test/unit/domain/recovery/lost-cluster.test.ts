@@ -6,17 +6,10 @@ import { acceptRecovery } from '../../../../domain/recovery/accept-recovery.ts';
 import { keepTemplates } from '../../../../domain/recovery/keep-templates.ts';
 import { stateOfLostCluster, type FoundMachine, type LostCluster } from '../../../../domain/recovery/lost-cluster.ts';
 import { controlPlaneTemplate, workerTemplate } from '../../../../domain/rollout/machine-template.ts';
-import { desired, machine, now } from '../support/clusters.ts';
+import { desired, machine, now, allocation } from '../support/clusters.ts';
 import { backup, recoveredAt, running } from './recoveries.ts';
 
 const who = { actor: 'ada@laptop', now: recoveredAt };
-const allocation = {
-  host: 'local',
-  subnet: '172.30.4.0/24',
-  gateway: '172.30.4.1',
-  loadBalancerAddress: '172.30.4.2',
-  apiServerHostPort: 22_000,
-};
 
 function found(name: string): FoundMachine {
   const { uid, role, owner, version, address, sshPort } = machine(name);

@@ -96,3 +96,11 @@ export function step(kind: StepKind, facts: Partial<Step> = {}): Step {
     ...facts,
   };
 }
+
+export const allocation = {
+  host: 'local',
+  subnet: '172.30.4.0/24',
+  gateway: '172.30.4.1',
+  loadBalancerAddress: '172.30.4.2',
+  apiServerHostPort: 22_000,
+};
