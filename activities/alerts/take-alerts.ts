@@ -12,6 +12,8 @@ import type { SentAlert } from './alert-message.ts';
 const longestMessage = 300;
 /** Maximum number of alert names remembered as already logged. */
 const mostNames = 1000;
+/** Milliseconds after which a repeated alert is passed on again, because the cluster's workflow lets alerts expire. */
+const renewMs = 30 * 60_000;
 
 /**
  * Passes alerts on to the clusters' workflows. `group` is that of AlertMessage.
@@ -23,7 +25,7 @@ type Change = { readonly alert: MachineAlert; readonly status: SentAlert['status
 
 /**
  * Returns a function that tells each cluster's workflow which alerts of its Machines started or ended. Alerts that the
- * workflow already knows are not sent again.
+ * workflow already knows are sent again only after `renewMs`.
  */
 export function createAlertTaker(deps: {
   readonly records: Pick<ClusterRecords, 'list'>;
@@ -32,7 +34,7 @@ export function createAlertTaker(deps: {
   readonly log: (message: string, facts: Readonly<Record<string, string>>) => void;
 }): AlertTaker {
   /** Last change that was reported to a cluster's workflow, by cluster, Machine and alert. */
-  const told = new Map<string, Change>();
+  const told = new Map<string, Change & { readonly at: number }>();
   const logged = new Set<string>();
 
   const passOver = ({ labels: { alertname = '', cluster = '', node = '', instance = '' }, status }: SentAlert, why: string): void => {
@@ -50,7 +52,7 @@ export function createAlertTaker(deps: {
       deps.log('a cluster has no workflow that could hear of its alerts', { cluster: name, next: `slipway adopt cluster/${name}` });
       return;
     }
-    for (const change of changes) told.set(change.key, change);
+    for (const change of changes) told.set(change.key, { ...change, at: Date.now() });
   };
 
   return async (alerts, group) => {
@@ -71,7 +73,7 @@ export function createAlertTaker(deps: {
       const rule = rulesOf(cluster.desired, ownerOf(machine)).get(alert.signal);
       if (!told.has(key) && (rule === undefined || rule.rung === 'ignore')) {
         passOver(sent, `no rule says what to do for ${alert.signal}`);
-      } else if (told.get(key)?.word !== word) {
+      } else if (told.get(key)?.word !== word || Date.now() - (told.get(key)?.at ?? 0) >= renewMs) {
         changes.set(cluster, [...(changes.get(cluster) ?? []), { alert, status: sent.status, key, word }]);
       }
     }

@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { seeEndpoint, seeNodes, seeWhole, type SeenPart } from '../../domain/health/find-drift.ts';
 import type { WatchedFacts } from '../../domain/health/judge-control-plane.ts';
-import { judgeFlapping } from '../../domain/health/judge-flapping.ts';
+import { judgeFlapping, type ReadyChanges } from '../../domain/health/judge-flapping.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -100,13 +100,13 @@ export function createDriftLook(deps: {
  */
 function createFlappingMemory({ now }: { readonly now: () => number }) {
   /** Times at which Nodes became Ready or stopped being Ready, in epoch milliseconds, by cluster UID and Node name. */
-  const changes = new Map<string, readonly number[]>();
+  const changes = new Map<string, ReadyChanges>();
   return (cluster: string, nodes: readonly WatchedNode[]): readonly WatchedNode[] =>
     nodes.map((node) => {
       const key = `${cluster} ${node.name}`;
-      const { changedAt, condition } = judgeFlapping(changes.get(key) ?? [], node, now());
-      if (changedAt.length === 0) changes.delete(key);
-      else changes.set(key, changedAt);
+      const { condition, ...seen } = judgeFlapping(changes.get(key) ?? { changedAt: [] }, node, now());
+      if (seen.changedAt.length === 0) changes.delete(key);
+      else changes.set(key, seen);
       return condition === undefined ? node : { ...node, conditions: [...node.conditions, condition] };
     });
 }

@@ -5,6 +5,7 @@ import { decideRemediate, type RemediateRequest } from '../remediation/decide-re
 import { decideLateStart, decideRemediation, isRemediable, mayRemediate } from '../remediation/decide-remediation.ts';
 import { endRemediation, replaceRemediation } from '../remediation/end-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
+import { expireAlerts } from '../remediation/record-alerts.ts';
 import { machinesToRemediate, type SeenSignal } from '../remediation/signals.ts';
 import { isWellAgain } from '../remediation/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
@@ -21,7 +22,7 @@ import { markToGo, replace } from './replace.ts';
 
 /** Starts or continues the repair of unhealthy Machines. Returns the same state if there is nothing to do. */
 export function beginRemediations(state: ClusterState, now: number): ClusterState {
-  const settled = endRemediations(state, now);
+  const settled = endRemediations(expireAlerts(state, now), now);
   if (!mayRemediate(settled)) return settled;
   const repaired = [...machinesToRemediate(settled)].reduce((before, name) => {
     const machine = before.machines.find((each) => each.name === name);
@@ -178,16 +179,22 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
  * as under way, so that a second control plane is not replaced before the first replacement votes.
  */
 function endReplacement(state: ClusterState, remediation: Remediation, now: number): ClusterState {
-  const { owner, phase } = remediation;
+  const { owner, phase, tried } = remediation;
   if (phase !== 'Replacing') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
   const isOwn = (other: Owner): boolean => other.role === owner.role && other.name === owner.name;
-  const ready = state.machines.filter((machine) => isOwn(ownerOf(machine)) && isStaying(machine) && machine.phase === 'Running').length;
-  const missing = (findDesired(state.desired, owner)?.replicas ?? 0) - ready;
+  const ready = state.machines.filter((machine) => isOwn(ownerOf(machine)) && isStaying(machine) && machine.phase === 'Running');
+  const missing = (findDesired(state.desired, owner)?.replicas ?? 0) - ready.length;
   const waiting = remediationsUnderWay(state).filter(
     (each) => isOwn(each.owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
+  // A replacement that fails adds a remediation too, so each one that ends needs a Node that has become Ready for it.
+  const decidedAt = tried.at(-1)?.at ?? now;
+  const served = (state.remediations ?? []).filter(
+    (each) => isOwn(each.owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
+  );
+  const hasSuccessor = waiting > missing && ready.filter(({ phaseSince }) => phaseSince > decidedAt).length > served.length;
   const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : 'Replaced';
-  if (waiting > missing) return endRemediation(state, remediation, { outcome, now });
+  if (missing <= 0 || hasSuccessor) return endRemediation(state, remediation, { outcome, now });
   // Without an open operation on the owner nothing creates the replacement, because a person has stopped it.
   const isMade = state.operations.some((operation) => isOpen(operation) && touchesOwner(operation.scope, owner));
   return isMade ? state : endRemediation(state, remediation, { outcome: 'CalledOff', now });

@@ -4,20 +4,24 @@ import type { WatchedNode } from './judge-nodes.ts';
 const windowMs = 15 * 60_000;
 const atMost = 5;
 
+/** Times at which a Node's Ready condition has changed (epoch milliseconds, oldest first), and its newest status. */
+export type ReadyChanges = { readonly changedAt: readonly number[]; readonly isReady?: boolean };
+
 /**
- * Returns the condition Flapping if a Node's Ready condition has changed too often.
- * @param before times of the earlier changes of Ready, in epoch milliseconds, oldest first
- * @returns these times with the newest change, and the condition if there were too many
+ * Adds the newest change of a Node's Ready condition, and returns the condition Flapping if there were too many. A
+ * change from Unknown to False does not count, because it is part of every boot.
  */
 export function judgeFlapping(
-  before: readonly number[],
+  before: ReadyChanges,
   { conditions }: Pick<WatchedNode, 'conditions'>,
   now: number,
-): { readonly changedAt: readonly number[]; readonly condition?: NodeCondition } {
-  const changed = conditions.find(({ type }) => type === 'Ready')?.changedAt;
-  const known = changed === undefined || before.includes(changed) ? before : [...before, changed];
+): ReadyChanges & { readonly condition?: NodeCondition } {
+  const { status, changedAt: changed } = conditions.find(({ type }) => type === 'Ready') ?? {};
+  const isReady = status === 'True';
+  const isNew = changed !== undefined && !before.changedAt.includes(changed) && (isReady || before.isReady === true);
+  const known = isNew ? [...before.changedAt, changed] : before.changedAt;
   const changedAt = known.filter((at) => at > now - windowMs);
-  if (changedAt.length <= atMost) return { changedAt };
+  if (changedAt.length <= atMost) return { isReady, changedAt };
   const message = `Ready has changed ${changedAt.length} times within ${windowMs / 60_000} minutes`;
-  return { changedAt, condition: { type: 'Flapping', status: 'True', reason: 'ChangesTooOften', message } };
+  return { isReady, changedAt, condition: { type: 'Flapping', status: 'True', reason: 'ChangesTooOften', message } };
 }

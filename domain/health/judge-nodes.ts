@@ -48,7 +48,7 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   if (phase === 'Running') return faults;
   // The step that joins a Machine waits for its Node, so only a MachineHealthCheck judges that Node.
   if (!isChecked(machine, desired)) return [];
-  return phase === 'Joined' && faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
+  return faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
 }
 
 const nodeReady = 'Ready=True';

@@ -9,6 +9,7 @@ import { isRecovering } from '../state/recovery.ts';
 import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
+import { alertExpiries } from './record-alerts.ts';
 import { isOfNode, rulesOf } from './rules.ts';
 import { machinesToRemediate, signalsOf, type SeenSignal } from './signals.ts';
 
@@ -151,16 +152,20 @@ function describeRestart({ notHelped }: Restart): string {
  * has to wake up then, because no event reports it. Undefined: there is no such time.
  */
 export function nextRemediation(state: ClusterState, now: number): number | undefined {
+  const times = [...alertExpiries(state, now), ...holdEnds(state, now)];
+  return times.length === 0 ? undefined : Math.min(...times);
+}
+
+function holdEnds(state: ClusterState, now: number): readonly number[] {
   const names = machinesToRemediate(state);
   const late = lateStarts(state);
-  if ((names.size === 0 && late.length === 0) || !mayRemediate(state)) return undefined;
+  if ((names.size === 0 && late.length === 0) || !mayRemediate(state)) return [];
   const waiting = state.machines.filter((machine) => names.has(machine.name) && isStaying(machine));
   const decisions = [
     ...waiting.map((machine) => decideRemediation(state, machine, now)),
     ...late.map((each) => decideLateStart(state, each, now)),
   ];
-  const times = decisions.flatMap((decision) => (decision.action === 'wait' ? (decision.until ?? []) : []));
-  return times.length === 0 ? undefined : Math.min(...times);
+  return decisions.flatMap((decision) => (decision.action === 'wait' ? (decision.until ?? []) : []));
 }
 
 /**

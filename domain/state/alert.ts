@@ -10,6 +10,8 @@ export type MachineAlert = {
   readonly message: string;
   /** Epoch milliseconds when the alert began to fire, by the clock of the sender. */
   readonly since: number;
+  /** Epoch milliseconds (workflow time) of the newest report. Undefined in reports, and in states of older versions. */
+  readonly heardAt?: number;
   /** Alertmanager group that the alert came with. Undefined: the sender's messages do not list the whole group. */
   readonly group?: string;
 };

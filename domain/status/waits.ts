@@ -65,11 +65,9 @@ function quorumWaits(seen: Seen, now: number): readonly Waiting[] {
 
 /** Returns what waits for an API server that does not answer. A lost majority of etcd is reported by `quorumWaits`. */
 function apiWaits(seen: Seen): readonly Waiting[] {
-  const { phase, health, desired, machines } = seen.state;
+  const { phase, health, desired } = seen.state;
   const { apiSilentSince: since, unseen } = health ?? {};
   if (phase !== 'Provisioned' || since === undefined || unseen === undefined || isRecovering(seen.state) || isMajorityLost(seen)) return [];
-  const running = joinedControlPlanes(machines).find(({ name }) => !health?.lost.some((lost) => lost.name === name));
-  const { hasShell } = abilitiesOf(desired.controlPlane.infrastructure);
   return [
     {
       kind: 'APISilent',
@@ -78,10 +76,19 @@ function apiWaits(seen: Seen): readonly Waiting[] {
       why: [`the API server does not answer requests for Nodes: ${unseen}`],
       waitsFor: 'the API server to answer again',
       since,
-      next: running === undefined || !hasShell ? [] : [`slipway logs ${running.name}   (what its kubelet says, which runs the API server)`],
+      next: lookAtApiServer(seen.state),
       tellAt: since + patienceMs,
     },
   ];
+}
+
+/** Returns commands that show why an API server does not answer. */
+function lookAtApiServer({ machines, health }: ClusterState): readonly string[] {
+  const running = joinedControlPlanes(machines).find(({ name }) => !health?.lost.some((lost) => lost.name === name));
+  if (running === undefined) return [];
+  return abilitiesOf(running.infrastructure).hasShell
+    ? [`slipway logs ${running.name}   (what its kubelet says, which runs the API server)`]
+    : [`slipway describe machine ${running.name}   (what is seen of it and its API server)`];
 }
 
 /** True if so many control planes need a person that etcd cannot get its majority back without one. */
@@ -178,7 +185,11 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
   }
   const lost = isControlPlane ? nextForLost(seen).map(({ command }) => command) : [];
   const named = state.machines.find(({ name }) => reasons.some((reason) => reason.includes(name)));
-  const look = named === undefined ? [] : [`slipway describe machine ${named.name}   (what is seen of it)`];
+  const general =
+    state.health?.apiSilentSince === undefined
+      ? [`slipway get machines --cluster ${state.identity.name}   (how far each Machine is)`]
+      : lookAtApiServer(state);
+  const look = named === undefined ? general : [`slipway describe machine ${named.name}   (what is seen of it)`];
   return [{ ...wait, why: reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
 }
 

@@ -20,8 +20,8 @@ async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
   // An earlier run of the step may have joined the Machine. Then only its Node is still missing.
   if (machineTask(input).machine.phase === 'Joined') return;
   await bootstrapMachine(input, run, 'join-worker');
-  // No other step waits for a worker's join, so it is reported only at the end.
-  await run.joined('at the end');
+  // No other step waits for a worker's join. Only a MachineHealthCheck needs it at once, to act on a Node that stays not Ready.
+  await run.joined(input.desired.remediation?.healthChecks === undefined ? 'at the end' : 'at once');
 }
 
 /**

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { decideRemediation } from '../../../../domain/remediation/decide-remediation.ts';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
+import { decideRemediation, nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 import { alertedMachines } from '../../../../domain/remediation/find-alerted.ts';
 import { defined } from '../../../../api/defined.ts';
 import { remediationConditions } from '../../../../domain/remediation/conditions.ts';
@@ -63,9 +64,19 @@ describe('alerts', () => {
     const [first, other] = [alert('alert/NodeRAIDDiskFailure', 'w-1', now, 'md0'), alert('alert/NodeRAIDDiskFailure', 'w-1', now, 'md1')];
     const told = hear(atRest, { firing: [first, other] });
     expect(hear(told, { firing: [other] })).toBe(told);
-    expect(hear(told, { resolved: [first] }).alerts).toEqual([other]);
+    expect(hear(told, { resolved: [first] }).alerts).toEqual([{ ...other, heardAt: now }]);
     expect(hear(told, { resolved: [first, other] })).not.toHaveProperty('alerts');
     expect(hear(atRest, { resolved: [first] })).toBe(atRest);
+  });
+
+  test('an alert ends 13 hours after Alertmanager has last repeated it, as the only alert of a silenced group does', () => {
+    const hour = 60 * minute;
+    const firing = [alert('alert/KubeNodeNotReady', 'w-1')];
+    const repeated = hear(hear(atRest, { firing }), { firing }, now + 12 * hour);
+    expect(nextRemediation(repeated, now + 12 * hour)).toBe(now + 25 * hour);
+    expect(beginRemediations(repeated, now + 25 * hour - 1)).toBe(repeated);
+    expect(beginRemediations(repeated, now + 25 * hour)).not.toHaveProperty('alerts');
+    expect(beginRemediations({ ...atRest, alerts: firing }, now + 99 * hour).alerts).toMatchObject([{ heardAt: now + 99 * hour }]);
   });
 
   test('ignores alerts for another cluster with the same name and for Machines that are gone', () => {

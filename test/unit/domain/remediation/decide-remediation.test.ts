@@ -440,6 +440,19 @@ describe('a repair that replaces a Machine', () => {
     ]);
   });
 
+  test('does not end because its replacement is replaced in turn', () => {
+    const remediations = [...(gone.remediations ?? []), remediation('w-6', [{ rung: 'reprovision', at: now + 10 * minute }])];
+    const phases = (phase: MachinePhase) =>
+      beginRemediations(
+        { ...gone, remediations, machines: [...gone.machines, machineNamed('w-7', phase)] },
+        now + 11 * minute,
+      ).remediations?.map((each) => each.phase);
+    expect([phases('Bootstrapping'), phases('Running')]).toEqual([
+      ['Replacing', 'Replacing'],
+      ['Replaced', 'Replaced'],
+    ]);
+  });
+
   test('is called off if a person has cancelled the operation that creates the new Machine', () => {
     const operations = gone.operations.map((operation) => ({ ...operation, phase: 'Cancelled' as const }));
     expect(beginRemediations({ ...gone, operations }, now + minute).remediations).toMatchObject([{ phase: 'CalledOff' }]);
@@ -533,7 +546,7 @@ describe('a Machine that does not become a Node', () => {
     expect([goneAfter(installed, 30 * minute - 1), goneAfter(installed, 30 * minute)]).toEqual([[], ['w-1']]);
   });
 
-  test('the startup timeout ends when the watch sees a Node, although a worker reports its join only when the Node is Ready', () => {
+  test('the startup timeout ends when the watch sees a Node, even before the join has reported', () => {
     const machines = [machineNamed('w-1', 'Bootstrapping')];
     const conditions = [{ type: 'Ready', status: 'False', reason: '', message: '' }] as const;
     const value = [{ name: 'w-1', labels: {}, annotations: {}, taints: [], conditions }];

@@ -83,6 +83,9 @@ const alone: Check = {
  * out faults that began at this very moment, because the watch looked before them.
  */
 function keepServing({ state, faults, now }: FailingWorld, machine: Machine): void {
+  const staying = state.machines.filter((each) => each.owner === machine.owner && isStaying(each));
+  // The Machine that this one was to replace has recovered, so the pool has one too many.
+  if (isStaying(machine) && staying.length > 5) return;
   const isWell = ({ name, phase }: Machine): boolean => phase === 'Running' && !faults.has(name);
   expect(isWell(machine) && machine.role === 'worker' ? `${machine.name} serves` : '').toBe('');
   if (machine.role === 'control-plane' || faults.get(machine.name)?.fault === 'gone' || !hasJoined(machine)) return;

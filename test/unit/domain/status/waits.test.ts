@@ -220,6 +220,16 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     /load balancer is gone/,
     'resumed resume',
   ],
+  [
+    'a pool whose Nodes cannot be seen',
+    {
+      ...whole,
+      holdUps: [{ subject: poolOwner.name, role: 'worker', reasons: ['which of its Machines are healthy could not be seen'], since: now }],
+    },
+    /a change of machinedeployment/,
+    /could not be seen/,
+    'show',
+  ],
   ['a worker in breakfix', { ...whole, ...inBreakfix('w-9') }, /Machine w-9, in breakfix/, /takes no writes/, 'started breakfix'],
   ['a control plane in breakfix', { ...whole, ...inBreakfix('cp-9') }, /Machine cp-9, in breakfix/, /takes no writes/, 'started breakfix'],
   [

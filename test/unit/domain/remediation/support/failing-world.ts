@@ -32,8 +32,9 @@ import { accepted, now } from '../../support/clusters.ts';
  *  gone      its host no longer exists
  *  readonly  its file system is read-only
  *  blip      its kubelet does not report for three minutes, and then does again without a repair
+ *  away      its kubelet does not report for three minutes, even after restarts
  */
-export const machineFaults = ['off', 'dead', 'silent', 'cut off', 'gone', 'readonly', 'blip'] as const;
+export const machineFaults = ['off', 'dead', 'silent', 'cut off', 'gone', 'readonly', 'blip', 'away'] as const;
 type Fault = (typeof machineFaults)[number];
 
 /**
@@ -71,6 +72,7 @@ export type Check = {
 const minute = 60_000;
 const lookMs = 40_000;
 const blipMs = 3 * minute;
+const passing: readonly Fault[] = ['blip', 'away'];
 const off: readonly Fault[] = ['off', 'dead'];
 const joins: readonly StepKind[] = ['JoinControlPlane', 'JoinWorker'];
 
@@ -131,7 +133,7 @@ export function passTime(world: FailingWorld, ms: number, check: Check): Failing
 function nextEvent({ state, faults, blindUntil = 0, now: at, fates: ahead }: FailingWorld): number {
   const ends = [
     blindUntil,
-    ...[...faults.values()].flatMap(({ fault, since }) => (fault === 'blip' ? [since + blipMs] : [])),
+    ...[...faults.values()].flatMap(({ fault, since }) => (passing.includes(fault) ? [since + blipMs] : [])),
     ...state.steps.flatMap((step) => (step.state === 'Running' ? [step.startedAt + durationOf(step, ahead)] : [])),
   ];
   return Math.min(...ends.filter((time) => time > at), Number.POSITIVE_INFINITY);
@@ -139,7 +141,7 @@ function nextEvent({ state, faults, blindUntil = 0, now: at, fates: ahead }: Fai
 
 function durationOf({ kind, machine = '' }: Step, ahead: readonly Fate[]): number {
   if (joins.includes(kind)) return fateOf(machine, ahead) === 'hangs' ? 20 * minute : minute;
-  return kind === 'RemoveMachine' || kind === 'RestartMachine' ? minute : 10_000;
+  return kind === 'RemoveMachine' ? 2 * minute : kind === 'RestartMachine' ? minute : 10_000;
 }
 
 function fateOf(machine: string, ahead: readonly Fate[]): Fate {
@@ -176,7 +178,7 @@ function watched(name: string, ready: 'True' | 'False' | 'Unknown', fault: Fault
 }
 
 function endFaults(world: FailingWorld): FailingWorld {
-  const faults = new Map([...world.faults].filter(([, { fault, since }]) => fault !== 'blip' || since + blipMs > world.now));
+  const faults = new Map([...world.faults].filter(([, { fault, since }]) => !passing.includes(fault) || since + blipMs > world.now));
   return faults.size === world.faults.size ? world : { ...world, faults };
 }
 
@@ -248,7 +250,8 @@ function endStep(world: FailingWorld, step: Step): FailingWorld {
 }
 
 function report(world: FailingWorld, { id: stepId, generation }: Step, outcome: StepOutcome): FailingWorld {
-  return { ...world, state: applyReport(world.state, { stepId, generation, outcome, phases: [] }, world.now) };
+  const phases = outcome.kind === 'cancelled' ? [{ name: 'drain', startedAt: world.now }] : [];
+  return { ...world, state: applyReport(world.state, { stepId, generation, outcome, phases }, world.now) };
 }
 
 export function isEtcdUp({ faults }: Pick<FailingWorld, 'faults'>, machine: string): boolean {
