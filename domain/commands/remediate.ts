@@ -192,9 +192,9 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const served = (state.remediations ?? []).filter(
     (each) => isOwn(each.owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
   );
-  const hasSuccessor = waiting > missing && ready.filter(({ phaseSince }) => phaseSince > decidedAt).length > served.length;
-  const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : 'Replaced';
-  if (missing <= 0 || hasSuccessor) return endRemediation(state, remediation, { outcome, now });
+  const successors = ready.filter(({ phaseSince }) => phaseSince > decidedAt).length;
+  const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : successors > 0 ? 'Replaced' : 'Removed';
+  if (missing <= 0 || (waiting > missing && successors > served.length)) return endRemediation(state, remediation, { outcome, now });
   // Without an open operation on the owner nothing creates the replacement, because a person has stopped it.
   const isMade = state.operations.some((operation) => isOpen(operation) && touchesOwner(operation.scope, owner));
   return isMade ? state : endRemediation(state, remediation, { outcome: 'CalledOff', now });

@@ -9,7 +9,7 @@ import type { StepPlan } from './step-plan.ts';
 import { dateChecks } from '../quorum/date-checks.ts';
 
 /**
- * Records what holds up the current plan, and since when. Unchanged reasons keep their date. If a rollout is held when
+ * Records what holds up the current plan, and since when. Unchanged reasons keep their date. If a person holds a rollout when
  * its last operation ends, its entry stays until another operation starts.
  */
 export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number): ClusterState {
@@ -22,7 +22,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
   // Operations of different owners may wait for the same thing. It is recorded once.
   const isTold = (known: HoldUp): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
   const holdUps = [
-    ...before.filter((known) => isLeft(known) && !isTold(known)),
+    ...before.filter((known) => known.recheck !== true && isLeft(known) && !isTold(known)),
     ...held.map((wait) => before.find((known) => isSame(known, wait)) ?? newHoldUp(wait, { before, now })),
   ];
   if (holdUps.length === before.length && holdUps.every((holdUp) => before.includes(holdUp))) return state;
@@ -48,13 +48,14 @@ export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan
  * checks have changed since.
  */
 function newHoldUp(
-  { subject, role, reasons, checks = [] }: Wait,
+  { subject, role, reasons, person, checks = [] }: Wait,
   { before, now }: { readonly before: readonly HoldUp[]; readonly now: number },
 ): HoldUp {
   const earlier = before.find((known) => known.subject === subject && known.role === role)?.checks ?? [];
   return {
     subject,
     ...defined({ role }),
+    ...(person === true ? {} : { recheck: true }),
     reasons,
     since: now,
     ...(checks.length === 0 ? {} : { checks: dateChecks(checks, { before: earlier, now }) }),

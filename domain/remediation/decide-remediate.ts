@@ -4,6 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
+import { lateStarts } from './late-starts.ts';
 import { signalsOf, type SeenSignal } from './signals.ts';
 
 /**
@@ -28,7 +29,8 @@ export function decideRemediate(state: ClusterState, { machine: name, rung }: Re
   if (machine === undefined) {
     return { action: 'refuse', refusal: 'NotFound', reasons: [`cluster ${state.identity.name} has no Machine ${name}`] };
   }
-  if (!isRemediable(machine)) {
+  const late = lateStarts(state).find((each) => each.machine === name && each.since <= now);
+  if (!isRemediable(machine) && (late === undefined || (rung ?? 'reprovision') !== 'reprovision')) {
     return {
       action: 'refuse',
       refusal: 'Conflict',
@@ -46,15 +48,16 @@ export function decideRemediate(state: ClusterState, { machine: name, rung }: Re
   }
   const current = runningRemediation(state, name);
   if (current !== undefined) return { action: 'attach', reasons: [`Machine ${name} is being repaired: ${lastAction(current)}`] };
-  const signal = signalsOf(state).find((seen) => seen.machine === name) ?? {
-    machine: name,
-    signal: 'Requested',
-    message: 'a person asked for it',
-    since: now,
-  };
+  const signal = signalsOf(state).find((seen) => seen.machine === name) ??
+    late ?? {
+      machine: name,
+      signal: 'Requested',
+      message: 'a person asked for it',
+      since: now,
+    };
   const decision = decideRemediation(state, machine, now, true);
   if (decision.action === 'wait') return { action: 'refuse', refusal: 'Conflict', reasons: decision.reasons };
-  const next = rung ?? (decision.action === 'none' ? 'restart' : decision.action);
+  const next = rung ?? (decision.action === 'none' ? (late === undefined ? 'restart' : 'reprovision') : decision.action);
   const fixed = next === 'restart' ? undefined : whyIrreplaceable(state.desired, machine);
   if (fixed !== undefined) return { action: 'refuse', refusal: 'Conflict', reasons: [fixed] };
   return { action: 'remediate', machine, rung: next, signal, reasons: [`${next} of Machine ${name}`] };

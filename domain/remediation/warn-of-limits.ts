@@ -1,13 +1,30 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { MachineHealthCheck } from '../../api/remediation.ts';
+import { usualReplicas } from '../../api/usual-replicas.ts';
 import { amountOf } from '../state/resolve-amount.ts';
 import { describeOwner, findDesired } from '../state/owner.ts';
+
+/** Returns warnings about limits in the manifest that do not have the effect that users expect. */
+export function warnOfLimits(desired: DesiredCluster): readonly string[] {
+  return [...warnOfChecks(desired), ...warnOfSizes(desired)];
+}
+
+/** Returns a warning for each pool whose replicas lie outside of the autoscaler's sizes. As in Cluster API, the replicas win. */
+function warnOfSizes({ machineDeployments }: DesiredCluster): readonly string[] {
+  return machineDeployments.flatMap(({ name, replicas, metadata }) => {
+    const size = usualReplicas(metadata?.annotations, replicas);
+    const outside = replicas < size ? 'below its min-size' : 'above its max-size';
+    return size === replicas
+      ? []
+      : `MachineDeployment ${name}: replicas ${replicas} is ${outside} ${size}; apply the manifest without replicas to get ${size}`;
+  });
+}
 
 /**
  * Returns a warning for each MachineHealthCheck whose limit allows no repair at all. For example, 40 % of one Machine
  * is none.
  */
-export function warnOfLimits(desired: DesiredCluster): readonly string[] {
+function warnOfChecks(desired: DesiredCluster): readonly string[] {
   return (desired.remediation?.healthChecks ?? []).flatMap((check) => {
     const count = check.owners.reduce((sum, owner) => sum + (findDesired(desired, owner)?.replicas ?? 0), 0);
     const limit = limitOf(check, count);

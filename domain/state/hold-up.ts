@@ -12,6 +12,8 @@ export type HoldUp = {
   readonly role?: MachineRole;
   /** Reasons, for example "EtcdMemberHealthy: demo-cp-x2f9k: its member does not answer". */
   readonly reasons: readonly string[];
+  /** True if the reasons come from a look at the cluster. They are dropped when no plan repeats them. */
+  readonly recheck?: true;
   /** Epoch milliseconds (workflow time) since when exactly these reasons apply. */
   readonly since: number;
   /** All checks of the preflight that has failed. `since` of each is when it began to give its current result. */

@@ -19,13 +19,14 @@ export type RemediationAttempt = {
  * Replacing   the Machine is to be removed, or its replacement is not Ready yet
  * Recovered   the Machine is healthy again
  * Replaced    another Machine took its place
+ * Removed     the Machine is gone, and its owner has enough without a new one, as in a rollout or after a scale-down
  * SetAside    another Machine took its place, and the old one is kept unchanged for a person to examine
  * CalledOff   a person stopped the repair or removed the Machine
  */
 type RemediationPhase = 'Restarting' | 'Waiting' | 'Replacing' | RemediationOutcome;
 
 /** Phases of a remediation that has ended. */
-export type RemediationOutcome = 'Recovered' | 'Replaced' | 'SetAside' | 'CalledOff';
+export type RemediationOutcome = 'Recovered' | 'Replaced' | 'Removed' | 'SetAside' | 'CalledOff';
 
 /** Repair of an unhealthy Machine. The record is kept after the Machine is gone. */
 export type Remediation = {

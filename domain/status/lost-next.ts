@@ -24,8 +24,7 @@ export type Seen = {
 };
 
 /**
- * Returns commands for control-plane Machines that do not run. Slipway does not replace them automatically, because
- * only a person knows whether they will return. While most control planes run, each lost one can be replaced. Without a
+ * Returns commands for control-plane Machines that do not run. While most control planes run, each lost one can be replaced. Without a
  * majority only a recovery from a backup helps.
  */
 export function nextForLost(seen: Seen): readonly NextCommand[] {
@@ -89,6 +88,9 @@ function nextWithoutBackup({ state, infrastructure }: Seen): string {
   const running = controlPlanes.find((machine) => stateOf(machine) === undefined);
   if (running !== undefined && hasShell) {
     return `slipway ssh ${running.name}   (there is no backup: what is in its /var/lib/etcd is all that is left)`;
+  }
+  if (running !== undefined && stopped.length === 0) {
+    return `slipway describe machine ${running.name}   (there is no backup: it still runs, and has the cluster's data)`;
   }
   return stopped.length > 0
     ? `slipway get machines --cluster ${identity.name}   (there is no backup: switch on ${stopped.join(', ')} again)`

@@ -140,7 +140,7 @@ function findOptions(
     const { nodes: most } = roomInCluster(input, totals, room.template);
     const all = { shared: groups, estimate: estimateNodes(snapshot, groups, left) };
     const { shared, estimate } = sum(all.estimate.nodes) > most ? estimateWithin(snapshot, all, most, left) : all;
-    if (estimate.placed.size === 0) return [];
+    if (sum(estimate.nodes) === 0) return [];
     for (const { name } of groups) covered.add(name);
     // The option is named after a group that grows, because not all similar groups do.
     const named = groups.find(({ name }) => (estimate.nodes.get(name) ?? 0) > 0) ?? room;

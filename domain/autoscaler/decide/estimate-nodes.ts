@@ -11,7 +11,7 @@ export type Room = { readonly name: string; readonly template: KnownTemplate; re
 export type Estimate = {
   /** Number of new Nodes that the Pods need, by node group. */
   readonly nodes: ReadonlyMap<string, number>;
-  /** Number of Pods that would run on the new Nodes, by class. */
+  /** Number of Pods that would run thanks to the new Nodes, by class. */
   readonly placed: ReadonlyMap<number, number>;
   /**
    * Number of new Nodes, by group, with a Pod that a Node of another group could not take, because the Pod is bound to
@@ -49,7 +49,9 @@ export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: r
   const sizes = new Map(pending.map(({ index }) => [index, sizeOn(snapshot, first?.template, index)]));
   const placed = new Map<number, number>();
   for (const { index, pods } of pending.toSorted((a, b) => (sizes.get(b.index) ?? 0) - (sizes.get(a.index) ?? 0))) {
-    const count = placePods(snapshot, pools, index, pods);
+    // Existing Nodes take more of these Pods as soon as there are as many Nodes as minDomains requires.
+    const hasMinDomains = snapshot.shapes[index]?.nodeRules.some((rule) => rule.kind === 'spread' && rule.minDomains > 1) === true;
+    const count = placePods(snapshot, hasMinDomains ? [...snapshot.pools, ...pools] : pools, index, pods);
     if (count > 0) placed.set(index, count);
   }
   forget?.();

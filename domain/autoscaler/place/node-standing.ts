@@ -1,25 +1,44 @@
+import { once } from '../../state/once.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import type { NoScaleUp } from '../refusal.ts';
 
 /**
- * Returns a device that other Nodes of the group have and this Node lacks, according to annotations or earlier Nodes.
+ * Returns a device that other Nodes of the group have and this Node lacks, or that annotations or earlier Nodes name.
  * Its device plugin has not started yet, or is broken. undefined if none is missing.
  */
 export function findMissingDevice(
   { group: name, allocatable }: NodeFacts,
-  { nodeGroups, memory }: Pick<AutoscalerInput, 'nodeGroups' | 'memory'>,
+  { nodes, nodeGroups, memory }: Pick<AutoscalerInput, 'nodes' | 'nodeGroups' | 'memory'>,
 ): string | undefined {
   if (name === undefined) return undefined;
-  const expected = { ...memory.templates[name]?.allocatable, ...nodeGroups.find((group) => group.name === name)?.capacity };
+  const expected = {
+    ...memory.templates[name]?.allocatable,
+    ...devicesByGroup(nodes).get(name),
+    ...nodeGroups.find((group) => group.name === name)?.capacity,
+  };
   return Object.keys(expected).find(
     (resource) => resource.includes('/') && (expected[resource] ?? 0) > 0 && (allocatable[resource] ?? 0) === 0,
   );
 }
 
+/** Devices that any Node of a group has. Without annotations nothing else tells them after a restart of the worker. */
+const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
+  const devices = new Map<string | undefined, NodeFacts['allocatable']>();
+  for (const { group, allocatable } of nodes) {
+    for (const [resource, amount] of Object.entries(allocatable)) {
+      if (resource.includes('/') && amount > 0) devices.set(group, { ...devices.get(group), [resource]: amount });
+    }
+  }
+  return devices;
+});
+
 /** Readiness of a Node. `starting`: it has registered, but still counts as a Node that is being created. */
 export type Standing = 'ready' | 'starting' | 'unready';
 
-export function standingOf(node: NodeFacts, input: Pick<AutoscalerInput, 'now' | 'settings' | 'nodeGroups' | 'memory'>): Standing {
+export function standingOf(
+  node: NodeFacts,
+  input: Pick<AutoscalerInput, 'now' | 'settings' | 'nodes' | 'nodeGroups' | 'memory'>,
+): Standing {
   const { now, settings, nodeGroups } = input;
   const isStarting = node.taints.some(
     ({ key }) => /^(?:startup|ignore)-taint\.cluster-autoscaler\.kubernetes\.io\//.test(key) || settings.startupTaint.includes(key),

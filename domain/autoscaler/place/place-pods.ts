@@ -222,7 +222,7 @@ export function levelOfNodes(
   const rule = nodeRules.find(({ kind }) => kind === 'spread');
   if (rule?.kind !== 'spread') return { floor: Number.POSITIVE_INFINITY, missing: 0 };
   let [lowest, nodes] = [Number.POSITIVE_INFINITY, 0];
-  const all = pools === snapshot.pools ? pools : [...snapshot.pools, ...pools];
+  const all = pools === snapshot.pools ? pools : new Set([...snapshot.pools, ...pools]);
   for (const { slots } of all) {
     for (const slot of slots) {
       if (!slot.isUsed || rule.counter.countsOn?.(slot) === false) continue;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { receiveAlerts } from '../../../activities/alerts/alert-receiver.ts';
 import { createAlertTaker } from '../../../activities/alerts/take-alerts.ts';
 import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
@@ -109,6 +109,15 @@ describe('messages from Alertmanager', () => {
     expect(told).toHaveLength(2);
     expect(await post(message(notReady('w-1', { startsAt: '2026-11-20T15:00:00Z' })))).toBe(200);
     expect(told[2]?.[1].firing).toHaveLength(1);
+  });
+
+  test('an alert that Alertmanager repeats hours later is sent again, so that it does not expire', async () => {
+    const { post, told } = await listen();
+    await post(message(notReady('w-1')));
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * 3_600_000 });
+    onTestFinished(() => void vi.useRealTimers());
+    await post(message(notReady('w-1')));
+    expect(told.map(([, { firing }]) => firing.length)).toEqual([1, 1]);
   });
 
   test('an alert that is missing from its group has been resolved', async () => {

@@ -152,6 +152,16 @@ describe('how many Nodes are added', () => {
     expect(grown(input(facts))).toEqual({ md: nodes });
   });
 
+  test.each([
+    [1, 2],
+    [2, 1],
+  ])('with minDomains 3, existing and upcoming Nodes take their share: a group of %i gets %i more', (target, more) => {
+    const spread = [{ topologyKey: 'kubernetes.io/hostname', labels: { matchLabels: { app: 'web' } }, maxSkew: 1, minDomains: 3 }];
+    const nodeGroups = [group('md', { target, unregistered: target === 1 ? [] : [{ machine: 'm-2', since: now }] })];
+    const facts = { classes: [app('web', { spread })], nodes: [node('n-1')], nodeGroups, pods: [...pods(0, 0, 1), ...pods(0, -1, 11)] };
+    expect(grown(input(facts))).toEqual({ md: more });
+  });
+
   test('resources reserved for the kubelet and for DaemonSets are not available to other Pods', () => {
     const facts = { classes: [app('web')], pods: pods(0, -1, 4) };
     expect(grown(input({ ...facts, nodeGroups: [group('md', { reserved: { cpu: 100 } })] }))).toEqual({ md: 2 });
@@ -261,6 +271,11 @@ describe('Nodes whose device plugin has not started yet', () => {
     expect(decision.scaleUp).toBeUndefined();
     expect(decision.waiting).toMatchObject([{ reason: { code: 'FitsUpcoming' } }]);
     expect(decision.staying).toMatchObject([{ reason: { code: 'NotStarted' } }]);
+  });
+
+  test('count as upcoming if only the other Nodes of their group tell of devices', () => {
+    const known = facts(minute, [node('n-0', { allocatable: withGpu, capacity: withGpu })]);
+    expect(grown({ ...known, pods: [...known.pods, ...pods(0, 1, 1)], nodeGroups: [group('md', { target: 2 })] })).toEqual({});
   });
 
   test('after the startup time, a Node without devices means that its group has none at present', () => {

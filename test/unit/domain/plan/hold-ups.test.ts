@@ -38,7 +38,7 @@ test('a preflight check keeps its time until its status changes', () => {
 
 test('the cluster records since when a plan has been held up, and forgets it when the reason is gone', () => {
   const first = recordHoldUps(acceptedCluster(), plan('EtcdMemberHealthy: no answer'), now);
-  expect(first.holdUps).toEqual([{ subject: 'demo-control-plane', reasons: ['EtcdMemberHealthy: no answer'], since: now }]);
+  expect(first.holdUps).toEqual([{ subject: 'demo-control-plane', reasons: ['EtcdMemberHealthy: no answer'], recheck: true, since: now }]);
   expect(recordHoldUps(first, plan('EtcdMemberHealthy: no answer'), now + 5000)).toBe(first);
   const other = recordHoldUps(first, plan('EtcdHasQuorum: lost'), now + 9000);
   expect(other.holdUps).toMatchObject([{ since: now + 9000 }]);
@@ -68,4 +68,12 @@ test("a pass that changes nothing leaves the state as it is while repairs wait f
   const once = turn(repairing);
   expect(once.holdUps).toHaveLength(1);
   expect(turn(once)).toBe(once);
+});
+
+test('a reason is forgotten even if no operation changes its owner, unless a person holds that owner', () => {
+  const wait = { subject: 'demo-control-plane', role: 'control-plane', reasons: ['why'] } as const;
+  const left = (how: { readonly recheck?: true; readonly person?: true }) =>
+    recordHoldUps(recordHoldUps(wholeCluster(3, 1), { ...plan(), waiting: [{ ...wait, ...how }] }, now), plan(), now + 1).holdUps;
+  expect(left({ recheck: true })).toBeUndefined();
+  expect(left({ person: true })).toMatchObject([wait]);
 });

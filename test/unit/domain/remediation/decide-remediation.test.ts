@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { MachineHealthCheck } from '../../../../api/remediation.ts';
 import type { Amount } from '../../../../api/rollout-settings.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
-import { beginRemediations } from '../../../../domain/commands/remediate.ts';
+import { beginRemediations, remediate } from '../../../../domain/commands/remediate.ts';
 import { judgeNodes } from '../../../../domain/health/judge-nodes.ts';
 import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
@@ -13,7 +13,7 @@ import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import { lastAction, phaseDuring, type Remediation } from '../../../../domain/state/remediation.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
-import { machine as machineNamed, now, step } from '../support/clusters.ts';
+import { accepted, machine as machineNamed, now, step } from '../support/clusters.ts';
 
 const second = 1000;
 const minute = 60 * second;
@@ -429,7 +429,8 @@ describe('a repair that replaces a Machine', () => {
   const begun = beginRemediations({ ...atRest, health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } }, now);
   const gone = { ...begun, machines: begun.machines.filter(({ name }) => name !== 'w-1') };
   const phaseWith = (phase: MachinePhase): string | undefined =>
-    beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase }] }, now + minute).remediations?.[0]?.phase;
+    beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase, phaseSince: now + minute }] }, now + minute)
+      .remediations?.[0]?.phase;
 
   test('ends when the Node of the new Machine is Ready', () => {
     expect((['Pending', 'Bootstrapping', 'Joined', 'Running'] as const).map(phaseWith)).toEqual([
@@ -444,13 +445,18 @@ describe('a repair that replaces a Machine', () => {
     const remediations = [...(gone.remediations ?? []), remediation('w-6', [{ rung: 'reprovision', at: now + 10 * minute }])];
     const phases = (phase: MachinePhase) =>
       beginRemediations(
-        { ...gone, remediations, machines: [...gone.machines, machineNamed('w-7', phase)] },
+        { ...gone, remediations, machines: [...gone.machines, machineNamed('w-7', phase, { phaseSince: now + 11 * minute })] },
         now + 11 * minute,
       ).remediations?.map((each) => each.phase);
     expect([phases('Bootstrapping'), phases('Running')]).toEqual([
       ['Replacing', 'Replacing'],
       ['Replaced', 'Replaced'],
     ]);
+  });
+
+  test('ends as Removed if its owner has enough Machines without a new one', () => {
+    const machines = [...gone.machines, machineNamed('w-0', 'Running')];
+    expect(beginRemediations({ ...gone, machines }, now + minute).remediations).toMatchObject([{ phase: 'Removed' }]);
   });
 
   test('is called off if a person has cancelled the operation that creates the new Machine', () => {
@@ -552,6 +558,12 @@ describe('a Machine that does not become a Node', () => {
     const value = [{ name: 'w-1', labels: {}, annotations: {}, taints: [], conditions }];
     const nodes = judgeNodes({ ...checked(), machines }, { known: true, at: now, value });
     expect(goneAfter(recordHealth(checked(), { uid: atRest.identity.uid, lost: [], nodes }, now), 15 * minute)).toEqual([]);
+  });
+
+  test('a person can have a late Machine replaced, which stops its join', () => {
+    const request = { machine: 'w-1', actor: 'ada@laptop' };
+    expect(remediate(checked(), request, now + minute).action).toBe('refuse');
+    expect(stepsToStop(accepted(remediate(checked(), request, now + 10 * minute)))).toMatchObject([{ machine: 'w-1' }]);
   });
 
   test('the startup timeout of a control plane begins when it is its turn to join', () => {

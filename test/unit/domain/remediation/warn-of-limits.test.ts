@@ -29,3 +29,14 @@ test.each<readonly [string, number, Partial<MachineHealthCheck>, RegExp]>([
   const warnings = warnOfLimits({ ...desired(3, workers), remediation: { healthChecks: [check(limit)] } });
   expect(warnings.join('\n')).toMatch(warning);
 });
+
+test.each([
+  [1, /replicas 1 is below its min-size 2/],
+  [2, /^$/],
+  [5, /replicas 5 is above its max-size 4/],
+])('warns only of replicas outside of the sizes 2 to 4: %i', (workers, warning) => {
+  const size = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-';
+  const metadata = { labels: {}, annotations: { [`${size}min-size`]: '2', [`${size}max-size`]: '4' } };
+  const machineDeployments = desired(1, workers).machineDeployments.map((deployment) => ({ ...deployment, metadata }));
+  expect(warnOfLimits({ ...desired(), machineDeployments }).join()).toMatch(warning);
+});

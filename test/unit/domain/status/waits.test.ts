@@ -273,6 +273,17 @@ describe('findWaits', () => {
     expect(wait?.person ?? false).toBe(person);
   });
 
+  test('does not advise deleting a cluster without backups while its control planes run', () => {
+    const controlPlane = { ...whole.desired.controlPlane, infrastructure: { extraMounts: [], inMemory: {} } };
+    const state = {
+      ...whole,
+      desired: { ...whole.desired, controlPlane },
+      health: { lost: [], quorumLost: { message: 'lost', since: now } },
+    };
+    const backups = { type: 'BackupsHealthy', status: 'False', reason: 'NoBackup', message: '' } as const;
+    expect(findWaits({ state, backups }, later)[0]?.next).toEqual([expect.stringMatching(/^slipway describe machine cp-1 /)]);
+  });
+
   test('lists no waits if the cluster is healthy or steps are running', () => {
     expect(findWaits({ state: whole }, later)).toEqual([]);
     expect(findWaits({ state: scaled(whole, 6) }, later)).toEqual([]);
