@@ -26,7 +26,7 @@ export const DEFAULT_ROLLOUT = {
   progressDeadlineSeconds: 600,
 } as const;
 
-/** Cluster API's defaults for repairing Machines. */
+/** Cluster API's defaults for remediating Machines. */
 export const DEFAULT_REMEDIATION = { retryPeriodSeconds: 0, minHealthyPeriodSeconds: 3600, nodeStartupTimeoutSeconds: 600 } as const;
 
 /** kubeadm's defaults: days for which the certificates of a Machine and, below, certificate authorities are valid. */

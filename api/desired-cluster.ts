@@ -231,7 +231,7 @@ export type DesiredMachineDeployment = {
   readonly version: string;
   readonly machineMetadata: Metadata;
   readonly rollout?: DeploymentRollout;
-  /** Largest number of Machines that are repaired at the same time; undefined: only the MachineHealthChecks limit it. */
+  /** Largest number of Machines that are remediated at the same time; undefined: only the MachineHealthChecks limit it. */
   readonly maxInFlight?: Amount;
   /** Seconds for which a new Machine's Node must be ready before the Machine counts as available. */
   readonly minReadySeconds?: number;

@@ -1,22 +1,22 @@
-/** How unhealthy Machines are repaired, as set in a manifest. Plain JSON, like all of a DesiredCluster. */
+/** How unhealthy Machines are remediated, as set in a manifest. Plain JSON, like all of a DesiredCluster. */
 import type { ProblemDetector } from './problem-monitors.ts';
 import type { Amount } from './rollout-settings.ts';
 import type { Taint } from './taint.ts';
 
-/** Kinds of repair, cheapest first. */
+/** Actions of a remediation, cheapest first. */
 export const REMEDIATION_ACTIONS = ['restart', 'reprovision', 'breakfix'] as const;
 export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 
 /**
- * Reason to repair a Machine. Either a condition of its Node ("Ready=Unknown"), a finding about the machine
+ * Reason to remediate a Machine. Either a condition of its Node ("Ready=Unknown"), a finding about the machine
  * (MachineStopped, MachineGone, NodeGone, APIServerDown), or an alert of Prometheus ("alert/KubeNodeNotReady").
  */
 export type Signal = string;
 
-/** The first repair for a signal, and how long the signal must last before it. */
+/** The first action for a signal, and how long the signal must last before it. */
 export type RemediationRule = {
   readonly signal: Signal;
-  /** The first repair for the signal. 'ignore': the signal causes no repair. */
+  /** The first action for the signal. 'ignore': the signal causes no remediation. */
   readonly rung: RemediationAction | 'ignore';
   readonly afterSeconds: number;
   /** Taint that the Node has while the signal lasts. */
@@ -43,10 +43,10 @@ export type MachineHealthCheck = {
   }[];
   /** Seconds in which a new Machine's Node must appear. 0: no limit; undefined: 600. */
   readonly nodeStartupTimeoutSeconds?: number;
-  /** Machines are repaired only while at most this many are unhealthy; undefined: no limit. */
+  /** Machines are remediated only while at most this many are unhealthy; undefined: no limit. */
   readonly maxUnhealthy?: Amount;
   /**
-   * Machines are repaired only while the number of unhealthy ones is in this range, limits included. Overrides
+   * Machines are remediated only while the number of unhealthy ones is in this range, limits included. Overrides
    * maxUnhealthy.
    */
   readonly unhealthyRange?: { readonly min: number; readonly max: number };
@@ -63,7 +63,7 @@ export type ControlPlaneRemediation = {
 };
 
 export type DesiredRemediation = {
-  /** True if automatic repair is switched off. */
+  /** True if automatic remediation is switched off. */
   readonly off?: true;
   /** Rules of the RemediationPolicy. Each replaces the built-in rule for its signal. */
   readonly rules?: readonly RemediationRule[];
@@ -105,7 +105,7 @@ export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'alert/KubeNodeUnreachable', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/NodeRAIDDegraded', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'alert/NodeRAIDDiskFailure', rung: 'breakfix', afterSeconds: seconds.atOnce },
-  // The kubelet itself handles a lack of memory or process IDs by evicting Pods, so it causes no repair.
+  // The kubelet itself handles a lack of memory or process IDs by evicting Pods, so it causes no remediation.
   { signal: 'MemoryPressure=True', rung: 'ignore', afterSeconds: seconds.atOnce },
   { signal: 'PIDPressure=True', rung: 'ignore', afterSeconds: seconds.atOnce },
 ];

@@ -47,7 +47,7 @@ export async function lookAtUsedHosts({
         reason === undefined ? rest : { ...rest, outage: { at: now(), actor: quarantineActor, reason } },
       );
     }
-    // A host that carries a Machine is switched on by the Machine's repair instead.
+    // A host that carries a Machine is switched on by the Machine's remediation instead.
     if (found !== undefined && !isMachine) await switchOnAgain(host, signal);
   };
   for (let start = 0; start < used.length; start += sideBySide) await Promise.all(used.slice(start, start + sideBySide).map(look));

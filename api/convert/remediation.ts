@@ -32,7 +32,7 @@ export const convertControlPlaneRemediation = ({
   });
 };
 
-/** Returns how the Machines of a cluster are repaired: the settings of its RemediationPolicy and its MachineHealthChecks. */
+/** Returns how the Machines of a cluster are remediated: the settings of its RemediationPolicy and its MachineHealthChecks. */
 export const convertRemediation = (resources: readonly Resource[]): Pick<DesiredCluster, 'remediation'> => {
   const policy = ofKind(resources, 'RemediationPolicy')[0]?.manifest?.spec;
   return withoutEmpty({

@@ -14,7 +14,7 @@ import { problemDetector } from './problem-detector.ts';
 /** Converts a boolean to "on" or "off". Tools that follow YAML 1.1 write "on" and "off" as true and false. */
 const readSwitch = (value: unknown): unknown => (typeof value === 'boolean' ? (value ? 'on' : 'off') : value);
 
-/** Signals that a restart cannot repair, and why. */
+/** Signals that a restart cannot end, and why. */
 const NOT_RESTARTED: Readonly<Record<string, string>> = {
   MachineGone: 'there is nothing left to restart',
   NodeGone: 'a restart alone would bring the Node back without its labels and taints',
@@ -84,7 +84,7 @@ const checkTaintValues = (rules: readonly Tainting[], context: z.RefinementCtx):
   }
 };
 
-/** Slipway's own kind: which signals start a repair, after what time, and which repair comes first. */
+/** Slipway's own kind: which signals start a remediation, after what time, and which action comes first. */
 export const remediationPolicySchema = object({
   apiVersion: z.literal(apiVersionOf('RemediationPolicy')),
   kind: z.literal('RemediationPolicy'),

@@ -3,7 +3,7 @@ import { formatAge, formatDuration } from './age.ts';
 import type { ListingOptions } from './listings.ts';
 import { renderTable } from './table.ts';
 
-/** Returns a table of repairs, with the kinds of repair that were tried and the result. */
+/** Returns a table of remediations, with the actions that were tried and the result. */
 export function renderRemediations(remediations: readonly RemediationView[], { wide, now }: ListingOptions): string {
   return renderTable({
     header: [

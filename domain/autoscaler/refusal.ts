@@ -30,7 +30,7 @@ export type Skip =
   | { readonly code: 'MaxSize'; readonly max: number }
   | { readonly code: 'BackedOff'; readonly until: number; readonly message: string }
   | { readonly code: 'RollingOut' }
-  /** A user's operation or a repair is still changing the group. */
+  /** A user's operation or a remediation is still changing the group. */
   | { readonly code: 'Busy'; readonly message: string }
   | { readonly code: 'NoTemplate' }
   /** `spare`: number of free hosts, which is less than the Pods need. */

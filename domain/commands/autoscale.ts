@@ -33,7 +33,7 @@ export function whyNotScaled(state: ClusterState): string | undefined {
 }
 
 /**
- * Returns the operation of a person, a repair or a rollout that the autoscaler has to wait for before it changes a
+ * Returns the operation of a person, a remediation or a rollout that the autoscaler has to wait for before it changes a
  * MachineDeployment. An operation with a wider scope counts only while it still changes this MachineDeployment. An
  * operation that replaces a single Machine only prevents shrinking.
  */
@@ -72,7 +72,7 @@ export function autoscale(state: ClusterState, { uid, changes }: AutoscalerReque
 }
 
 /**
- * Scales a MachineDeployment for the autoscaler. Refuses if a person, a repair or a rollout is changing the same
+ * Scales a MachineDeployment for the autoscaler. Refuses if a person, a remediation or a rollout is changing the same
  * MachineDeployment.
  */
 export function autoscaleGroup(state: ClusterState, { group, from, to, machines = [], reason }: GroupChange, now: number): Decision {

@@ -29,7 +29,7 @@ export function pauseRollout(state: ClusterState, request: PauseRolloutRequest, 
 
 /**
  * Records the pause of a rollout, or its end. Running steps continue, but no more Machines of the owner are replaced.
- * Repairs and scaling continue.
+ * Remediations and scaling continue.
  */
 export function withRolloutPause(state: ClusterState, { owner, paused, actor, reason }: PauseRolloutRequest, now: number): ClusterState {
   const said = { actor, at: now, ...defined({ reason }) };

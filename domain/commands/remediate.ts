@@ -1,34 +1,42 @@
 import type { RemediationAction } from '../../api/remediation.ts';
+import { whyIrreplaceable } from '../network/only-address.ts';
 import { keepMachine } from '../progress/take-back.ts';
 import { replacementsBefore } from '../remediation/attempts.ts';
-import { decideRemediate, type RemediateRequest } from '../remediation/decide-remediate.ts';
 import { decideLateStart, decideRemediation, isRemediable, mayRemediate } from '../remediation/decide-remediation.ts';
-import { endRemediation, replaceRemediation } from '../remediation/end-remediation.ts';
+import { endRemediation, replaceRemediation } from '../remediation/record-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
-import { expireAlerts } from '../remediation/record-alerts.ts';
-import { machinesToRemediate, type SeenSignal } from '../remediation/signals.ts';
+import { expireAlerts } from '../remediation/alerts.ts';
+import { machinesToRemediate, signalsOf, type SeenSignal } from '../remediation/signals.ts';
 import { isWellAgain } from '../remediation/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { automatic, isOpen } from '../state/operation.ts';
 import { findDesired, ownerOf, type Owner } from '../state/owner.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
-import { lastAction, phaseDuring, remediationOf, remediationsUnderWay, type Asked, type Remediation } from '../state/remediation.ts';
+import {
+  lastAction,
+  phaseDuring,
+  remediationOf,
+  remediationsUnderWay,
+  runningRemediation,
+  type Asked,
+  type Remediation,
+} from '../state/remediation.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';
 import { markToGo, replace } from './replace.ts';
 
-/** Starts or continues the repair of unhealthy Machines. Returns the same state if there is nothing to do. */
+/** Starts or continues the remediation of unhealthy Machines. Returns the same state if there is nothing to do. */
 export function beginRemediations(state: ClusterState, now: number): ClusterState {
   const settled = endRemediations(expireAlerts(state, now), now);
   if (!mayRemediate(settled)) return settled;
-  const repaired = [...machinesToRemediate(settled)].reduce((before, name) => {
+  const begun = [...machinesToRemediate(settled)].reduce((before, name) => {
     const machine = before.machines.find((each) => each.name === name);
     return machine === undefined || !isRemediable(machine) ? before : remediateUnhealthy(before, machine, now);
   }, settled);
-  return lateStarts(repaired).reduce((before, late) => replaceLate(before, late, now), repaired);
+  return lateStarts(begun).reduce((before, late) => replaceLate(before, late, now), begun);
 }
 
 function replaceLate(state: ClusterState, late: SeenSignal, now: number): ClusterState {
@@ -40,7 +48,7 @@ function replaceLate(state: ClusterState, late: SeenSignal, now: number): Cluste
 
 function remediateUnhealthy(state: ClusterState, machine: Machine, now: number): ClusterState {
   const underWay = remediationOf(state, machine.name);
-  // The running repair step reports its result itself.
+  // The running remediation step reports its result itself.
   if (underWay !== undefined && underWay.phase !== 'Waiting') return state;
   const decision = decideRemediation(state, machine, now);
   switch (decision.action) {
@@ -67,7 +75,7 @@ type Attempt = {
   readonly reasons: readonly string[];
 };
 
-/** Starts the next repair method for a Machine, as part of its current repair or as a new operation. */
+/** Starts the next action for a Machine, as part of its current remediation or as a new operation. */
 function startAction(
   state: ClusterState,
   { machine, rung, signal, reasons }: Attempt,
@@ -97,7 +105,7 @@ function startAction(
     machine: name,
     owner: ownerOf(machine),
     phase: phaseDuring(rung),
-    operation: currentOperation({ operations: begun.operations.slice(-1) })?.id ?? '',
+    operation: begun.operations.at(-1)?.id ?? '',
     signal: signal.signal,
     message: signal.message,
     since: signal.since,
@@ -108,20 +116,38 @@ function startAction(
   return { ...begun, remediations: [...(begun.remediations ?? []), remediation] };
 }
 
-/** Repairs one Machine on a person's request, with the given method or else with the next one that was not tried. */
-export function remediate(state: ClusterState, request: RemediateRequest & Caller, now: number): Decision {
-  const decision = decideRemediate(state, request, now);
-  const { reasons } = decision;
-  switch (decision.action) {
-    case 'refuse':
-      return decision;
-    case 'attach':
-      return accept(state, 'attached', { reasons, message: `Machine ${request.machine} is being repaired already` });
-    case 'remediate': {
-      const next = startAction(state, { ...decision, reasons: [decision.signal.message] }, request, now);
-      return next === state ? refuse('Conflict', ...replace(state, request, now).reasons) : accept(next, 'started', { reasons });
-    }
+/** A person's request to remediate a Machine. Undefined `rung`: the next action that was not tried. */
+export type RemediateRequest = Caller & { readonly machine: string; readonly rung?: RemediationAction };
+
+/** Remediates one Machine now, even if a limit holds automatic remediations. */
+export function remediate(state: ClusterState, request: RemediateRequest, now: number): Decision {
+  const { machine: name } = request;
+  const machine = state.machines.find((each) => each.name === name);
+  if (machine === undefined) return refuse('NotFound', `cluster ${state.identity.name} has no Machine ${name}`);
+  const late = lateStarts(state).find((each) => each.machine === name && each.since <= now);
+  const wanted = request.rung ?? (late === undefined ? undefined : 'reprovision');
+  if (!isRemediable(machine) && (late === undefined || wanted !== 'reprovision')) {
+    return refuse('Conflict', `Machine ${name} is ${machine.phase}: only one that has joined and is to stay is repaired`);
   }
+  if (!mayRemediate(state)) {
+    const busy = state.paused === undefined ? 'being made, brought back or deleted' : 'paused';
+    return refuse('Conflict', `cluster ${state.identity.name} is ${busy}: nothing is repaired meanwhile`);
+  }
+  const running = runningRemediation(state, name);
+  if (running !== undefined) {
+    const reasons = [`Machine ${name} is being repaired: ${lastAction(running)}`];
+    return accept(state, 'attached', { reasons, message: `Machine ${name} is being repaired already` });
+  }
+  const decision = decideRemediation(state, machine, now, true);
+  if (decision.action === 'wait') return refuse('Conflict', ...decision.reasons);
+  const rung = wanted ?? (decision.action === 'none' ? 'restart' : decision.action);
+  const fixed = rung === 'restart' ? undefined : whyIrreplaceable(state.desired, machine);
+  if (fixed !== undefined) return refuse('Conflict', fixed);
+  const requested = { machine: name, signal: 'Requested', message: 'a person asked for it', since: now };
+  const signal = signalsOf(state).find((seen) => seen.machine === name) ?? late ?? requested;
+  const next = startAction(state, { machine, rung, signal, reasons: [signal.message] }, request, now);
+  if (next === state) return refuse('Conflict', ...replace(state, request, now).reasons);
+  return accept(next, 'started', { reasons: [`${rung} of Machine ${name}`] });
 }
 
 type Begin = { readonly actor: string; readonly reason: string; readonly now: number };
@@ -152,7 +178,7 @@ function setAside(rung: RemediationAction): { readonly keep?: true } {
   return rung === 'breakfix' ? { keep: true } : {};
 }
 
-/** Ends repairs whose Machine is healthy again or whose replacement is Running. */
+/** Ends remediations whose Machine is healthy again or whose replacement is Running. */
 function endRemediations(state: ClusterState, now: number): ClusterState {
   const underWay = remediationsUnderWay(state);
   if (underWay.length === 0) return state;
@@ -175,7 +201,7 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
 }
 
 /**
- * Ends the repair of a removed Machine when its owner has a replacement with a Ready Node. Until then the repair counts
+ * Ends the remediation of a removed Machine when its owner has a replacement with a Ready Node. Until then the remediation counts
  * as under way, so that a second control plane is not replaced before the first replacement votes.
  */
 function endReplacement(state: ClusterState, remediation: Remediation, now: number): ClusterState {

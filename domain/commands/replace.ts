@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import { isRepairable } from '../plan/repairs.ts';
+import { isReplaceableBeside } from '../plan/beside-blocked.ts';
 import { confirmReplacement } from '../remediation/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -32,7 +32,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
     const message = `Machine ${name} is on its way out already`;
     return accept(confirmReplacement(state, name, actor), 'attached', { reasons: [message], message });
   }
-  const isBeside = operation?.phase === 'Blocked' && isRepairable(state, operation, machine);
+  const isBeside = operation?.phase === 'Blocked' && isReplaceableBeside(state, operation, machine);
   const conflict = isBeside ? undefined : mayChange(state, [owner]);
   if (conflict !== undefined) return conflict;
   const reasons = isBeside
@@ -60,7 +60,7 @@ function scopeOfReplace(state: ClusterState, machine: Machine): Scope {
   if (!mayBeSideBySide(state)) return undefined;
   const owner = ownerOf(machine);
   const operation = operationOfOwner(state, owner);
-  const isBeside = operation === undefined || operation.phase === 'Running' || isRepairable(state, operation, machine);
+  const isBeside = operation === undefined || operation.phase === 'Running' || isReplaceableBeside(state, operation, machine);
   return isBeside ? [{ ...owner, machine: machine.name }] : operation.scope;
 }
 

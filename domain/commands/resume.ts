@@ -88,7 +88,7 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
   );
 }
 
-/** Ends the waits of running removals. They belong to the operation itself or to a repair that runs beside it. */
+/** Ends the waits of running removals. They belong to the operation itself or to a replacement that runs beside it. */
 function endWaits(
   state: ClusterState,
   { operation, running }: { readonly operation: Operation; readonly running: readonly SkippedPhase[] },

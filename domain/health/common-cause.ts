@@ -9,7 +9,7 @@ const few = 3;
 
 /**
  * Returns the probable common cause if an unhealthy cluster is one of too many at once, else undefined. The cause is
- * then a host's network, disk or load, which no repair of a Machine solves.
+ * then a host's network, disk or load, which no remediation of a Machine solves.
  */
 export function findCommonCause(of: HealthReport, reports: readonly HealthReport[]): string | undefined {
   if (!isSick(of)) return undefined;

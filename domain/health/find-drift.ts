@@ -22,7 +22,7 @@ export function seeEndpoint(
   const reasons = [
     ...(missing.length === 0 ? [] : [`the load balancer does not lead to ${missing.map(({ name }) => name).join(', ')}`]),
     // A host of the load balancer may have been down when the backends changed. The watch cannot see which host is
-    // right, so the repair writes the backends to all of them.
+    // right, so correcting the drift writes the backends to all of them.
     ...backends.value.flatMap(({ name, missingOn }) =>
       missingOn === undefined ? [] : [`not all hosts of the load balancer lead to ${name}: ${missingOn.join(', ')} does not`],
     ),

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { withConditionTaints } from '../remediation/condition-taints.ts';
-import { recordStorms } from '../remediation/storms.ts';
+import { recordStorms } from '../remediation/pool-health.ts';
 import { withHealth } from '../state/forget-health.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';

@@ -52,12 +52,12 @@ function isNoticeKind(kind: Waiting['kind']): kind is Waiting['kind'] & NoticeKi
   return kind !== 'Cancelled' && kind !== 'Paused' && kind !== 'Draining';
 }
 
-/** Repairs of one pool may wait for several reasons. Only the first is sent. */
+/** Remediations of one pool may wait for several reasons. Only the first is sent. */
 function oneOfEach(notices: readonly Notice[]): readonly Notice[] {
   return [...new Map(notices.toReversed().map((notice) => [`${notice.kind} ${notice.subject}`, notice])).values()].toReversed();
 }
 
-/** Returns a notice for each lost Machine if its repair has not succeeded in time. */
+/** Returns a notice for each lost Machine if its remediation has not succeeded in time. */
 function lostNotices(state: ClusterState, now: number): readonly Notice[] {
   return lostMachines(state)
     .filter((lost) => tellLostAt(state, lost, now) <= now)

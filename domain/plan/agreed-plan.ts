@@ -19,7 +19,7 @@ import type { AgreedStep, PlanOrder } from '../state/plan-order-lanes.ts';
 
 /**
  * Steps that have to follow the agreed order, because they remove something or change the cluster permanently. Joins
- * and repairs may run between them.
+ * and replacements may run between them.
  */
 const ordered: readonly StepKind[] = ['UploadConfig', 'UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RemoveMachine'];
 

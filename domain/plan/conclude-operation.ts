@@ -12,7 +12,7 @@ import { touchesOwner, withScopeOf } from '../state/scope.ts';
 import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
-import { noSafeStepError } from './repairs.ts';
+import { noSafeStepError } from './beside-blocked.ts';
 
 /** Updates the phase of each operation according to its part of the plan. Returns the same state if nothing changes. */
 export function concludeOperations(

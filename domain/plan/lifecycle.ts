@@ -30,7 +30,7 @@ const apiServer = isInitialized;
 
 /**
  * The life of a cluster, in order. The planner asks every stage on each pass, because each Machine is at another point
- * of it. A cluster that is scaled, upgraded or repaired goes through the same stages.
+ * of it. A cluster that is scaled, upgraded or remediated goes through the same stages.
  */
 const life: readonly Stage[] = [
   { plan: createInfrastructure },

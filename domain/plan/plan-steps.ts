@@ -9,7 +9,7 @@ import { isRecovering } from '../state/recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';
 import { planLife } from './lifecycle.ts';
-import { planRepairs } from './repairs.ts';
+import { planBesideBlocked } from './beside-blocked.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { findDesired, type Owner } from '../state/owner.ts';
@@ -92,17 +92,17 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
 }
 
 /**
- * Plans repairs while the operation is Blocked. They do not have to wait for the person's decision about the operation.
+ * Plans restarts and replacements while the operation is Blocked. They do not have to wait for the person's decision about the operation.
  */
 function planWhileBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  const repairs = planRepairs(state, operation, facts);
+  const replacements = planBesideBlocked(state, operation, facts);
   const uncordons = planUncordons(state).filter(
     ({ kind, machine }) => !state.steps.some((step) => step.kind === kind && step.machine === machine && step.state === 'Blocked'),
   );
   const start = [...planRestarts(state, operation).start, ...(state.paused === undefined ? uncordons : [])];
-  if (repairs === undefined && start.length > 0) return toStepPlan(state, operation, { start });
-  if (repairs === undefined) return { action: 'wait', start: [], waiting: [], reasons: ['blocked until a person decides'] };
-  return toStepPlan(state, operation, { start: [...start, ...repairs.start], waiting: repairs.waiting, lanes: [repairs] });
+  if (replacements === undefined && start.length > 0) return toStepPlan(state, operation, { start });
+  if (replacements === undefined) return { action: 'wait', start: [], waiting: [], reasons: ['blocked until a person decides'] };
+  return toStepPlan(state, operation, { start: [...start, ...replacements.start], waiting: replacements.waiting, lanes: [replacements] });
 }
 
 /** Starts nothing while the cluster is paused. Running steps continue to their end. */
@@ -142,7 +142,7 @@ function planDelete(state: ClusterState, operation: Operation): StepPlan {
 }
 
 /**
- * Handles an operation that repairs or replaces one Machine while another operation changes the owner. The other
+ * Handles an operation that restarts or replaces one Machine while another operation changes the owner. The other
  * operation does the work, and this one finishes when the Machine is healthy or replaced. Undefined: the operation is
  * not of this kind.
  */
@@ -178,9 +178,9 @@ function waitForAnother(
 ): readonly Wait[] {
   const found = state.machines.find(({ name }) => name === machine);
   if (found !== undefined) {
-    const isRepaired = isStaying(found);
-    if (isRepaired && remediationOf(state, machine) === undefined) return [];
-    return [{ subject: machine, reasons: [`it ${isRepaired ? 'is repaired' : 'goes'} beside ${other.id}`], operation: other.id }];
+    const isRemediated = isStaying(found);
+    if (isRemediated && remediationOf(state, machine) === undefined) return [];
+    return [{ subject: machine, reasons: [`it ${isRemediated ? 'is repaired' : 'goes'} beside ${other.id}`], operation: other.id }];
   }
   const serving = state.machines.filter(
     (each) => each.role === owner.role && each.owner === owner.name && isStaying(each) && each.phase === 'Running',

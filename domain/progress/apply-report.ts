@@ -6,7 +6,7 @@ import { operationOfOwner, ownerOfStep, unfinishedOperations } from '../state/op
 import { advanceMachine, phaseWhenDone } from '../state/machine-phases.ts';
 import { recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
-import { recordRestart } from '../remediation/record-restart.ts';
+import { recordRestart } from '../remediation/record-remediation.ts';
 import type { Step, StepReport } from '../state/step.ts';
 import { isOfBefore } from './steps-to-stop.ts';
 import { passingErrors } from './outlast-failure.ts';
@@ -89,7 +89,7 @@ export function applyReport(state: ClusterState, report: StepReport, now: number
   }
 }
 
-/** Ends a repair step. It changes neither the phase of its Machine nor its operation. */
+/** Ends a restart step. It changes neither the phase of its Machine nor its operation. */
 function endStep(state: ClusterState, step: Step, report: StepReport, now: number): ClusterState {
   return bump({
     ...state,

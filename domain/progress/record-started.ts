@@ -37,7 +37,7 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
 }
 
 /**
- * Returns the operation that the step belongs to. An operation that repairs or replaces this one Machine takes
+ * Returns the operation that the step belongs to. An operation that restarts or replaces this one Machine takes
  * precedence over one that changes the whole owner.
  */
 function servedBy(state: ClusterState, planned: PlannedStep): Operation | undefined {

@@ -27,7 +27,7 @@ function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): bo
 const toBecomeNode: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'PrepareControlPlane', 'JoinControlPlane'];
 
 /**
- * True if the step's Machine is to be removed and the step is a restart, or a join that the Machine's repair has given
+ * True if the step's Machine is to be removed and the step is a restart, or a join that the Machine's remediation has given
  * up. Other joins are allowed to end.
  */
 function isInVain(state: ClusterState, { kind, machine = '' }: Step): boolean {

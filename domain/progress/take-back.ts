@@ -1,4 +1,4 @@
-import { recordRecovered } from '../remediation/end-remediation.ts';
+import { recordRecovered } from '../remediation/record-remediation.ts';
 import { revocableReplacement } from '../remediation/well-again.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, type Machine } from '../state/machine.ts';

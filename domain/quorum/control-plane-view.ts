@@ -37,7 +37,7 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   readonly gone?: boolean;
   /** True if the Machine has the annotation `cluster.x-k8s.io/delete-machine`. It is then removed before others. */
   readonly deleteFirst?: boolean;
-  /** True if a health check says that the Machine needs a repair, even if its components look healthy. */
+  /** True if a health check says that the Machine needs a remediation, even if its components look healthy. */
   readonly sick?: boolean;
   /** One condition for each type in componentConditions. */
   readonly conditions: readonly Condition[];

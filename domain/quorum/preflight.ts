@@ -19,7 +19,7 @@ import { etcdUpgradeSafe } from '../version/etcd-upgrade.ts';
 import { isMemberOf, type EtcdMember } from './etcd-member.ts';
 
 /**
- * scaleUp    `machine` is to join; `isMissed`: fewer Machines have joined than desired, so the join is a repair
+ * scaleUp    `machine` is to join; `isMissed`: fewer Machines have joined than desired, so the join is a replacement
  * scaleDown  a healthy `machine` is to be removed
  * remediate  an unhealthy `machine`, or one in Deleting, is to be removed
  */

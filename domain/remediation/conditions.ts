@@ -4,7 +4,7 @@ import type { Machine } from '../state/machine.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
-import { isUnconfirmed } from './current-alerts.ts';
+import { isUnconfirmed } from './alerts.ts';
 import { signalsOf } from './signals.ts';
 
 /**

@@ -9,7 +9,7 @@ import { isRecovering } from '../state/recovery.ts';
 import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
-import { alertExpiries } from './record-alerts.ts';
+import { alertExpiries } from './alerts.ts';
 import { isOfNode, rulesOf } from './rules.ts';
 import { machinesToRemediate, signalsOf, type SeenSignal } from './signals.ts';
 
@@ -19,7 +19,7 @@ export type RemediationDecision =
   | ({ readonly action: 'wait' } & Hold)
   | { readonly action: RemediationAction; readonly signal: SeenSignal; readonly reasons: readonly string[] };
 
-/** How long a new repair of a Machine waits after its last one has ended, because older signals may still arrive. */
+/** How long a new remediation of a Machine waits after its last one has ended, because older signals may still arrive. */
 const settleMs = 45_000;
 /**
  * How long a signal about a Node must last after a restart before the Machine is replaced. A silent Node may return,
@@ -31,9 +31,9 @@ const surelyMs = 60_000;
 const againMs = 60 * 60_000;
 
 /**
- * Decides what to do for a Machine now: the repair method with the least effort that its signals allow and that has not
+ * Decides what to do for a Machine now: the action with the least effort that its signals allow and that has not
  * failed.
- * @param asked true if a person has requested the repair; it then waits neither for a time limit nor for other
+ * @param asked true if a person has requested the remediation; it then waits neither for a time limit nor for other
  * unhealthy Machines
  */
 export function decideRemediation(
@@ -78,14 +78,14 @@ export function decideRemediation(
 }
 
 /**
- * The repair method that a signal asks for, and the time from which it may start. `restart`: the earlier restart that
- * this repair follows.
+ * The action that a signal asks for, and the time from which it may start. `restart`: the earlier restart that
+ * this remediation follows.
  */
 type Due = { readonly signal: SeenSignal; readonly rung: RemediationAction; readonly dueAt: number; readonly restart?: Restart };
 type Restart = Remediation['tried'][number];
 
 /**
- * After a recent restart, changes the repair method to a replacement. If the signal comes from the Node, the
+ * After a recent restart, changes the action to a replacement. If the signal comes from the Node, the
  * replacement waits until the signal has lasted long enough. A server always gets the time to boot, because its owner may
  * have restarted it.
  */
@@ -111,8 +111,8 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
 }
 
 /**
- * Returns why this Machine is not repaired, if a person has decided so: in the manifest, with an annotation, or by
- * stopping its repair.
+ * Returns why this Machine is not remediated, if a person has decided so: in the manifest, with an annotation, or by
+ * stopping its remediation.
  */
 function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
   if (state.desired.remediation?.off === true) {
@@ -148,7 +148,7 @@ function describeRestart({ notHelped }: Restart): string {
 }
 
 /**
- * Returns when a decision about repairs changes only because time has passed (epoch milliseconds). The cluster workflow
+ * Returns when a decision about remediations changes only because time has passed (epoch milliseconds). The cluster workflow
  * has to wake up then, because no event reports it. Undefined: there is no such time.
  */
 export function nextRemediation(state: ClusterState, now: number): number | undefined {
@@ -169,7 +169,7 @@ function holdEnds(state: ClusterState, now: number): readonly number[] {
 }
 
 /**
- * True if Slipway may repair Machines of this cluster. It may not while the cluster is created, deleted, recovered or
+ * True if Slipway may remediate Machines of this cluster. It may not while the cluster is created, deleted, recovered or
  * paused.
  */
 export function mayRemediate(state: ClusterState): boolean {
@@ -177,7 +177,7 @@ export function mayRemediate(state: ClusterState): boolean {
   return !unfinishedOperations(state).some(({ phase, verb }) => phase === 'Running' && wholeCluster.includes(verb));
 }
 
-/** Operations that concern the whole cluster. No repairs start while one of them is running. */
+/** Operations that concern the whole cluster. No remediations start while one of them is running. */
 const wholeCluster: readonly string[] = ['create', 'adopt', 'recover', 'delete'];
 
 /** True if an unhealthy Machine stays so until a person acts. */
@@ -189,7 +189,7 @@ export function needsPerson(state: ClusterState, name: string, now: number): boo
   return decision.action === 'wait' && decision.person === true;
 }
 
-/** True if the Machine can be repaired: it has joined and is not to be removed. */
+/** True if the Machine can be remediated: it has joined and is not to be removed. */
 export function isRemediable(machine: Machine): boolean {
   return hasJoined(machine) && isStaying(machine);
 }

@@ -7,22 +7,21 @@ import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, findDesired, ownerOf } from '../state/owner.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
-import { limitsFor, type UnhealthyLimit } from './pool-health.ts';
-import { calmAt } from './storms.ts';
+import { limitsFor, calmAt, type UnhealthyLimit } from './pool-health.ts';
 
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
-/** Why an unhealthy Machine is not repaired now, and what has to happen first. */
+/** Why an unhealthy Machine is not remediated now, and what has to happen first. */
 export type Hold = {
   readonly reasons: readonly string[];
   /**
-   * What has to happen before the repair starts, so that "It waits for …" is a sentence. Names no command, because
+   * What has to happen before the remediation starts, so that "It waits for …" is a sentence. Names no command, because
    * `findWaits` lists those that work.
    */
   readonly waitsFor: string;
   /** Epoch milliseconds at which Slipway decides again. Undefined: no time is known. */
   readonly until?: number;
-  /** True if the repair starts only after a person has acted. */
+  /** True if the remediation starts only after a person has acted. */
   readonly person?: true;
 };
 
@@ -32,7 +31,7 @@ export type Hold = {
  */
 const usualRetries = 3;
 
-/** Returns what holds a repair now. Undefined: it may start. */
+/** Returns what holds a remediation now. Undefined: it may start. */
 export function findHold(state: ClusterState, wanted: Wanted, now: number): Hold | undefined {
   const { asked } = wanted;
   if (isStart(wanted)) return asked ? undefined : forMaxInFlight(state, wanted);
@@ -55,7 +54,7 @@ function isGone(signal: Signal): boolean {
   return signal === 'MachineGone';
 }
 
-/** True if the repair only starts a stopped Machine. This is always safe, and may restore etcd's majority. */
+/** True if the remediation only starts a stopped Machine. This is always safe, and may restore etcd's majority. */
 function isStart({ signal, rung }: Wanted): boolean {
   return signal === 'MachineStopped' && rung === 'restart';
 }
@@ -76,7 +75,7 @@ function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Hold 
 }
 
 /**
- * Holds repairs of a control plane while another one is being repaired. The next one is replaced only when the
+ * Holds remediations of a control plane while another one is being remediated. The next one is replaced only when the
  * replacement of the first votes, because etcd needs all others until then.
  */
 function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted): Hold | undefined {
@@ -84,7 +83,7 @@ function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted)
   const isDown = isGone(signal) || (rung !== 'restart' && (signal === 'MachineStopped' || signal === 'APIServerDown'));
   if (machine.role !== 'control-plane' || isDown) return undefined;
   const controlPlanes = state.machines.filter(({ role }) => role === 'control-plane');
-  const [other] = repairsBeside(state, machine);
+  const [other] = remediationsBeside(state, machine);
   if (other !== undefined) {
     const isThere = controlPlanes.some(({ name }) => name === other.machine);
     return {
@@ -114,7 +113,7 @@ function goAhead({ name }: Machine): string {
   return `slipway remediate ${name} goes ahead all the same`;
 }
 
-/** Holds repairs while too many Machines of the owner are unhealthy at once, and for five minutes after that. */
+/** Holds remediations while too many Machines of the owner are unhealthy at once, and for five minutes after that. */
 function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, now: number): Hold | undefined {
   const owner = ownerOf(machine);
   // Replacing a Machine that no longer exists loses nothing, so only limits from the manifest apply.
@@ -169,13 +168,13 @@ function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'm
       unhealthy > allowed.max
         ? `at most ${allowed.max} of ${count} Machines of ${of} to be unhealthy`
         : `at least ${allowed.min} of ${count} Machines of ${of} to be unhealthy`,
-    // With a limit of 0 the unhealthy Machine itself exceeds it, so only a person can start the repair.
+    // With a limit of 0 the unhealthy Machine itself exceeds it, so only a person can start the remediation.
     ...(allowed.max === 0 ? { person: true as const } : {}),
   };
 }
 
 /**
- * Holds repairs according to the pool's `maxInFlight`: the number of repairs at the same time, or 0 for none. Stopped
+ * Holds remediations according to the pool's `maxInFlight`: the number of remediations at the same time, or 0 for none. Stopped
  * Machines are started together, without this limit.
  */
 function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
@@ -191,7 +190,7 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
       person: true,
     };
   }
-  const underWay = repairsBeside(state, machine).length;
+  const underWay = remediationsBeside(state, machine).length;
   if (underWay < most || isStart(wanted)) return undefined;
   return {
     reasons: [`${underWay} of ${describeOwner(owner)} are being repaired, and maxInFlight is ${maxInFlight}`],
@@ -200,10 +199,10 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
 }
 
 /**
- * Returns the running repairs of the owner's other Machines. For a new Machine that has not been Ready yet, leaves out
- * repairs of removed Machines: they wait for this new Machine, so it must not wait for them.
+ * Returns the running remediations of the owner's other Machines. For a new Machine that has not been Ready yet, leaves out
+ * remediations of removed Machines: they wait for this new Machine, so it must not wait for them.
  */
-function repairsBeside(state: ClusterState, machine: Machine): readonly Remediation[] {
+function remediationsBeside(state: ClusterState, machine: Machine): readonly Remediation[] {
   const { role, name } = ownerOf(machine);
   const isThere = (other: string): boolean => state.machines.some((each) => each.name === other);
   return remediationsUnderWay(state).filter(

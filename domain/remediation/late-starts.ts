@@ -55,7 +55,7 @@ function startupSeconds({ remediation }: DesiredCluster, { owner, role }: Machin
   return limits.length === 0 ? undefined : Math.min(...limits);
 }
 
-/** True if a repair is replacing the Machine. Its join then does not have to be finished. */
+/** True if a remediation is replacing the Machine. Its join then does not have to be finished. */
 export function isGivenUp(state: Pick<ClusterState, 'remediations'>, machine: string): boolean {
   return remediationOf(state, machine)?.phase === 'Replacing';
 }

@@ -5,7 +5,7 @@ import type { LanePlan } from '../state/plan-parts.ts';
 import { remediationsUnderWay } from '../state/remediation.ts';
 
 /**
- * Plans the restarts that repairs have decided on. Also returns why further repairs of this operation are
+ * Plans the restarts that remediations have decided on. Also returns why further remediations of this operation are
  * waiting.
  */
 export function planRestarts(state: ClusterState, operation: Operation): LanePlan {

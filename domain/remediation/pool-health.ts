@@ -5,14 +5,15 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
 import { machinesToRemediate } from './signals.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 
 /**
- * Share of a pool that may be unhealthy at once. If there are more, they have a common cause, which repairing a Machine
+ * Share of a pool that may be unhealthy at once. If there are more, they have a common cause, which remediating a Machine
  * does not remove.
  */
 const usualShare = '40%';
 
-/** Machines that are counted together for one limit, and how many of them may be unhealthy while repairs start. */
+/** Machines that are counted together for one limit, and how many of them may be unhealthy while remediations start. */
 export type UnhealthyLimit = {
   /** What the limit applies to: "machinedeployment/demo-md-0", or "MachineHealthCheck demo" if a manifest sets it. */
   readonly of: string;
@@ -22,12 +23,12 @@ export type UnhealthyLimit = {
   readonly sick: number;
   /** Number of unhealthy Machines: `sick`, plus Machines that are being removed or do not have a Ready Node yet. */
   readonly unhealthy: number;
-  /** Repairs start while the number of unhealthy Machines is in this range, including both ends. */
+  /** Remediations start while the number of unhealthy Machines is in this range, including both ends. */
   readonly allowed: { readonly min: number; readonly max: number };
 };
 
 /**
- * Returns the limits for repairs of an owner's Machines. A limit from a MachineHealthCheck counts all Machines that the
+ * Returns the limits for remediations of an owner's Machines. A limit from a MachineHealthCheck counts all Machines that the
  * check selects, as in Cluster API. Without one, up to 40 % of a pool, but always one Machine, may be unhealthy.
  * Control planes have no built-in limit, because etcd's quorum decides there.
  */
@@ -62,4 +63,34 @@ function count(state: ClusterState, isCounted: (machine: Machine) => boolean): P
     sick: machines.filter(({ name }) => signalled.has(name)).length,
     unhealthy: machines.filter((machine) => !isHealthy(machine)).length,
   };
+}
+
+/**
+ * How long the Machines of a pool have time to recover after too many were unhealthy at once. The common cause has
+ * ended then, and those that are still unhealthy afterwards have another one.
+ */
+const coolDownMs = 5 * 60_000;
+
+/**
+ * Returns until when remediations of a pool wait, because too many of its Machines were unhealthy a short time ago (epoch
+ * milliseconds). Undefined: they do not wait.
+ */
+export function calmAt({ storms = [] }: Pick<ClusterState, 'storms'>, { role, name }: Owner, now: number): number | undefined {
+  const last = storms.find(({ owner }) => owner.role === role && owner.name === name);
+  const until = (last?.endedAt ?? Number.NEGATIVE_INFINITY) + coolDownMs;
+  return until > now ? until : undefined;
+}
+
+/** Records the pools that had too many unhealthy Machines in the state `before` and no longer have in the new one. */
+export function recordStorms(before: ClusterState, { storms = [], ...state }: ClusterState, now: number): ClusterState {
+  const passed = state.desired.machineDeployments
+    .map(({ name }): Owner => ({ role: 'worker', name }))
+    .filter((owner) => isStorm(before, owner) && !isStorm(state, owner));
+  const recent = storms.filter(({ owner, endedAt }) => endedAt + coolDownMs > now && !passed.some(({ name }) => name === owner.name));
+  return { ...state, ...withoutEmpty({ storms: [...recent, ...passed.map((owner) => ({ owner, endedAt: now }))] }) };
+}
+
+/** True if a pool has too many unhealthy Machines. Machines that are being removed or joined do not count. */
+function isStorm(state: ClusterState, owner: Owner): boolean {
+  return limitsFor(state, owner).some(({ sick, allowed }) => sick > allowed.max);
 }

@@ -6,7 +6,7 @@ import type { Owner } from '../state/owner.ts';
 type Rules = ReadonlyMap<Signal, RemediationRule>;
 
 /**
- * Returns the repair rules for an owner's Machines, by signal. If MachineHealthChecks select the owner, they decide
+ * Returns the remediation rules for an owner's Machines, by signal. If MachineHealthChecks select the owner, they decide
  * which Node conditions count and for how long. Signals about missing Machines or Nodes always count.
  */
 export function rulesOf(desired: DesiredCluster, { role, name }: Owner): Rules {

@@ -3,7 +3,7 @@ import { describeLost, lostMachines } from '../state/lost-machines.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import { ownerOf } from '../state/owner.ts';
-import { currentAlerts } from './current-alerts.ts';
+import { currentAlerts } from './alerts.ts';
 import { rulesOf } from './rules.ts';
 
 export type SeenSignal = {
@@ -31,7 +31,7 @@ export function signalsOf(state: ClusterState): readonly SeenSignal[] {
 }
 
 /**
- * Returns the names of Machines with a signal that asks for a repair. Signals with the rule `ignore` may only add a
+ * Returns the names of Machines with a signal that asks for a remediation. Signals with the rule `ignore` may only add a
  * taint to the Node.
  */
 export function machinesToRemediate(state: ClusterState): ReadonlySet<string> {

@@ -21,7 +21,7 @@ function warnOfSizes({ machineDeployments }: DesiredCluster): readonly string[] 
 }
 
 /**
- * Returns a warning for each MachineHealthCheck whose limit allows no repair at all. For example, 40 % of one Machine
+ * Returns a warning for each MachineHealthCheck whose limit allows no remediation at all. For example, 40 % of one Machine
  * is none.
  */
 function warnOfChecks(desired: DesiredCluster): readonly string[] {

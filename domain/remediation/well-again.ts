@@ -3,8 +3,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { wellAgain } from '../state/control-plane-health.ts';
 import { automatic } from '../state/operation.ts';
 import { lastAction, remediationOf, type Remediation } from '../state/remediation.ts';
-import { currentAlerts } from './current-alerts.ts';
-import { replaceRemediation } from './end-remediation.ts';
+import { currentAlerts } from './alerts.ts';
+import { replaceRemediation } from './record-remediation.ts';
 
 /** Signals that have ended when the machine runs and its Node is Ready. */
 const ofReadiness: readonly Signal[] = [

@@ -46,7 +46,7 @@ export function planBackup(state: ClusterState, operation: Operation, { outdated
 
 /**
  * Plans the upload of kubeadm's configuration before the first Machine of the new template joins, because kubeadm reads
- * it from the cluster there. A held rollout uploads nothing, unless a repair creates such a Machine.
+ * it from the cluster there. A held rollout uploads nothing, unless a replacement creates such a Machine.
  */
 export function planUploadConfig(state: ClusterState, { heldUp }: ControlPlaneRollout): PlannedStep | undefined {
   if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;

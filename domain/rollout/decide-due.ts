@@ -23,7 +23,7 @@ export function nextDue(state: ClusterState, now: number): Due | undefined {
 
 /**
  * True if an automatic rollout may start for this owner. It waits for unfinished operations on the owner, so that
- * people and repairs come first.
+ * people and remediations come first.
  */
 function mayBegin(state: ClusterState, owner: Owner): boolean {
   return state.phase === 'Provisioned' && state.paused === undefined && operationOfOwner(state, owner) === undefined;

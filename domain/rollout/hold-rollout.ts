@@ -7,7 +7,7 @@ import { rolloutId } from './wanted-templates.ts';
 import { describePause } from '../state/pause-cluster.ts';
 
 /**
- * Returns why no Machine of this owner is replaced now. Empty: its rollout is not paused. Repairs and scaling continue
+ * Returns why no Machine of this owner is replaced now. Empty: its rollout is not paused. Remediations and scaling continue
  * during a pause.
  */
 export function pauseReasons(state: ClusterState, owner: Owner): readonly string[] {

@@ -4,7 +4,7 @@ import type { Owner } from '../state/owner.ts';
 
 /**
  * Returns the current specification with the owner's template from an earlier revision, like `kubectl rollout undo`.
- * Replicas and the settings for rollouts and repairs stay as they are now. Without an owner, returns the whole earlier
+ * Replicas and the settings for rollouts and remediations stay as they are now. Without an owner, returns the whole earlier
  * revision.
  * @returns undefined if the earlier revision does not have this owner
  */

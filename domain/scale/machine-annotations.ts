@@ -13,7 +13,7 @@ export function isToGoFirst({ annotations }: Pick<Machine, 'annotations'>): bool
   return annotations?.[deleteMachine] !== undefined;
 }
 
-/** True if Slipway must not repair the Machine automatically. */
+/** True if Slipway must not remediate the Machine automatically. */
 export function isHeldBack({ annotations }: Pick<Machine, 'annotations'>): boolean {
   return annotations?.[skipRemediation] !== undefined;
 }

@@ -91,10 +91,10 @@ function maySpareVoter(view: ControlPlaneView, { staying }: Sorted, target: numb
 }
 
 /**
- * True if the Machine is being repaired or one of its components is known to be unhealthy. Components that were not
+ * True if the Machine is being remediated or one of its components is known to be unhealthy. Components that were not
  * observed do not count.
  */
 export function isBroken(machine: ControlPlaneMachine): boolean {
-  const isRepaired = machine.deletion?.actor === automatic || machine.deletion?.keep === true;
-  return isRepaired || componentConditions.some((type) => componentOf(machine, type).status === 'False');
+  const isRemediated = machine.deletion?.actor === automatic || machine.deletion?.keep === true;
+  return isRemediated || componentConditions.some((type) => componentOf(machine, type).status === 'False');
 }

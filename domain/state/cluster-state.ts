@@ -51,7 +51,7 @@ export type ClusterState = {
   readonly health?: ControlPlaneHealth;
   /** Firing alerts about Machines, as received from Alertmanager. */
   readonly alerts?: readonly MachineAlert[];
-  /** Repairs of unhealthy Machines, oldest first: all that are under way and the newest that have ended. */
+  /** Remediations of unhealthy Machines, oldest first: all that are under way and the newest that have ended. */
   readonly remediations?: readonly Remediation[];
   /** Pools that had too many unhealthy Machines at once within the last few minutes. */
   readonly storms?: readonly { readonly owner: Owner; /** Epoch milliseconds. */ readonly endedAt: number }[];

@@ -8,7 +8,7 @@ import type { Operation } from './operation.ts';
  * Breakfix     a Machine was taken out of service and waits for a person to examine it
  * BackupStale  the newest backup is older than the schedule allows
  * CertificatesExpire  certificates of the control plane, or their authorities, expire soon
- * RepairHeld   the repair of unhealthy Machines has not begun for five minutes
+ * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
  * HeldUp       a change waits for a person's approval, or a check has held a control plane for ten minutes
  * NotManaged   the cluster workflow has failed to do its own work for five minutes
  */

@@ -15,7 +15,7 @@ export type OnFailure = 'block' | 'undo' | 'retain';
  * replace  removes one Machine, and its owner creates another
  * restart  replaces all Machines of one owner
  * undo     returns to an earlier revision
- * repair   restores what was removed or changed outside of Slipway
+ * repair   corrects drift, or remediates a Machine beginning with a restart
  * adopt    takes over a cluster again from the store
  * recover  restores a cluster from a backup
  * delete   removes a cluster
@@ -102,7 +102,7 @@ export type OperationDecision = {
   readonly reason?: string;
 };
 
-/** Actor of operations that Slipway starts by itself, because of a date in a manifest or to repair something. */
+/** Actor of operations that Slipway starts by itself, because of a date in a manifest, for drift or for a remediation. */
 export const automatic = 'slipway';
 
 /** Actor of operations that the autoscaler starts. */

@@ -1,15 +1,15 @@
 import type { RemediationAction, Signal } from '../../api/remediation.ts';
 import type { Owner } from './owner.ts';
 
-/** The person who asked for a repair, with the reason. */
+/** The person who asked for a remediation, with the reason. */
 export type Asked = { readonly actor: string; readonly reason?: string };
 
-/** An attempt of one repair method. Times are epoch milliseconds, workflow time. */
+/** An attempt of one action. Times are epoch milliseconds, workflow time. */
 export type RemediationAttempt = {
   readonly rung: RemediationAction;
   readonly at: number;
   readonly endedAt?: number;
-  /** Why the Machine was still unhealthy after this attempt of a repair. */
+  /** Why the Machine was still unhealthy after this attempt of a remediation. */
   readonly notHelped?: string;
 };
 
@@ -21,29 +21,29 @@ export type RemediationAttempt = {
  * Replaced    another Machine took its place
  * Removed     the Machine is gone, and its owner has enough without a new one, as in a rollout or after a scale-down
  * SetAside    another Machine took its place, and the old one is kept unchanged for a person to examine
- * CalledOff   a person stopped the repair or removed the Machine
+ * CalledOff   a person stopped the remediation or removed the Machine
  */
 type RemediationPhase = 'Restarting' | 'Waiting' | 'Replacing' | RemediationOutcome;
 
 /** Phases of a remediation that has ended. */
 export type RemediationOutcome = 'Recovered' | 'Replaced' | 'Removed' | 'SetAside' | 'CalledOff';
 
-/** Repair of an unhealthy Machine. The record is kept after the Machine is gone. */
+/** Remediation of an unhealthy Machine. The record is kept after the Machine is gone. */
 export type Remediation = {
   readonly machine: string;
   readonly owner: Owner;
   readonly phase: RemediationPhase;
-  /** ID of the operation that the repair belongs to. */
+  /** ID of the operation that the remediation belongs to. */
   readonly operation: string;
-  /** Health signal that started the repair. */
+  /** Health signal that started the remediation. */
   readonly signal: Signal;
   readonly message: string;
   /** When the health signal was first seen (epoch milliseconds). */
   readonly since: number;
-  /** 1 for a first repair. If the Machine replaced one whose repair had failed, the number of that repair plus 1. */
+  /** 1 for a first remediation. If the Machine replaced one whose remediation had failed, the number of that remediation plus 1. */
   readonly attempt: number;
   readonly tried: readonly RemediationAttempt[];
-  /** True if a person asked for the repair. It then runs even if many other Machines are unhealthy. */
+  /** True if a person asked for the remediation. It then runs even if many other Machines are unhealthy. */
   readonly asked?: true;
   /** Reasons for the phase Waiting. Undefined in other phases. */
   readonly waitsFor?: readonly string[];
@@ -60,7 +60,7 @@ export function remediationsUnderWay({ remediations = [] }: Remediated): readonl
   return remediations.filter(isUnderWay);
 }
 
-/** Returns the repair under way for a Machine. There is never more than one. */
+/** Returns the remediation under way for a Machine. There is never more than one. */
 export function remediationOf(state: Remediated, machine: string): Remediation | undefined {
   return remediationsUnderWay(state).find((remediation) => remediation.machine === machine);
 }

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from './cluster-state.ts';
 
 /**
- * The parts of the cluster state that do not belong to an operation: decisions of people, received alerts, and repairs.
+ * The parts of the cluster state that do not belong to an operation: decisions of people, received alerts, and remediations.
  * The store keeps them with the Machines, so that they survive the loss of Temporal's database.
  */
 export type Standing = Pick<
@@ -11,7 +11,7 @@ export type Standing = Pick<
 >;
 
 /**
- * Parts of Standing that a recovery into an empty store restores: the decisions of people. Alerts and repairs are
+ * Parts of Standing that a recovery into an empty store restores: the decisions of people. Alerts and remediations are
  * reported again.
  */
 export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule'>;

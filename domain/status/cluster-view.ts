@@ -34,7 +34,7 @@ export type ClusterView = {
    * null: no Machine is outdated.
    */
   readonly rollout: string | null;
-  /** Names of Machines that are being repaired. Left out if there are none. */
+  /** Names of Machines that are being remediated. Left out if there are none. */
   readonly repairing?: readonly string[];
   /** Who paused the cluster, why and since when. Left out if it is not paused. */
   readonly paused?: { readonly actor: string; readonly reason: string | null; readonly since: string };

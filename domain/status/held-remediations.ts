@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import { remediate } from '../commands/remediate.ts';
 import { resultOf } from '../commands/command.ts';
 import { replace } from '../commands/replace.ts';
-import { decideRemediate } from '../remediation/decide-remediate.ts';
 import {
   decideLateStart,
   decideRemediation,
@@ -18,7 +17,7 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { runningRemediation } from '../state/remediation.ts';
+import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { patienceMs, type Waiting } from './waiting.ts';
 import { waysOutOf } from './ways-out.ts';
 
@@ -28,7 +27,7 @@ type Explained = Pick<Waiting, 'why' | 'waitsFor' | 'person' | 'until'>;
 type Held = Explained & { readonly machine: Machine; readonly since: number };
 
 /**
- * Returns unhealthy Machines whose repair does not begin yet. Machines of one owner with the same reasons are combined.
+ * Returns unhealthy Machines whose remediation does not begin yet. Machines of one owner with the same reasons are combined.
  */
 export function heldRemediations(state: ClusterState, now: number): readonly Waiting[] {
   const held = [...heldSick(state, now), ...heldLate(state, now), ...heldReturning(state)];
@@ -89,7 +88,8 @@ function heldLate(state: ClusterState, now: number): readonly Held[] {
 }
 
 /** Returns Machines whose kubelets have not reported since an outage of the API server. */
-function heldReturning({ phase, paused, machines, health }: ClusterState): readonly Held[] {
+function heldReturning(state: ClusterState): readonly Held[] {
+  const { phase, paused, machines, health } = state;
   const { returning } = health ?? {};
   if (phase !== 'Provisioned' || paused !== undefined || returning === undefined) return [];
   const hold = {
@@ -99,11 +99,14 @@ function heldReturning({ phase, paused, machines, health }: ClusterState): reado
     until: returning.since + kubeletsReturnMs,
   };
   return machines
-    .filter((machine) => returning.machines.includes(machine.name) && isRemediable(machine))
+    .filter(
+      (machine) =>
+        returning.machines.includes(machine.name) && isRemediable(machine) && runningRemediation(state, machine.name) === undefined,
+    )
     .map((machine) => ({ machine, ...hold }));
 }
 
-/** Returns why no repair starts for an unhealthy Machine. Empty: one starts, or none is needed. */
+/** Returns why no remediation starts for an unhealthy Machine. Empty: one starts, or none is needed. */
 function holdOf(state: ClusterState, machine: Machine, decision: RemediationDecision): readonly Explained[] {
   if (decision.action === 'none') return [];
   if (!mayRemediate(state)) {
@@ -134,10 +137,9 @@ function nextForMachine(state: ClusterState, machine: Machine, now: number): rea
   const { name } = machine;
   if (state.paused !== undefined) return [`slipway resume cluster ${state.identity.name}   (lets the cluster go on, and repairs begin)`];
   const request = { machine: name, actor: 'somebody' };
-  const decision = decideRemediate(state, request, now);
-  if (decision.action === 'remediate' && resultOf(remediate(state, request, now)) === 'started') {
-    return [`slipway remediate ${name}   (${decision.rung} now, whatever holds it)`];
-  }
+  const decision = remediate(state, request, now);
+  const begun = decision.action === 'accept' ? runningRemediation(decision.state, name) : undefined;
+  if (begun !== undefined) return [`slipway remediate ${name}   (${lastAction(begun)} now, whatever holds it)`];
   const operation = operationOfOwner(state, ownerOf(machine));
   if (operation?.phase === 'Blocked') return waysOutOf(state, operation);
   return resultOf(replace(state, request, now)) === 'started' ? [`slipway delete machine ${name}   (another one takes its place)`] : [];

@@ -6,7 +6,7 @@ import type { ClusterObservation } from '../state/observation.ts';
 
 export type MachineConditions = { readonly machine: Machine; readonly conditions: readonly Condition[] };
 
-/** Returns the conditions of a Machine, including its health signals and the state of its repair. */
+/** Returns the conditions of a Machine, including its health signals and the state of its remediation. */
 export function describeMachineConditions(state: ClusterState, machine: Machine, observation: ClusterObservation): MachineConditions {
   const { conditions } = machineConditions(machine, observation);
   return { machine, conditions: [...conditions, ...remediationConditions(state, machine, observation.machines.at)] };

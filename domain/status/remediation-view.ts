@@ -2,20 +2,20 @@ import type { BreakfixTicket } from '../state/breakfix.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import type { Remediation } from '../state/remediation.ts';
 
-/** A repair as `-o json` and `-o yaml` print it. Its keys are a stable interface. Times are ISO 8601. */
+/** A remediation as `-o json` and `-o yaml` print it. Its keys are a stable interface. Times are ISO 8601. */
 export type RemediationView = {
   readonly kind: 'Remediation';
   /** Name of the Machine. */
   readonly name: string;
   readonly cluster: string;
-  /** ID of the repair's operation. It distinguishes several repairs of one Machine. */
+  /** ID of the remediation's operation. It distinguishes several remediations of one Machine. */
   readonly uid: string;
   readonly owner: string;
-  /** Health signal that started the repair, for example "Ready=Unknown". `message` describes it. */
+  /** Health signal that started the remediation, for example "Ready=Unknown". `message` describes it. */
   readonly signal: string;
   readonly message: string;
   readonly since: string;
-  /** "Running" while a repair method is being tried, "Waiting" between two methods, then the result. */
+  /** "Running" while an action is being tried, "Waiting" between two actions, then the result. */
   readonly phase: string;
   readonly waitsFor: readonly string[];
   readonly tried: readonly {

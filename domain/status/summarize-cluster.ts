@@ -5,7 +5,7 @@ import { runningSteps } from '../state/plan-parts.ts';
 import { viewCluster, viewMachines, viewOperation, type ClusterView, type MachineView, type OperationView } from './cluster-view.ts';
 import { viewBreakfix, viewRemediation, type BreakfixView, type RemediationView } from './remediation-view.ts';
 
-/** Number of repairs in a summary. The history has all of them. */
+/** Number of remediations in a summary. The history has all of them. */
 const shown = 20;
 
 /** What `slipway get` shows of a cluster. It also serves to find owners and Machines by name. */
@@ -14,7 +14,7 @@ export type ClusterSummary = {
   readonly machines: readonly MachineView[];
   /** Operations that the cluster state keeps, oldest first. */
   readonly operations: readonly OperationView[];
-  /** The newest repairs, oldest first. Undefined: none. */
+  /** The newest remediations, oldest first. Undefined: none. */
   readonly remediations?: readonly RemediationView[];
   readonly breakfix?: readonly BreakfixView[];
 };

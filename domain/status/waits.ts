@@ -155,7 +155,7 @@ function failureWaits(state: ClusterState): readonly Waiting[] {
 }
 
 /**
- * Returns the repair of settings that were changed outside of Slipway, while another operation holds the control plane.
+ * Returns the drift that is not corrected yet, because another operation holds the control plane.
  */
 function driftWaits(state: ClusterState): readonly Waiting[] {
   const owner: Owner = { role: 'control-plane', name: state.desired.controlPlane.name };

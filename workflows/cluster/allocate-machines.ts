@@ -14,7 +14,7 @@ import { touchesOwner } from '../../domain/state/scope.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { passingErrors } from '../../domain/progress/outlast-failure.ts';
 import { nameMissingMachines, type NamedMachine } from '../../domain/plan/name-machines.ts';
-import { replicasToName } from '../../domain/plan/repairs.ts';
+import { replicasToName } from '../../domain/plan/beside-blocked.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
 import { noteNoSpareHost } from '../../domain/rollout/spare-hosts.ts';
@@ -80,7 +80,7 @@ function blockAll(state: ClusterState, operations: readonly Operation[], evidenc
  * Names the Machines that replace others while an operation is Blocked. The operation cannot block again, so an error
  * counts as a failed chore and is retried.
  */
-export async function nameRepairs(inbox: ClusterInbox): Promise<void> {
+export async function nameReplacements(inbox: ClusterInbox): Promise<void> {
   const state = inbox.current();
   if (state.paused !== undefined || !state.operations.some(({ phase }) => phase === 'Blocked')) return;
   const desired = replicasToName(state, 'Blocked');

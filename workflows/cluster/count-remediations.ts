@@ -2,17 +2,17 @@ import { metricMeter } from '@temporalio/workflow';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { isUnderWay, lastAction, type Remediation } from '../../domain/state/remediation.ts';
 
-/** Metric `slipway_remediations`: counts ended repairs by the last method that was tried and by their result. */
+/** Metric `slipway_remediations`: counts ended remediations by the last action that was tried and by their result. */
 export class RemediationCounter {
   readonly #counter = metricMeter.createCounter(
     'slipway_remediations',
     'repairs',
     'repairs of Machines that have ended, by rung and outcome',
   );
-  /** Names of the ended repairs that are counted already. As many as the state keeps. */
+  /** Names of the ended remediations that are counted already. As many as the state keeps. */
   #counted: ReadonlySet<string>;
 
-  /** @param state state from the previous run of the workflow, which has counted its ended repairs */
+  /** @param state state from the previous run of the workflow, which has counted its ended remediations */
   constructor(state: ClusterState | undefined) {
     this.#counted = new Set(endedOf(state).map(nameOf));
   }

@@ -12,7 +12,7 @@ import { correctDrift } from '../../domain/commands/correct-drift.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
-import { ensureMachinesNamed, nameRepairs, allocateFor, allocationEvidence } from './allocate-machines.ts';
+import { ensureMachinesNamed, nameReplacements, allocateFor, allocationEvidence } from './allocate-machines.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
 import { followAgreed } from './follow-agreed.ts';
@@ -52,7 +52,7 @@ export async function reconcile(
   let facts: PlanFacts | undefined;
   await failures.attempt('plan', async () => {
     await ensureMachinesNamed(inbox);
-    await nameRepairs(inbox);
+    await nameReplacements(inbox);
     const wanted = await planWithFacts(inbox);
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });

@@ -6,7 +6,7 @@ import type { BackupStale } from '../../domain/state/backup-stale.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { HealthReport } from '../../domain/state/control-plane-health.ts';
 import { recordHealth } from '../../domain/health/record-health.ts';
-import { recordAlerts } from '../../domain/remediation/record-alerts.ts';
+import { recordAlerts } from '../../domain/remediation/alerts.ts';
 import { recordBackupStale, recordDelivery } from '../../domain/notices/decide-notices.ts';
 import type { DeliveryReport } from '../../domain/state/notice.ts';
 import type { StepReport } from '../../domain/state/step.ts';

@@ -7,7 +7,7 @@ import type { createInfrastructureActivities } from '../../activities/infrastruc
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
 import { boot, brief, delivery, making, patient, quick, remote, wait } from './activity-options.ts';
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
-import type { createRepairActivities } from '../../activities/repair-activities.ts';
+import type { createRemediationActivities } from '../../activities/remediation-activities.ts';
 import type { createRecoveryActivities } from '../../activities/recovery-activities.ts';
 import type { createUpgradeActivities } from '../../activities/upgrade-activities.ts';
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
@@ -20,7 +20,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createEtcdActivities> &
   ReturnType<typeof createKubernetesActivities> &
   ReturnType<typeof createRemovalActivities> &
-  ReturnType<typeof createRepairActivities> &
+  ReturnType<typeof createRemediationActivities> &
   ReturnType<typeof createUpgradeActivities> &
   ReturnType<typeof createRecoveryActivities>;
 

@@ -52,7 +52,7 @@ export const backupStaleSignal = defineSignal<[BackupStale?]>('backupStale');
 /** Sent by the watch to a cluster workflow when the health of the cluster has changed. Each report is complete. */
 export const healthSignal = defineSignal<[HealthReport]>('health');
 
-/** Sent by the autoscaler to a cluster workflow. Changes of people, repairs and rollouts take precedence. */
+/** Sent by the autoscaler to a cluster workflow. Changes of people, remediations and rollouts take precedence. */
 export const autoscaleSignal = defineSignal<[AutoscalerRequest]>('autoscale');
 /** Sent by the worker to a cluster workflow when alerts about its Machines have begun or ended. */
 export const alertsSignal = defineSignal<[AlertReport]>('alerts');

@@ -22,7 +22,7 @@ type Bootstrap = BootstrapRole | 'prepare-control-plane' | 'restore';
 export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap: Bootstrap): Promise<void> {
   const task = machineTask(input);
   const { desired, machines } = input;
-  const repair = async ({ attempt, generation, down }: FailedAttempt): Promise<void> => {
+  const cleanUp = async ({ attempt, generation, down }: FailedAttempt): Promise<void> => {
     // The etcd member is removed first. kubeadm may have failed after etcd promoted it, and with two voters the
     // remaining one alone could not agree to remove it later.
     if (bootstrap === 'join-control-plane') {
@@ -74,7 +74,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
           return runStage(input, run, { stage: 'etcd', generation, suffix });
       }
     },
-    repair,
+    cleanUp,
   );
 }
 

@@ -12,13 +12,13 @@ export type Attempt = { readonly attempt: number; readonly generation: number; r
 export type FailedAttempt = Omit<Attempt, 'suffix'> & { readonly down?: unknown };
 
 /**
- * Repeats a kubeadm command up to three times and calls `repair` after each failure. After a lost connection it
- * attaches to the running command. Without `repair`, a Machine that is stopped or gone ends the step.
+ * Repeats a kubeadm command up to three times and calls `cleanUp` after each failure. After a lost connection it
+ * attaches to the running command. Without `cleanUp`, a Machine that is stopped or gone ends the step.
  */
 export async function repeatKubeadm(
   input: StepInput,
   body: (attempt: Attempt) => Promise<void>,
-  repair?: (failed: FailedAttempt) => Promise<void>,
+  cleanUp?: (failed: FailedAttempt) => Promise<void>,
 ): Promise<void> {
   let first: unknown;
   for (let attempt = 1; ; attempt += 1) {
@@ -26,11 +26,11 @@ export async function repeatKubeadm(
     try {
       return await body({ attempt, generation, suffix: attempt === 1 ? '' : ` (attempt ${attempt} of ${attempts})` });
     } catch (error) {
-      const isDown = repair !== undefined && isMachineDown(error);
+      const isDown = cleanUp !== undefined && isMachineDown(error);
       if (!isDown && !isFailure(error, 'KubeadmFailedError')) throw error;
       if (attempt === attempts) throw withFirst(error, first);
       first ??= error;
-      await repair?.({ attempt, generation, ...(isDown ? { down: error } : {}) });
+      await cleanUp?.({ attempt, generation, ...(isDown ? { down: error } : {}) });
     }
   }
 }

@@ -4,7 +4,7 @@ import { decideRemediation, nextRemediation } from '../../../../domain/remediati
 import { alertedMachines } from '../../../../domain/remediation/find-alerted.ts';
 import { defined } from '../../../../api/defined.ts';
 import { remediationConditions } from '../../../../domain/remediation/conditions.ts';
-import { recordAlerts } from '../../../../domain/remediation/record-alerts.ts';
+import { recordAlerts } from '../../../../domain/remediation/alerts.ts';
 import { signalsOf } from '../../../../domain/remediation/signals.ts';
 import type { AlertReport, MachineAlert } from '../../../../domain/state/alert.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';

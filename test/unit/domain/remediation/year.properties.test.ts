@@ -112,7 +112,7 @@ function keepQuorum(world: FailingWorld, { kind }: PlannedStep, machine: Machine
   expect(faults.has(machine.name) || !hasJoined(machine) || left >= needed).toBe(true);
 }
 
-/** Fails if a lasting fault is neither being repaired nor reported to a person. */
+/** Fails if a lasting fault is neither being remediated nor reported to a person. */
 function callInTime({ state, faults, now, calls }: FailingWorld): void {
   const lasting = state.machines.filter((machine) => {
     const trouble = faults.get(machine.name);

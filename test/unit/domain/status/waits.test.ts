@@ -301,7 +301,7 @@ describe('findWaits', () => {
 
 describe('commands within reasons', () => {
   const blockedScale = blockNewest(scaled(whole, 6), evidence);
-  const blockedRepair = blockNewest(
+  const blockedRemediation = blockNewest(
     startOperation({ ...whole, ...silent('w-1') }, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }),
     evidence,
   );
@@ -311,8 +311,8 @@ describe('commands within reasons', () => {
   test.each([
     [
       'a person asks for a repair whose operation is Blocked',
-      blockedRepair,
-      remediate(blockedRepair, { machine: 'w-1', actor: 'ada' }, later),
+      blockedRemediation,
+      remediate(blockedRemediation, { machine: 'w-1', actor: 'ada' }, later),
     ],
     ['a retry names none of two Blocked operations', two, resume(two, { how: 'retry', actor: 'ada' }, later)],
     ['a second recovery is asked for while one is Blocked', blockedRecovery, recover(blockedRecovery, { backup, actor: 'ada' }, later)],

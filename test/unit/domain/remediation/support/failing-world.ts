@@ -31,7 +31,7 @@ import { accepted, now } from '../../support/clusters.ts';
  *  cut off   its kubelet does not report, even after restarts
  *  gone      its host no longer exists
  *  readonly  its file system is read-only
- *  blip      its kubelet does not report for three minutes, and then does again without a repair
+ *  blip      its kubelet does not report for three minutes, and then does again without a remediation
  *  away      its kubelet does not report for three minutes, even after restarts
  */
 export const machineFaults = ['off', 'dead', 'silent', 'cut off', 'gone', 'readonly', 'blip', 'away'] as const;
@@ -82,7 +82,7 @@ export function failingWorld(controlPlanes: number, workers: number, fatesOfNew:
   return { state: wholeCluster(controlPlanes, workers), now, made, faults: new Map(), fates: fatesOfNew, calls: [] };
 }
 
-/** Adds a fault to a Machine, but never to so many control planes that no repair could help. */
+/** Adds a fault to a Machine, but never to so many control planes that no remediation could help. */
 export function breakFor(world: FailingWorld, { fault, pick }: { readonly fault: Fault; readonly pick: number }): FailingWorld {
   const well = world.state.machines.filter((machine) => machine.phase === 'Running' && !world.faults.has(machine.name));
   const controlPlanes = well.filter(({ role }) => role === 'control-plane');

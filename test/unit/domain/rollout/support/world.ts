@@ -4,7 +4,7 @@ import { addMachines, withOperation } from '../../../../../domain/state/update-s
 import { currentOperation, type ClusterState } from '../../../../../domain/state/cluster-state.ts';
 import { hasJoined, type Machine } from '../../../../../domain/state/machine.ts';
 import { nameMissingMachines } from '../../../../../domain/plan/name-machines.ts';
-import { replicasToName } from '../../../../../domain/plan/repairs.ts';
+import { replicasToName } from '../../../../../domain/plan/beside-blocked.ts';
 import type { PlanFacts } from '../../../../../domain/plan/plan-facts.ts';
 import type { PlannedSurge } from '../../../../../domain/state/plan-parts.ts';
 import type { EtcdMember } from '../../../../../domain/quorum/etcd-member.ts';

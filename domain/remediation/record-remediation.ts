@@ -1,10 +1,27 @@
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { Step, StepOutcome } from '../state/step.ts';
 import { withHealth } from '../state/forget-health.ts';
 import { isUnderWay, type Remediation, type RemediationOutcome } from '../state/remediation.ts';
 import { bump } from '../state/update-state.ts';
 
 /**
- * Number of ended repairs that the cluster state keeps. `get remediations` shows them, and they tell which Machines
+ * Records the result of a Machine's restart. If it has not helped, the operation does not fail: the next action
+ * follows.
+ */
+export function recordRestart(state: ClusterState, { machine }: Pick<Step, 'machine'>, outcome: StepOutcome, now: number): ClusterState {
+  const remediation = (state.remediations ?? []).find((each) => each.machine === machine && each.phase === 'Restarting');
+  if (remediation === undefined) return state;
+  if (outcome.kind === 'cancelled') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
+  const notHelped = outcome.kind === 'blocked' ? outcome.evidence.message : outcome.kind === 'done' ? outcome.notHelped : undefined;
+  if (notHelped === undefined) return recordRecovered(state, remediation, now);
+  const tried = remediation.tried.map((rung) =>
+    rung.endedAt === undefined ? { ...rung, endedAt: now, notHelped: notHelped.slice(0, 1000) } : rung,
+  );
+  return replaceRemediation(state, remediation, { ...remediation, phase: 'Waiting', tried });
+}
+
+/**
+ * Number of ended remediations that the cluster state keeps. `get remediations` shows them, and they tell which Machines
  * fail repeatedly. The journal keeps all.
  */
 const keptEnded = 50;

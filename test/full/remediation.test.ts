@@ -22,7 +22,7 @@ const remediation = z.object({
 });
 type Remediation = z.output<typeof remediation>;
 
-/** Longer than the time after which Slipway repairs a silent Node. */
+/** Longer than the time after which Slipway remediates a silent Node. */
 const cutMs = 600_000;
 
 const tell = (what: string, { since, endedAt, tried }: Remediation): void =>

@@ -21,20 +21,20 @@ import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
  */
 
 /**
- * Operations that allow repairs while they are Blocked. Create, adopt and recover do not, because they concern the
+ * Operations that allow replacements while they are Blocked. Create, adopt and recover do not, because they concern the
  * whole cluster.
  */
-const repairedBeside: readonly OperationVerb[] = ['apply', 'scale', 'replace', 'restart', 'undo'];
+const allowReplacements: readonly OperationVerb[] = ['apply', 'scale', 'replace', 'restart', 'undo'];
 
 /** Error of an operation that no step can help. The affected owner is named only in the message for people. */
 export const noSafeStepError = 'NoSafeStep';
 
 /**
- * Returns the number of replicas that repairs may restore. Undefined: nothing is created or removed for this owner
+ * Returns the number of replicas that replacements may restore. Undefined: nothing is created or removed for this owner
  * until a person decides.
  */
-function repairedReplicas(state: ClusterState, operation: Operation, { role, name }: Owner): number | undefined {
-  if (operation.phase !== 'Blocked' || !repairedBeside.includes(operation.verb)) return undefined;
+function replicasToRestore(state: ClusterState, operation: Operation, { role, name }: Owner): number | undefined {
+  if (operation.phase !== 'Blocked' || !allowReplacements.includes(operation.verb)) return undefined;
   if (!state.infrastructureReady || !isInitialized(state) || state.recovery !== undefined || state.health?.quorumLost !== undefined) {
     return undefined;
   }
@@ -42,11 +42,11 @@ function repairedReplicas(state: ClusterState, operation: Operation, { role, nam
 }
 
 /** True if a user can have the Machine replaced now, without a decision about the Blocked operation. */
-export function isRepairable(state: ClusterState, operation: Operation, machine: Machine): boolean {
-  return repairedReplicas(state, operation, ownerOf(machine)) !== undefined && !isStuck(state, operation, machine);
+export function isReplaceableBeside(state: ClusterState, operation: Operation, machine: Machine): boolean {
+  return replicasToRestore(state, operation, ownerOf(machine)) !== undefined && !isStuck(state, operation, machine);
 }
 
-/** True if a step of the Machine is Blocked and waits for a person. The Machine is then not repaired. */
+/** True if a step of the Machine is Blocked and waits for a person. The Machine is then not replaced. */
 function isStuck(state: ClusterState, operation: Operation, { name }: Machine): boolean {
   return blockedSteps(state, operation).some(({ machine }) => machine === name);
 }
@@ -58,7 +58,7 @@ export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'
   const count = (owner: Owner, replicas: number): number => {
     const operation = operationOfOwner(state, owner);
     if (operation?.phase !== phase) return 0;
-    return phase === 'Running' ? replicas : (repairedReplicas(state, operation, owner) ?? 0);
+    return phase === 'Running' ? replicas : (replicasToRestore(state, operation, owner) ?? 0);
   };
   return {
     ...desired,
@@ -101,7 +101,7 @@ function poolReplicas(state: ClusterState, operation: Operation, name: string): 
 
 /**
  * Returns the specification from before the current operation. Additional replicas belong to the operation and are not
- * a repair.
+ * a replacement.
  */
 function wantedBefore({ previous, desired }: ClusterState): DesiredCluster {
   return previous ?? desired;
@@ -120,14 +120,14 @@ const reason = 'it takes the place of one that is gone, which what is Blocked do
  * Plans the steps that continue while an operation is Blocked: Machines that a user wants replaced are removed, and new
  * ones take their place. Undefined: nothing continues.
  */
-export function planRepairs(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan | undefined {
+export function planBesideBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan | undefined {
   const { controlPlane, machineDeployments } = state.desired;
   if (state.paused !== undefined) return undefined;
-  const isHeld = repairedReplicas(state, operation, { role: 'control-plane', name: controlPlane.name }) === undefined;
-  const members: LanePlan = isHeld ? { start: [], waiting: [] } : repairControlPlane(state, operation, facts);
+  const isHeld = replicasToRestore(state, operation, { role: 'control-plane', name: controlPlane.name }) === undefined;
+  const members: LanePlan = isHeld ? { start: [], waiting: [] } : replaceControlPlanes(state, operation, facts);
   const workers = machineDeployments.flatMap((deployment) => {
-    const replicas = repairedReplicas(state, operation, { role: 'worker', name: deployment.name });
-    return replicas === undefined ? [] : repairPool(state, { operation, deployment, replicas });
+    const replicas = replicasToRestore(state, operation, { role: 'worker', name: deployment.name });
+    return replicas === undefined ? [] : replaceWorkers(state, { operation, deployment, replicas });
   });
   const start = [...members.start, ...workers];
   return start.length === 0 && members.waiting.length === 0 && members.needsFacts !== true
@@ -136,17 +136,17 @@ export function planRepairs(state: ClusterState, operation: Operation, facts: Pl
 }
 
 /**
- * Steps of the control-plane lane that count as repairs. Bootstraps, backups and uploads belong to operations of their
+ * Steps of the control-plane lane that count as replacements. Bootstraps, backups and uploads belong to operations of their
  * own.
  */
-const quorumRepairs: readonly StepKind[] = ['PrepareControlPlane', 'JoinControlPlane', 'RemoveMachine', 'RemoveEtcdMember'];
+const replacementSteps: readonly StepKind[] = ['PrepareControlPlane', 'JoinControlPlane', 'RemoveMachine', 'RemoveEtcdMember'];
 
-/** Repairs the control plane with the checks of its normal lane, which allows one membership change at a time. */
-function repairControlPlane(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan {
+/** Replaces control planes with the checks of its normal lane, which allows one membership change at a time. */
+function replaceControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan {
   const { start, waiting, needsFacts } = planControlPlaneLane(state, operation, facts);
   const unmade = state.machines.filter((machine) => machine.role === 'control-plane' && machine.deletion === undefined && !isMade(machine));
   return {
-    start: [...unmade.map(provision), ...start.filter(({ kind }) => quorumRepairs.includes(kind))],
+    start: [...unmade.map(provision), ...start.filter(({ kind }) => replacementSteps.includes(kind))],
     waiting,
     ...defined({ needsFacts }),
   };
@@ -161,7 +161,7 @@ type Pool = {
   readonly replicas: number;
 };
 
-function repairPool(state: ClusterState, { operation, deployment, replicas }: Pool): readonly PlannedStep[] {
+function replaceWorkers(state: ClusterState, { operation, deployment, replicas }: Pool): readonly PlannedStep[] {
   const own = workersOf(state.machines, deployment.name);
   const leaving = own.filter(
     (machine) => machine.deletion !== undefined && !isStuck(state, operation, machine) && !isBusyJoining(state, machine),

@@ -10,8 +10,8 @@ import { sshTarget } from './ssh/ssh-target.ts';
 const lookMs = 8_000;
 const longestLine = 300;
 
-/** Repairs for an unhealthy Machine. These activities do not check whether the Machine recovers; later observations do. */
-export function createRepairActivities(deps: {
+/** Remediations for an unhealthy Machine. These activities do not check whether the Machine recovers; later observations do. */
+export function createRemediationActivities(deps: {
   readonly provider: Pick<Provider, 'machines'>;
   readonly workload: Pick<WorkloadCluster, 'waitForKubelet'>;
   readonly bootstrapper: Pick<Bootstrapper, 'restartServices' | 'journal'>;

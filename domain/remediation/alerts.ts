@@ -1,0 +1,88 @@
+import type { Signal } from '../../api/remediation.ts';
+import { alertKey, type MachineAlert, type AlertReport } from '../state/alert.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { isSeenNotReady } from '../state/control-plane-health.ts';
+import { ownerOf } from '../state/owner.ts';
+import { rulesOf } from './rules.ts';
+import { bump } from '../state/update-state.ts';
+
+/**
+ * How long an alert may continue after its Machine has recovered, because Prometheus evaluates its rules only at
+ * intervals.
+ */
+const lagMs = 60_000;
+
+/** Alerts about the readiness of a Node, which the watch can check itself. */
+const sayNotReady: readonly Signal[] = ['alert/KubeNodeNotReady', 'alert/KubeNodeUnreachable'];
+
+/**
+ * Returns the alerts that Slipway acts on. An alert that began before its Machine was remediated or returned to service
+ * is ignored, because it may continue for minutes after its cause has ended. This does not apply to alerts whose rule
+ * asks for more than a restart.
+ */
+export function currentAlerts(
+  state: Pick<ClusterState, 'alerts' | 'machines' | 'desired' | 'remediations' | 'health'>,
+): readonly MachineAlert[] {
+  const { alerts = [], machines, desired, remediations = [] } = state;
+  return alerts.filter((alert) => {
+    const { machine: name, signal, since } = alert;
+    const machine = machines.find((each) => each.name === name);
+    if (machine === undefined || machine.phaseSince > since || isUnconfirmed(state, alert)) return false;
+    const { rung = 'ignore' } = rulesOf(desired, ownerOf(machine)).get(signal) ?? {};
+    if (rung === 'ignore') return false;
+    const hasRecovered = remediations.some(
+      (each) => each.machine === name && each.phase === 'Recovered' && (each.endedAt ?? 0) + lagMs >= since,
+    );
+    return !hasRecovered || rung !== 'restart';
+  });
+}
+
+/**
+ * True if an alert says that a Node is not Ready, but the watch does not see that. Slipway does nothing then, because
+ * the alert may be outdated or about another Node.
+ */
+export function isUnconfirmed({ health }: Pick<ClusterState, 'health'>, { machine, signal }: MachineAlert): boolean {
+  if (!sayNotReady.includes(signal)) return false;
+  return !isSeenNotReady(health, machine) && health?.lost.some(({ name }) => name === machine) !== true;
+}
+
+/**
+ * Maximum number of alerts that the cluster state keeps. More alerts at once have a common cause that no remediation of a
+ * Machine solves.
+ */
+const mostAlerts = 250;
+
+/**
+ * Stores an alert report. A resolved alert does not prove that its Machine is healthy, because a cordon resolves it too,
+ * so a drain that has started continues.
+ */
+export function recordAlerts(state: ClusterState, { uid, firing, resolved }: AlertReport, now: number): ClusterState {
+  if (uid !== state.identity.uid || state.phase === 'Deleting') return state;
+  const { alerts: before = [], ...rest } = state;
+  const alerts = new Map(before.map((alert) => [alertKey(alert), alert]));
+  for (const alert of resolved) alerts.delete(alertKey(alert));
+  for (const alert of firing) alerts.set(alertKey(alert), { ...alert, since: Math.min(alert.since, now), heardAt: now });
+  const names = new Set(state.machines.map(({ name }) => name));
+  const next = [...alerts.values()].filter(({ machine }) => names.has(machine)).slice(-mostAlerts);
+  if (JSON.stringify(next) === JSON.stringify(before)) return state;
+  return bump(next.length === 0 ? rest : { ...rest, alerts: next });
+}
+
+/**
+ * How long an alert counts after its newest report. If all alerts of a group are silenced, Alertmanager sends nothing
+ * more, not even their end. It repeats other alerts every 4 hours, and every 12 in kube-prometheus.
+ */
+const validMs = 13 * 3_600_000;
+
+/** Removes alerts that Alertmanager no longer repeats. For alerts that an older version stored, the time begins now. */
+export function expireAlerts(state: ClusterState, now: number): ClusterState {
+  const { identity, alerts } = state;
+  if (alerts === undefined) return state;
+  const firing = alerts.filter(({ heardAt }) => heardAt === undefined);
+  return recordAlerts(state, { uid: identity.uid, firing, resolved: alerts.filter(({ heardAt = now }) => heardAt + validMs <= now) }, now);
+}
+
+/** Returns when the alerts expire (epoch milliseconds). */
+export function alertExpiries({ alerts = [] }: ClusterState, now: number): readonly number[] {
+  return alerts.map(({ heardAt = now }) => heardAt + validMs).filter((at) => at > now);
+}
