@@ -2,7 +2,7 @@ import { CommanderError } from 'commander';
 import { CliError } from './errors.ts';
 import { describeExitCodes, exitCodeOf } from './exit-codes.ts';
 import { explainError } from './explain-error.ts';
-import { joinNames } from './arguments/joined-names.ts';
+import { joinNames } from './arguments/other-names.ts';
 import { buildProgram } from './program.ts';
 import { renderError } from './render/error.ts';
 import { colorsFor, currentVerbosity } from './terminal.ts';

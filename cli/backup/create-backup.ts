@@ -14,7 +14,7 @@ import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { translateFailure } from '../temporal/failures.ts';
-import { requestMetadata } from '../temporal/request-metadata.ts';
+import { requestMetadata } from '../temporal/run-workflow.ts';
 import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { fetchKeys } from './request.ts';

@@ -4,7 +4,7 @@ import { callerWith } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { addFollowFlags } from '../flags.ts';
 import { ownerHelp, parseOwner } from '../arguments/owner-argument.ts';
-import { findOwnerCluster } from '../temporal/owners.ts';
+import { findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 type ScaleFlags = ChangeFlags & { readonly replicas: number };

@@ -1,6 +1,6 @@
 import type { Owner } from '../../domain/state/owner.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
-import { findOwnerCluster } from '../temporal/owners.ts';
+import { findOwnerCluster } from '../temporal/clusters.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 /**

@@ -2,7 +2,7 @@ import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { callerWith } from '../actor.ts';
 import { ConflictError } from '../errors.ts';
 import { sendCommand } from '../change/send-command.ts';
-import { findOwnerCluster } from '../temporal/owners.ts';
+import { findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 

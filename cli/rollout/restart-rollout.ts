@@ -1,7 +1,7 @@
 import type { Owner } from '../../domain/state/owner.ts';
 import { callerWith } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { findOwnerCluster } from '../temporal/owners.ts';
+import { findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<void> {

@@ -8,6 +8,8 @@ import { writeStory } from '../terminal.ts';
 import { translateFailure } from './failures.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
 import { isStuck, stuckCluster, waysOut } from './stuck.ts';
+import { describeOwner, type Owner } from '../../domain/state/owner.ts';
+import { WorkflowNotFoundError } from '@temporalio/client';
 
 /**
  * Fetches the state of a cluster from its workflow.
@@ -136,4 +138,40 @@ export function clusterOfOperation(operationId: string): string {
     what: `"${operationId}" is no operation: they look like demo-create-1`,
     next: ['slipway get operations', `slipway get operations --cluster ${operationId}   (where that is a cluster)`],
   });
+}
+
+/**
+ * Returns the name of the cluster that has an owner.
+ * @throws NotFoundError; UsageError if several clusters have such an owner
+ */
+export async function findOwnerCluster(session: TemporalSession, owner: Owner, cluster: string | undefined): Promise<string> {
+  if (cluster !== undefined) return cluster;
+  const found = (await findClusters(session, (summary) => hasOwner(summary, owner))).map((summary) => summary.cluster.name);
+  const [only, ...others] = found;
+  if (only === undefined) {
+    throw new NotFoundError({ what: `no cluster has a ${describeOwner(owner)}`, next: ['slipway get clusters -o yaml'] });
+  }
+  if (others.length === 0) return only;
+  throw new UsageError({
+    what: `clusters ${found.join(', ')} each have a ${describeOwner(owner)}`,
+    unchanged: 'nothing was changed',
+    next: ['say which with --cluster NAME'],
+  });
+}
+
+function hasOwner({ cluster }: ClusterSummary, { role, name }: Owner): boolean {
+  return role === 'control-plane'
+    ? cluster.controlPlane.name === name
+    : cluster.machineDeployments.some((deployment) => deployment.name === name);
+}
+
+/** Returns whether a cluster of that name is managed. Needs no worker, only Temporal. */
+export async function isManaged(session: TemporalSession, name: string): Promise<boolean> {
+  try {
+    const { status } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(name)).describe());
+    return status.name === 'RUNNING';
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw translateFailure(error, { session });
+  }
 }

@@ -4,12 +4,12 @@ import { isGrpcServiceError } from '@temporalio/client';
 import type { SearchAttributePair } from '@temporalio/common';
 import type * as workflows from '../../workflows/all.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
-import { requestMetadata } from './request-metadata.ts';
 import { translateFailure } from './failures.ts';
 import { noWorker, type Attempt } from './no-answer.ts';
 import { writeTrace } from '../terminal.ts';
 import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
-import { requestsDivision } from '../../workflows/contracts/search-attributes.ts';
+import { requestsDivision, clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
+import { currentActor } from '../actor.ts';
 
 const POLLER_CHECK_MS = 1_000;
 /** Milliseconds after which a worker counts as gone. A poll lasts up to a minute. */
@@ -126,4 +126,20 @@ export async function hasWorker(session: TemporalSession, pid?: number): Promise
     const isMeant = pid === undefined || (identity ?? '').endsWith(`:${pid}`);
     return isMeant && Date.now() - seenAt < POLLER_GONE_MS;
   });
+}
+
+type Metadata = { readonly staticSummary: string; readonly typedSearchAttributes?: SearchAttributePair[] };
+
+/**
+ * Returns the summary and search attributes that the Web UI shows for a workflow: what was requested, for which
+ * cluster, and by whom. The ID of the workflow, such as "cluster/demo/kubeconfig", contains the first two.
+ */
+export function requestMetadata(workflowId: string): Metadata {
+  const [kind, cluster, ...what] = workflowId.split('/');
+  const asked = `asked for by ${currentActor()}`;
+  if (kind !== 'cluster' || cluster === undefined) return { staticSummary: `${workflowId.replaceAll('/', ' ')}, ${asked}` };
+  return {
+    staticSummary: `${cluster}: ${what.length === 0 ? 'Kubernetes cluster' : what.join(' ')}, ${asked}`,
+    typedSearchAttributes: [{ key: clusterNameKey, value: cluster }],
+  };
 }

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { findViews } from '../../cli/get/find-views.ts';
 import { sendCommand } from '../../cli/change/send-command.ts';
-import { findClusters } from '../../cli/temporal/clusters.ts';
-import { findOwnerCluster } from '../../cli/temporal/owners.ts';
+import { findClusters, findOwnerCluster } from '../../cli/temporal/clusters.ts';
 import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';

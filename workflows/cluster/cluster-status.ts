@@ -1,4 +1,4 @@
-import { setCurrentDetails, upsertSearchAttributes, workflowInfo } from '@temporalio/workflow';
+import { setCurrentDetails, upsertSearchAttributes, workflowInfo, upsertMemo } from '@temporalio/workflow';
 import type { SearchAttributePair } from '@temporalio/common';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { planSteps } from '../../domain/plan/plan-steps.ts';
@@ -10,6 +10,8 @@ import {
   clusterPhaseKey,
   kubernetesVersionKey,
 } from '../contracts/search-attributes.ts';
+import { isAtRest, summarizeCluster } from '../../domain/status/summarize-cluster.ts';
+import { clusterSummaryKey, readClusterSummary } from '../contracts/cluster-summary.ts';
 
 /**
  * Updates the search attributes for lists and the Web UI. Writes only changes, because each write adds an event to the
@@ -36,4 +38,33 @@ export function publishStatus(state: ClusterState): void {
 /** Updates the workflow's page in the Web UI. It adds no event to the history, but takes longer than making a plan. */
 export function showDetails(state: ClusterState): void {
   setCurrentDetails(renderClusterDetails({ state, waiting: planSteps(state).waiting, namespace: workflowInfo().namespace }));
+}
+
+/**
+ * Maximum size of the summary in characters of JSON. Temporal returns the memo with each row of a list, and MySQL
+ * allows 64 KiB. Larger clusters are queried instead.
+ */
+const largest = 16 * 1024;
+
+/**
+ * Publishes the cluster's summary in the workflow's memo, where `slipway get` reads it. It is removed before anything
+ * changes and written again when the cluster is at rest. An operation therefore adds two events to the history, however
+ * many steps it has.
+ */
+export class PublishedSummary {
+  /** Version of the state that the published summary describes. */
+  #version: number | undefined;
+
+  withdrawOld({ version }: ClusterState): void {
+    if (version !== this.#version && readClusterSummary(workflowInfo().memo) !== undefined) upsertMemo({ [clusterSummaryKey]: undefined });
+  }
+
+  publish(state: ClusterState): void {
+    if (state.version === this.#version) return;
+    const summary = isAtRest(state) ? summarizeCluster(state) : undefined;
+    const text = JSON.stringify(summary);
+    if (text === undefined || text.length > largest) return this.withdrawOld(state);
+    if (text !== JSON.stringify(readClusterSummary(workflowInfo().memo))) upsertMemo({ [clusterSummaryKey]: summary });
+    this.#version = state.version;
+  }
 }

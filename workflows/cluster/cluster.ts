@@ -10,8 +10,7 @@ import { nextNotice } from '../../domain/notices/decide-notices.ts';
 import type { ClusterWorkflowInput, ClusterWorkflowResult } from '../contracts/contracts.ts';
 import { ClusterInbox } from './cluster-inbox.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';
-import { publishStatus, showDetails } from './cluster-status.ts';
-import { PublishedSummary } from './published-summary.ts';
+import { publishStatus, showDetails, PublishedSummary } from './cluster-status.ts';
 import {
   alertsSignal,
   autoscaleSignal,
@@ -27,8 +26,7 @@ import { CommandHandlers } from './handle-commands.ts';
 import { BackupScheduleKeeper } from './keep-backup-schedule.ts';
 import { Restlessness } from './restlessness.ts';
 import { ShortSteps } from './short-steps.ts';
-import { SkipMessenger } from './skip-messenger.ts';
-import { reconcileSteps } from './start-steps.ts';
+import { SkipMessenger, reconcileSteps } from './start-steps.ts';
 import { reconcile } from './reconcile.ts';
 import { Failures } from './failures.ts';
 

@@ -1,19 +1,21 @@
-import { proxyActivities, workflowInfo } from '@temporalio/workflow';
+import { proxyActivities, workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
 import { deletionPolicy } from '../../domain/plan/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { recordStarted } from '../../domain/progress/record-started.ts';
 import { staysIfReady } from '../../domain/remediation/well-again.ts';
-import { hasPrepared, plannedId, type PlannedStep } from '../../domain/state/plan-parts.ts';
-import type { Step, StepOutcome } from '../../domain/state/step.ts';
+import { hasPrepared, plannedId, type PlannedStep, runningSteps } from '../../domain/state/plan-parts.ts';
+import type { Step, StepOutcome, StepKind } from '../../domain/state/step.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { stepMetadata } from '../details/static-details.ts';
 import { shortWork, type ShortSteps } from './short-steps.ts';
 import { askToStop, askToTell, startWhenFree, type StepHandle } from './start-when-free.ts';
-import { machinesFor } from './step-machines.ts';
+import type { Machine } from '../../domain/state/machine.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { skipSignal } from '../contracts/messages.ts';
 
 const { lookUpSteps } = proxyActivities<ReturnType<typeof createRecordActivities>>({
   ...chore,
@@ -122,4 +124,45 @@ export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step
   await Promise.all(running.map((step) => askToTell(step.id)));
   const found = await lookUpSteps(running.map((step) => ({ stepId: step.id, generation: step.generation })));
   for (const report of found) inbox.signals.report(report);
+}
+
+/** Steps that need all Machines, because they work on every Node. */
+const ofAll: readonly StepKind[] = ['UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RestoreControlPlane'];
+
+/**
+ * Returns the Machines that a step needs: usually its own and the control planes. A list of hundreds of Machines in
+ * each input would be too large.
+ */
+export function machinesFor(
+  machines: readonly Machine[],
+  step: { readonly kind: StepKind; readonly machine?: string },
+): readonly Machine[] {
+  if (ofAll.includes(step.kind)) return machines;
+  return machines.filter((machine) => machine.name === step.machine || machine.role === 'control-plane');
+}
+
+/** Informs running steps about phases that a person wants to skip. Sending it twice does no harm. */
+export class SkipMessenger {
+  readonly #told = new Set<string>();
+
+  async deliver(state: ClusterState): Promise<void> {
+    // Steps inside the cluster workflow are left out: they get this list when they start, and none of them can be
+    // interrupted.
+    const running = new Set(
+      runningSteps(state)
+        .filter(({ runsIn }) => runsIn === undefined)
+        .map(({ id }) => id),
+    );
+    for (const { step, phase } of state.skipped ?? []) {
+      const key = `${step} ${phase}`;
+      if (!running.has(step) || this.#told.has(key)) continue;
+      this.#told.add(key);
+      try {
+        await getExternalWorkflowHandle(step).signal(skipSignal, { phase });
+      } catch (error) {
+        if (isCancellation(error)) throw error;
+        log.info('the step has ended before it could be told', { step, phase });
+      }
+    }
+  }
 }

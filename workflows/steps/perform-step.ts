@@ -1,15 +1,18 @@
-import { isCancellation } from '@temporalio/workflow';
+import { isCancellation, proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { SkippablePhase } from '../../domain/commands/skippable-phase.ts';
-import type { MachineFound, Patience } from '../../domain/progress/outlast-failure.ts';
+import { type MachineFound, type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
 import type { PhaseRecord, StepOutcome, StepReport, StepView } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { outlastFailures } from './outlast-failures.ts';
 import { SkippedPhases } from './skipped-phases.ts';
-import { stepActivities, type StepActivities } from './step-activities.ts';
 import { machineTask } from './step-context.ts';
+import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import type { createRecordActivities } from '../../activities/record-activities.ts';
+import { persistent, quick } from '../contracts/activity-options.ts';
+import { onHost, type ActivityName } from '../contracts/host-activities.ts';
 
 /** Functions that a step's body uses to run its phases and to report to the cluster workflow. */
 export type StepRun = {
@@ -172,4 +175,23 @@ async function conclude(input: StepInput, body: () => ReturnType<StepBody>, prog
     const phase = progress.phases.findLast((candidate) => candidate.failed === true);
     return { kind: 'blocked', evidence: toEvidence(error, { step: input.stepId, ...(phase === undefined ? {} : { phase: phase.name }) }) };
   }
+}
+
+type PlanActivities = ReturnType<typeof createPlanActivities>;
+type RecordActivities = ReturnType<typeof createRecordActivities>;
+
+export type StepActivities = ReturnType<typeof onHost> & { readonly records: RecordActivities; readonly facts: PlanActivities };
+
+/**
+ * Returns the activities for a phase: those of the step's host, grouped by profile, and those of the store. Temporal's
+ * timeline shows them with the summary. If SSH fails, a step checks the Machine before it retries (outlastFailures). A
+ * short step, recognized by its activity ID, leaves retries to the activity.
+ */
+export function stepActivities(host: string, named: ActivityName): StepActivities {
+  const inStore = { taskQueue: controlTaskQueue, ...named };
+  return {
+    ...onHost(host, named, named.activityId === undefined ? sshErrors : []),
+    records: proxyActivities<RecordActivities>({ ...quick, ...inStore }),
+    facts: proxyActivities<PlanActivities>({ ...persistent, ...inStore }),
+  };
 }

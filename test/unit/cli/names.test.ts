@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { joinNames } from '../../../cli/arguments/joined-names.ts';
+import { joinNames } from '../../../cli/arguments/other-names.ts';
 import { machineWithShell } from '../../../cli/machine/machine-reference.ts';
 import { firstLine } from '../../../cli/render/text.ts';
 import { acceptedCluster, machine } from '../domain/support/clusters.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { currentActor } from '../../../cli/actor.ts';
-import { requestMetadata } from '../../../cli/temporal/request-metadata.ts';
+import { requestMetadata } from '../../../cli/temporal/run-workflow.ts';
 
 const asked = `asked for by ${currentActor()}`;
 

@@ -1,8 +1,7 @@
 import { ActivityFailure, ApplicationFailure, RetryState } from '@temporalio/common';
 import { expect, test } from 'vitest';
 import type { StepInput } from '../../../workflows/contracts/contracts.ts';
-import type { StepRun } from '../../../workflows/steps/perform-step.ts';
-import type { StepActivities } from '../../../workflows/steps/step-activities.ts';
+import type { StepRun, StepActivities } from '../../../workflows/steps/perform-step.ts';
 import { bootstrapMachine } from '../../../workflows/steps/bootstrap-machine.ts';
 import { acceptedCluster, machine, allocation } from '../domain/support/clusters.ts';
 
