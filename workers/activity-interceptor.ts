@@ -4,15 +4,38 @@ import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from
 import { CompleteAsyncError } from '@temporalio/activity';
 import { latestProgress } from '../activities/progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
-import { workflowTypes } from '../workflows/contracts/contracts.ts';
+import type { StepReport } from '../domain/state/step.ts';
+import type * as workflows from '../workflows/all.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';
 import { retriedSignal } from '../workflows/contracts/messages.ts';
 
 const heartbeatMs = 2000;
 const maxMessage = 4000;
 const tellMs = 2000;
-/** Workflow types that are no steps. All other types are steps. */
-const notSteps: ReadonlySet<string> = new Set(Object.values(workflowTypes));
+
+type Workflows = typeof workflows;
+
+/** The workflows that are steps. The type asks for exactly those that return a step's report. */
+const steps: { [Type in keyof Workflows as ReturnType<Workflows[Type]> extends Promise<StepReport> ? Type : never]: true } = {
+  configureDetector: true,
+  deleteCluster: true,
+  ensureInfrastructure: true,
+  initControlPlane: true,
+  installAddons: true,
+  joinMachine: true,
+  prepareControlPlane: true,
+  provisionMachine: true,
+  removeEtcdMember: true,
+  removeMachine: true,
+  restartMachine: true,
+  restoreControlPlane: true,
+  stopControlPlane: true,
+  takeBackup: true,
+  uncordonNode: true,
+  updateNodes: true,
+  upgradeAddons: true,
+  uploadConfig: true,
+};
 
 /**
  * Wraps every activity. Sends heartbeats with its progress, so that Temporal notices a killed worker within seconds.
@@ -49,7 +72,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     if (attempt === 1 || workflowExecution === undefined || workflowType === undefined) return;
     // A cluster's workflow only counts attempts of the steps that it runs itself, whose activity IDs begin with its
     // workflow ID.
-    if (notSteps.has(workflowType) && !activityId.startsWith(`${workflowExecution.workflowId}/`)) return;
+    if (!Object.hasOwn(steps, workflowType) && !activityId.startsWith(`${workflowExecution.workflowId}/`)) return;
     try {
       const handle = this.#context.client.workflow.getHandle(workflowExecution.workflowId, workflowExecution.runId);
       await Promise.race([handle.signal(retriedSignal, { attempt, activityId }), sleep(tellMs, undefined, { ref: false })]);
