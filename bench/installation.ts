@@ -9,7 +9,7 @@ import { runningRecord } from '../cli/local/process-record.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';
 import { runCommand, type Timed } from './run-command.ts';
 
-const bin = fileURLToPath(new URL('../cli/bin.mjs', import.meta.url));
+const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
 
 /** An installation of Slipway with a home, a Temporal server and a worker of its own, for one benchmark. */
 export type Installation = {
@@ -22,7 +22,11 @@ export type Installation = {
   readonly remove: () => Promise<void>;
 };
 
-export async function startInstallation(ports: { readonly port: number; readonly uiPort: number }): Promise<Installation> {
+export async function startInstallation(
+  ports: { readonly port: number; readonly uiPort: number },
+  checkout = thisCheckout,
+): Promise<Installation> {
+  const bin = join(checkout, 'cli/bin.mjs');
   const root = await mkdtemp(join(tmpdir(), 'slipway-bench-'));
   const env = { ...process.env, SLIPWAY_HOME: root, NO_COLOR: '1' };
   const slipway = (...args: string[]): Promise<Timed> => runCommand(process.execPath, [bin, ...args], env);

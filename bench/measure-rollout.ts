@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import { releaseBefore } from '../api/kubernetes-releases.mjs';
 import { versions } from '../node-image/versions.mjs';
 import type { Installation } from './installation.ts';
 import { readRollout } from './read-rollout.ts';
@@ -24,19 +25,41 @@ async function restartAll(
   return { controlPlane, workers: await restart(installation, name, `machinedeployment/${name}-md-0`, workers) };
 }
 
+/** Applies a generated manifest of Machines in Docker, and returns the seconds until they match it. */
+async function applyGenerated({ slipway, root }: Installation, name: string, size: Size, version: string): Promise<number> {
+  const manifest = join(root, `${name}.yaml`);
+  const counts = ['--control-plane-machine-count', String(size.controlPlanes), '--worker-machine-count', String(size.workers)];
+  await writeFile(manifest, (await slipway('generate', 'cluster', name, '--kubernetes-version', version, ...counts)).output);
+  return (await slipway('apply', '-f', manifest, '--yes', '--on-failure', 'block')).seconds;
+}
+
 /** Creates a cluster on this Docker engine, replaces its control plane and then its workers, and deletes it. */
 export async function measureRollout(installation: Installation, size: Size): Promise<RolloutRound> {
   const [load = Number.NaN] = loadavg();
-  const { slipway, root } = installation;
   const name = 'bench-rollout';
-  const manifest = join(root, `${name}.yaml`);
-  const counts = ['--control-plane-machine-count', String(size.controlPlanes), '--worker-machine-count', String(size.workers)];
-  await writeFile(manifest, (await slipway('generate', 'cluster', name, '--kubernetes-version', versions.kubernetes, ...counts)).output);
   try {
-    await slipway('apply', '-f', manifest, '--yes', '--on-failure', 'block');
+    await applyGenerated(installation, name, size, versions.kubernetes);
     return { ...(await restartAll(installation, name, size)), load };
   } finally {
-    await slipway('delete', 'cluster', name, '--yes');
+    await installation.slipway('delete', 'cluster', name, '--yes');
+  }
+}
+
+/**
+ * Returns the seconds that the upgrade of a new cluster in Docker takes. It uses only commands, so that the installation
+ * may be of any release.
+ */
+export async function measureUpgrade(
+  installation: Installation,
+  size: Size,
+  { from, to }: { readonly from: string; readonly to: string },
+): Promise<number> {
+  const name = 'bench-upgrade';
+  try {
+    await applyGenerated(installation, name, size, from);
+    return await applyGenerated(installation, name, size, to);
+  } finally {
+    await installation.slipway('delete', 'cluster', name, '--yes');
   }
 }
 
@@ -100,8 +123,7 @@ const asContainers = { vm: 30, etcd: 40, apiServer: 80, node: 40 };
  */
 export async function measureSimulatedUpgrade(installation: Installation, size: Size): Promise<Replaced> {
   const cluster = { name: 'bench-upgrade', size, startup: asContainers };
-  const minorBefore = versions.kubernetes.replace(/^v1\.(\d+)\..*$/, (_version, minor: string) => `v1.${Number(minor) - 1}.0`);
-  await applySimulated(installation, { ...cluster, version: minorBefore });
+  await applySimulated(installation, { ...cluster, version: releaseBefore });
   await applySimulated(installation, { ...cluster, version: versions.kubernetes });
   const replaced = await readRollout(installation.client, cluster.name, size.controlPlanes + size.workers);
   await installation.slipway('delete', 'cluster', cluster.name, '--yes');
