@@ -27,7 +27,7 @@ const slowWorkflowTests = ['test/workflow/full/**', 'test/workflow/fault-matrix/
 
 /**
  * Projects by what surrounds their tests: unit (nothing), integration (disks, sockets and processes of this machine),
- * workflow (Temporal's dev server), e2e (Docker as well).
+ * workflow (Temporal's dev server), e2e and conformance (Docker as well).
  */
 // oxlint-disable-next-line import/no-default-export -- Vitest reads its configuration from the default export
 export default defineConfig({
@@ -66,6 +66,7 @@ export default defineConfig({
           expect: { poll: { timeout: 10 * MINUTE } },
         },
       },
+      { test: { name: 'conformance', include: ['test/conformance/*.test.ts'], testTimeout: 120 * MINUTE, hookTimeout: 10 * MINUTE } },
     ],
   },
 });

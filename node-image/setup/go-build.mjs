@@ -20,13 +20,13 @@ const cores = availableParallelism();
 const oneCoreEach = cores <= 4;
 
 /** Omits debugging data, which the linker drops anyway. This saves a fifth of the compiler's time and cache. */
-const compileFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', ...(oneCoreEach ? [`-p=${cores}`] : [])];
+export const compileFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', ...(oneCoreEach ? [`-p=${cores}`] : [])];
 
 /**
  * The compiler spends a third of its time on garbage collection. With four times the memory it is 30 % faster; more
  * memory does not help. The limit applies to each of about four parallel processes.
  */
-const forCompiler = { GOGC: '400', GOMEMLIMIT: `${Math.floor(totalmem() / 8)}`, ...(oneCoreEach ? { GOMAXPROCS: '1' } : {}) };
+export const forCompiler = { GOGC: '400', GOMEMLIMIT: `${Math.floor(totalmem() / 8)}`, ...(oneCoreEach ? { GOMAXPROCS: '1' } : {}) };
 
 /**
  * Go sends as many parallel requests to the registry as it has processors. Most of their time is waiting, so it gets
@@ -167,7 +167,7 @@ function atItsVersion(path, { modules }) {
  * @param {string} platform
  * @returns {NodeJS.ProcessEnv}
  */
-function goEnvironment(platform) {
+export function goEnvironment(platform) {
   const [os = '', arch = ''] = platform.split('-');
   // Overrides flags and workspaces of the user or the checkout, so that they do not affect the build.
   return { GOOS: os, GOARCH: arch, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off' };

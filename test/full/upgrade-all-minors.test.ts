@@ -40,10 +40,7 @@ function readLogs(kubectl: Kubectl): { readonly stop: () => Promise<ReadonlyMap<
         seen.set(version, counted);
         try {
           await kubectl('logs', 'deployment/web', '--tail=1');
-          await kubectl('exec', 'deployment/web', '--', '/probe', '--help').catch((error: unknown) => {
-            // Only a refusal of the API server's access to the kubelet is a failure, not the program's own result.
-            if (/Forbidden|forbidden/.test(String(error))) throw error;
-          });
+          await kubectl('exec', 'deployment/web', '--', '/probe', 'resolve', 'localhost');
           counted.ok += 1;
         } catch (error) {
           if (/Forbidden|forbidden/.test(String(error))) counted.refused.push(String(error).slice(0, 300));

@@ -1,0 +1,56 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makeDebianImage } from '../../node-image/setup/debian-image.mjs';
+import { docker, imageContent } from '../../node-image/setup/docker-cli.mjs';
+import { runCommand } from '../../node-image/setup/run-command.mjs';
+import { cacheDir } from '../../node-image/tool-paths.mjs';
+import { versions } from '../../node-image/versions.mjs';
+import { readInside } from '../e2e/harness/docker.ts';
+import { describeOwner, ownerLabel } from '../e2e/harness/owner.ts';
+
+const debian = `slipway/conformance-base:${versions.debian}`;
+const packages = ['busybox-static', 'curl', 'dnsutils', 'docker-registry', 'iproute2', 'netcat-openbsd', 'nginx-light', 'socat'];
+const log = join(cacheDir(), 'logs', 'conformance-images.log');
+const config = '{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: ":5000"}}';
+
+/**
+ * Runs `use` while the Machines pull all images from a registry in their Docker network, which has the stand-ins of the
+ * Dockerfile. Loading the images beforehand is not enough, because some tests have `imagePullPolicy: Always`.
+ */
+export async function withRegistry(
+  { suite, network, machines }: { readonly suite: string; readonly network: string; readonly machines: readonly string[] },
+  use: () => Promise<void>,
+): Promise<void> {
+  const content = packages.join(',');
+  if ((await imageContent(debian)) !== content)
+    await makeDebianImage({ reference: debian, content, packages, log, detail: () => undefined });
+  const name = `${network}-registry`;
+  const options = [`--name=${name}`, `--network=${network}`, '--publish=127.0.0.1::5000', `--label=${ownerLabel}=${describeOwner()}`];
+  await docker(['run', '--detach', ...options, debian, 'sh', '-c', `echo '${config}' >/config && exec docker-registry serve /config`]);
+  try {
+    await pushStandIns(suite, (await docker(['port', name, '5000'])).trim());
+    const folder = '/etc/containerd/certs.d/_default';
+    for (const machine of machines)
+      await readInside(machine, `mkdir -p ${folder} && echo 'server = "http://${name}:5000"' >${folder}/hosts.toml`);
+    await use();
+  } finally {
+    await docker(['rm', '--force', '--volumes', name]);
+  }
+}
+
+/** Builds and pushes each image of the suite that has a stage in the Dockerfile. The others belong to other tests. */
+async function pushStandIns(suite: string, registry: string): Promise<void> {
+  const dockerfile = await readFile(new URL('Dockerfile', import.meta.url), 'utf8');
+  await writeFile(join(suite, 'Dockerfile'), dockerfile);
+  await writeFile(join(suite, '.dockerignore'), 'e2e.test\n');
+  const images = await runCommand(join(suite, 'e2e.test'), ['--list-images']);
+  for (const [, path = '', stage = ''] of images.matchAll(/^[^/\s]+\/((?:\S+\/)?([^/\s]+):\S+)$/gm)) {
+    if (!dockerfile.includes(` AS ${stage}\n`)) continue;
+    const [kept, pushed] = [`slipway/conformance:${stage}`, `${registry}/${path}`];
+    // The label makes two tags of one stage different images, as tests of updates expect.
+    const names = [`--tag=${kept}`, `--tag=${pushed}`, `--label=stands-for=${path}`];
+    await docker(['build', '--network=none', `--build-arg=DEBIAN=${debian}`, `--target=${stage}`, ...names, suite], { log });
+    await docker(['push', pushed], { log });
+    await docker(['image', 'rm', pushed], { log });
+  }
+}
