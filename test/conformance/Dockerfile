@@ -7,7 +7,7 @@ COPY bin/coredns /
 
 FROM glibc-dns-testing AS agnhost
 COPY bin/agnhost images/agnhost/porter/localhost.* /
-# The suite's scripts are written for Alpine, whose shell and small programs are BusyBox.
+# The suite's scripts are written for Alpine: they call programs of BusyBox, and need more of a shell than dash has.
 RUN mkdir /uploads /opt/busybox && busybox --install -s /opt/busybox && ln -sf bash /bin/sh && ln -s agnhost /agnhost-2
 RUN groupadd --gid 50000 group-defined-in-image && useradd --uid 1000 --groups 50000 user-defined-in-image
 ENV PATH=/usr/sbin:/usr/bin:/opt/busybox
@@ -27,10 +27,15 @@ CMD ["test-webserver"]
 FROM $DEBIAN AS nginx
 CMD ["nginx", "-g", "daemon off;"]
 
+FROM $DEBIAN AS busybox-files
+WORKDIR /out
+RUN cp --parents /bin/busybox /bin/bash /etc/passwd /etc/group $(ldd /bin/bash | grep -o '/[^ ]*') .
+# The shell of Debian's BusyBox drops variables with names such as "data-1", so `sh -c env` goes past it.
+RUN printf '%s\n' '#!/bin/bash' '[[ $* == "-c env" ]] && exec env' 'exec -a /bin/sh /bin/busybox "$@"' >bin/sh && chmod +x bin/sh
+RUN chroot . /bin/busybox --install -s /bin && mkdir root home var usr && mkdir -m 1777 tmp
+
 FROM scratch AS busybox
-COPY --from=nginx /usr/bin/busybox /bin/
-COPY --from=nginx /etc/passwd /etc/group /etc/
-RUN ["/bin/busybox", "sh", "-c", "/bin/busybox --install -s /bin && mkdir -p /root /home /var /usr && mkdir -m 1777 /tmp"]
+COPY --from=busybox-files /out /
 CMD ["sh"]
 
 FROM busybox AS nonewprivs

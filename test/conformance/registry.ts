@@ -13,6 +13,15 @@ const packages = ['busybox-static', 'curl', 'dnsutils', 'docker-registry', 'ipro
 const log = join(cacheDir(), 'logs', 'conformance-images.log');
 const config = '{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: ":5000"}}';
 
+/** Returns a script that makes containerd pull every image from this registry. */
+const pullFrom = (registry: string): string => `set -e
+cd /etc/containerd
+mkdir -p certs.d/_default
+echo 'server = "http://${registry}:5000"' >certs.d/_default/hosts.toml
+echo '[plugins."io.containerd.grpc.v1.cri".registry]
+config_path = "/etc/containerd/certs.d"' >>config.toml
+systemctl restart containerd`;
+
 /**
  * Runs `use` while the Machines pull all images from a registry in their Docker network, which has the stand-ins of the
  * Dockerfile. Loading the images beforehand is not enough, because some tests have `imagePullPolicy: Always`.
@@ -29,9 +38,7 @@ export async function withRegistry(
   await docker(['run', '--detach', ...options, debian, 'sh', '-c', `echo '${config}' >/config && exec docker-registry serve /config`]);
   try {
     await pushStandIns(suite, (await docker(['port', name, '5000'])).trim());
-    const folder = '/etc/containerd/certs.d/_default';
-    for (const machine of machines)
-      await readInside(machine, `mkdir -p ${folder} && echo 'server = "http://${name}:5000"' >${folder}/hosts.toml`);
+    for (const machine of machines) await readInside(machine, pullFrom(name));
     await use();
   } finally {
     await docker(['rm', '--force', '--volumes', name]);
