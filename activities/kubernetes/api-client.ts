@@ -31,7 +31,7 @@ export type ApiClients = {
 };
 
 /** Creates API clients for clusters. Their short-lived administrator certificates exist in memory only. */
-export function createApiClients(deps: { readonly credentials: ClusterCredentials; readonly now: () => number }) {
+export function createApiClients(deps: { readonly credentials: Pick<ClusterCredentials, 'adminKubeconfig'>; readonly now: () => number }) {
   const cache = new Map<string, { readonly clients: ApiClients; readonly since: number }>();
   return async (access: ApiAccess): Promise<ApiClients> => {
     const key = `${access.clusterUid} ${access.server}`;

@@ -5,7 +5,7 @@ import { breakfixTaint } from '../../domain/node/breakfix-taint.ts';
 import { decideCordon, decideUncordon } from '../../domain/node/cordon.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
-import type { createApiClients } from './api-client.ts';
+import type { ApiClients, createApiClients } from './api-client.ts';
 import { readEvictionRefusal } from './eviction-answer.ts';
 import { listAll } from './list-all.ts';
 
@@ -113,10 +113,30 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
     },
 
     async deleteNode(access, node, signal) {
-      const { core } = await clientsOf(access);
-      await found(() => core(signal).deleteNode({ name: node }));
+      const clients = await clientsOf(access);
+      await found(() => clients.core(signal).deleteNode({ name: node }));
+      await Promise.all(leaderLeases.map((lease) => found(() => releaseLease(clients, { lease, node, signal }))));
     },
   };
+}
+
+const leaderLeases = ['kube-controller-manager', 'kube-scheduler'] as const;
+
+/**
+ * Releases a leader's Lease if a process on the deleted Node holds it. Otherwise the cluster would have no controllers
+ * or no scheduler for 15 s, until the Lease expires.
+ */
+async function releaseLease(
+  { coordination, objects }: ApiClients,
+  { lease, node, signal }: { readonly lease: string; readonly node: string; readonly signal: AbortSignal },
+): Promise<void> {
+  const named = { name: lease, namespace: 'kube-system' };
+  const { metadata, spec } = await coordination(signal).readNamespacedLease(named);
+  if (spec?.holderIdentity?.startsWith(`${node}_`) !== true) return;
+  // With resourceVersion the API server refuses the patch if another process has taken the Lease meanwhile.
+  const unchanged = { ...named, ...defined({ resourceVersion: metadata?.resourceVersion }) };
+  const patch = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: unchanged, spec: { holderIdentity: '' } };
+  await objects(signal).send(patch, 'merge');
 }
 
 type NodeRequest = { readonly access: ApiAccess; readonly node: string; readonly signal: AbortSignal };

@@ -27,5 +27,6 @@ export interface NodeMaintenance {
    */
   taintOutOfService(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
   listAttachedVolumes(access: ApiAccess, node: string, signal: AbortSignal): Promise<readonly AttachedVolume[]>;
+  /** Deletes the Node of a Machine that no longer runs, and releases the Leases that it held as a leader. */
   deleteNode(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
 }
