@@ -134,7 +134,7 @@ export function createInfrastructureActivities(deps: {
       const { cluster, allocation, from, to } = request;
       const signal = cancellationSignal();
       const carried = new Set<string>();
-      for (const target of to) {
+      const carryTo = async (target: Machine): Promise<void> => {
         for (const source of oneOfEachVersion(from)) {
           reportProgress({ phase: 'add-on images', waitingFor: `${source.name} to ${target.name}` });
           const images = await provider.images.carry(
@@ -143,7 +143,8 @@ export function createInfrastructureActivities(deps: {
           );
           for (const image of images) carried.add(image);
         }
-      }
+      };
+      for (let at = 0; at < to.length; at += copiesAtOnce) await untilAllEnded(to.slice(at, at + copiesAtOnce).map(carryTo));
       return { carried: [...carried] };
     },
     waitForSsh: (task: MachineTask): Promise<void> => waitForSsh(task, firstStartMs),
@@ -156,6 +157,9 @@ export function createInfrastructureActivities(deps: {
     },
   };
 }
+
+/** Number of Machines that get images at once. Each needs an SSH session on the source, and sshd allows ten. */
+const copiesAtOnce = 4;
 
 /** Images of the add-ons that kubeadm deploys. Their Pods can run on every Machine. */
 const addonRepositories = ['kube-proxy', 'coredns'] as const;

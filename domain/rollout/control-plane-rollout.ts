@@ -1,6 +1,6 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
+import { hasJoined, isStaying, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, runningSteps, type LanePlan, type PlannedStep, type PlannedSurge, type Wait } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
@@ -75,6 +75,19 @@ export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined 
   const isWhole = controlPlanes(state).every((machine) => hasJoined(machine) && isStaying(machine));
   if (addons === wanted.addons || config !== wanted.config || !isWhole) return undefined;
   return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine is of the new version'] };
+}
+
+/**
+ * Returns the names of the control planes from which a new Machine needs images of kube-proxy and CoreDNS: those of
+ * another version, or all while the add-ons still have the version before.
+ */
+export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
+  const own = state.machines.find(({ name }) => name === machine);
+  if (own === undefined || hasJoined(own)) return [];
+  const areOutdated = planUpgradeAddons(state) !== undefined;
+  return joinedControlPlanes(state.machines)
+    .filter(({ version }) => areOutdated || version !== own.version)
+    .map(({ name }) => name);
 }
 
 const joins: readonly StepKind[] = ['InitControlPlane', 'JoinControlPlane', 'JoinWorker'];

@@ -31,6 +31,9 @@ test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no ackno
       'kubeadm add-ons',
       'add-ons rolled out',
     ]);
+    // The first new worker may join while kube-proxy still has the old version.
+    const firstWorker = state.steps.find(({ kind, machine }) => kind === 'ProvisionMachine' && machine?.includes('-md-') === true);
+    expect(firstWorker?.phases.map(({ name }) => name)).toContain('add-on images');
     expect(await world.client.call('listAddonRollouts', { cluster: created.identity.uid }, anyAnswer())).toEqual([
       { name: 'kube-proxy', wanted: 5, updated: 5, available: 5, old: 0 },
       { name: 'coredns', wanted: 2, updated: 2, available: 2, old: 0 },

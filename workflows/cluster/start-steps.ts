@@ -3,6 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
 import { deletionPolicy } from '../../domain/plan/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
+import { addonImageSources } from '../../domain/rollout/control-plane-rollout.ts';
 import { recordStarted } from '../../domain/progress/record-started.ts';
 import { staysIfReady } from '../../domain/remediation/well-again.ts';
 import { hasPrepared, plannedId, type PlannedStep, runningSteps } from '../../domain/state/plan-parts.ts';
@@ -45,6 +46,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
   if (step === undefined) return;
   const skipped = (state.skipped ?? []).filter((skip) => skip.step === id).map(({ phase }) => phase);
   const leaving = planned.kind === 'RemoveMachine' ? state.machines.find(({ name }) => name === planned.machine) : undefined;
+  const imagesFrom = addonImageSources(state, planned.machine);
   const input: StepInput = {
     stepId: id,
     generation: step.generation,
@@ -58,6 +60,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
     ...defined({ recovery: state.recovery }),
     ...(stopped.includes(id) ? { again: true } : {}),
+    ...(imagesFrom.length === 0 ? {} : { imagesFrom }),
     ...(skipped.length === 0 ? {} : { skipped }),
   };
   const { kind } = planned;

@@ -81,6 +81,8 @@ export type StepInput = {
   readonly expectedMembers?: readonly string[];
   /** Set for JoinControlPlane if PrepareControlPlane has already done the part that changes no membership. */
   readonly prepared?: true;
+  /** Names of the Machines from which the step's Machine gets images of add-ons when it is created. */
+  readonly imagesFrom?: readonly string[];
   /** Set while a control plane is being restored from a backup. */
   readonly recovery?: Recovery;
   /** True if an earlier run of the step was blocked or cancelled. */

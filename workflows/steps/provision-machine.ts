@@ -1,5 +1,4 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
-import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import type { StepRun } from './perform-step.ts';
@@ -40,7 +39,7 @@ export async function provision(input: StepInput, { phase, skippable, isOneActiv
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));
   // Add-ons of another version run on the new Node until they are upgraded, so their images are copied to it.
-  const others = joinedControlPlanes(input.machines).filter((other) => other.version !== task.machine.version);
+  const others = input.machines.filter(({ name }) => input.imagesFrom?.includes(name) === true);
   if (others.length > 0) {
     await skippable('add-on images', ({ remote }) => remote.carryAddonImages({ ...clusterScope(input), from: others, to: [task.machine] }));
   }
