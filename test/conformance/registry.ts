@@ -31,8 +31,9 @@ export async function withRegistry(
   use: () => Promise<void>,
 ): Promise<void> {
   const content = packages.join(',');
-  if ((await imageContent(debian)) !== content)
+  if ((await imageContent(debian)) !== content) {
     await makeDebianImage({ reference: debian, content, packages, log, detail: () => undefined });
+  }
   const name = `${network}-registry`;
   const options = [`--name=${name}`, `--network=${network}`, '--publish=127.0.0.1::5000', `--label=${ownerLabel}=${describeOwner()}`];
   await docker(['run', '--detach', ...options, debian, 'sh', '-c', `echo '${config}' >/config && exec docker-registry serve /config`]);
