@@ -4,6 +4,7 @@ import { cleanScript } from '../../domain/hosts/clean-script.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import {
   installPackagesScript,
+  installRevision,
   installScript,
   lookForSoftwareScript,
   readyScript,
@@ -78,7 +79,7 @@ export function createHostMachines(deps: {
     },
     async install({ cluster, machine, version, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
-      const id = await software.identify(version);
+      const id = `${await software.identify(version)}-${installRevision}`;
       const { stdout } = await runOn(host, 'looking for software', lookForSoftwareScript, { signal, timeoutMs: changeTimeoutMs });
       const missing = [...new Set(stdout.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
       if (missing.length > 0) {
@@ -101,7 +102,7 @@ export function createHostMachines(deps: {
         }
         await runOn(host, what, installScript(), { signal, timeoutMs: installTimeoutMs });
       }
-      await runOn(host, 'getting it ready', readyScript, { signal, timeoutMs: changeTimeoutMs });
+      await runOn(host, 'getting it ready', readyScript, { signal, timeoutMs: installTimeoutMs });
     },
     async restart({ cluster, machine, since }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);

@@ -1,8 +1,13 @@
+import { restoreContainerd, restoreImagesTimer } from './containerd-scripts.ts';
 import { dismissClusterScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
 
 /** Names of processes. The kernel stores only 15 characters. */
-const processes = ['kubelet', 'containerd-shim', 'etcd', 'kube-apiserver'].join('|');
+const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
+/** Matches the command lines of Pods' shims. The owner's containers are in other namespaces of containerd. */
+const shims = '^[^ ]*/containerd-shim[^ ]* -namespace k8s.io ';
+/** Stopped one by one, because systemctl stops none if one of them does not exist. */
+const units = ['kubelet', 'node-problem-detector', 'slipway-pod-network.path', 'slipway-pod-network.service', 'slipway-boot-commands', restoreImagesTimer];
 const links = ['cni0', 'flannel.1', 'kube-ipvs0', 'kube-bridge', 'vxlan.calico', 'cilium_host', 'cilium_vxlan', 'weave', 'antrea-gw0'];
 /**
  * Matches the iptables chains of kube-proxy and network add-ons. Only these are removed. The host's own firewall stays,
@@ -26,8 +31,12 @@ mkdir -p ${hostFolder}
 # A clean whose connection was lost may still be at work.
 exec 9>${hostFolder}/clean.lock
 flock -w 240 9 || { echo "another clean has not ended"; exit 3; }
-systemctl disable --now kubelet node-problem-detector slipway-pod-network.path slipway-pod-network.service slipway-boot-commands >/dev/null 2>&1
+# Comes first, because slipway-pod-network deletes this file when it stops.
+network=$(sed -n 's/^FLANNEL_NETWORK=//p' /run/flannel/subnet.env 2>/dev/null)
+[ -z "$network" ] || ip route del unreachable "$network" 2>/dev/null
+for unit in ${units.join(' ')}; do systemctl disable --no-reload "$unit"; systemctl stop "$unit"; done >/dev/null 2>&1
 rm -f /etc/systemd/system/slipway-boot-commands.service
+systemctl daemon-reload
 if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || [ -d /etc/kubernetes/manifests ]; then
   # etcd's member list has one writer, and that is the cluster's workflow.
   timeout 90 kubeadm reset --force --skip-phases=remove-etcd-member 2>&1 | tail -n 3
@@ -36,9 +45,12 @@ ${endContainers}
 ${unmount}
 ${nameOwnersNetworks()}
 ${forgetNetwork}
-rm -rf ${folders.join(' ')}
+rm -rf --one-file-system ${folders.join(' ')} 2>/dev/null
+# Only Slipway writes the list of conditions.
+[ ! -e /etc/node-problem-detector/conditions ] || rm -rf /etc/node-problem-detector
 ${removeLeases()}
 ${removeNetworks()}
+${restoreContainerd}
 ${dismissClusterScript(user)}
 find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} -exec rm -rf {} +
 find ${hostFolder} -mindepth 1 ! -path ${softwarePath} ! -name clean.lock -exec rm -rf {} +
@@ -51,7 +63,7 @@ const endContainers = `if systemctl is-active --quiet containerd; then
   for task in $(ctr --namespace k8s.io tasks list --quiet 2>/dev/null); do ctr --namespace k8s.io tasks delete --force "$task" >/dev/null 2>&1; done
   for container in $(ctr --namespace k8s.io containers list --quiet 2>/dev/null); do ctr --namespace k8s.io containers delete "$container" >/dev/null 2>&1; done
 fi
-pkill -KILL -f '^/usr/bin/containerd-shim[^ ]* -namespace k8s.io ' 2>/dev/null`;
+pkill -KILL -f '${shims}' 2>/dev/null`;
 
 /** Keeps network namespaces with processes. Those of Pods have none any more, so they belong to the owner's containers. */
 const unmount = `awk '$2 ~ "^/var/lib/kubelet/" { print $2 }' /proc/mounts | sort -r | while read -r point; do umount -l "$point"; done
@@ -63,9 +75,7 @@ done`;
  * Removes the network of Pods. Deletes the rules that refer to its iptables chains first, then the chains. Other rules
  * are not changed.
  */
-const forgetNetwork = `network=$(sed -n 's/^FLANNEL_NETWORK=//p' /run/flannel/subnet.env 2>/dev/null)
-[ -z "$network" ] || ip route del unreachable "$network" 2>/dev/null
-for link in ${links.join(' ')}; do ip link delete "$link" 2>/dev/null; done
+const forgetNetwork = `for link in ${links.join(' ')}; do ip link delete "$link" 2>/dev/null; done
 for command in iptables ip6tables; do
   for table in filter nat mangle raw; do
     rules=$($command -w -t $table -S 2>/dev/null) || continue
@@ -90,10 +100,11 @@ nft delete table ip6 kube-proxy 2>/dev/null`;
 
 const verify = `left=0
 say_left() { echo "left: $1"; left=1; }
-found=$(pgrep -x -l '${processes}' 2>/dev/null | sort -u -k 2 | head -n 5 | tr '\\n' ' ')
+found=$({ pgrep -x -l '${processes}'; pgrep -f -l '${shims}'; } 2>/dev/null | sort -u -k 2 | head -n 5 | tr '\\n' ' ')
 [ -z "$found" ] || say_left "processes $found"
 ! grep -q ' /var/lib/kubelet/' /proc/mounts || say_left "mounts below /var/lib/kubelet"
-for folder in ${folders.join(' ')}; do [ ! -e "$folder" ] || say_left "$folder"; done
+# A folder that is the mount point of a disk stays, empty.
+for folder in ${folders.join(' ')}; do [ -z "$(ls -A "$folder" 2>/dev/null)" ] || say_left "$folder"; done
 ${forEachNetwork('say_left "$file"')}
 for link in ${links.join(' ')}; do [ ! -e "/sys/class/net/$link" ] || say_left "the link $link"; done
 ! iptables -w -S 2>/dev/null | grep -qE '^-N KUBE-' || say_left "kube-proxy's iptables chains"

@@ -1,4 +1,5 @@
 import type { PackageRepository } from '../../api/host-pool.ts';
+import { configTemplate, configureContainerd, importImages, restoreImages, restoreImagesTimer } from './containerd-scripts.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 import { renderPackageSource } from './package-source.ts';
 import { setNetworksAside } from './pod-networks.ts';
@@ -35,6 +36,9 @@ const packages: Readonly<Record<string, string>> = {
   '/usr/lib/cni/host-local': 'containernetworking-plugins',
 };
 
+/** Part of the ID of installed software. Raise it if hosts that have the software must run the installation again. */
+export const installRevision = 2;
+
 /** Prints which software was installed last, and which packages of the distribution are missing. */
 export const lookForSoftwareScript = `echo "software=$(cat ${softwarePath} 2>/dev/null)"
 echo "unpacked=$(cat ${hostFolder}/unpacked 2>/dev/null)"
@@ -49,8 +53,8 @@ dpkg-query --show --showformat='\${db:Status-Status} \${Package}\\n' ${Object.va
 export function installPackagesScript(missing: readonly string[], repository?: PackageRepository): string {
   const { prepare, options } = repository === undefined ? { prepare: '', options: '' } : renderPackageSource(repository);
   // The options keep the owner's configuration files and packages, and make apt report the errors of dpkg, which it
-  // hides on a terminal.
-  const install = `DEBIAN_FRONTEND=noninteractive apt-get${options} -o Dpkg::Use-Pty=0 install --yes --no-remove --no-install-recommends`;
+  // hides on a terminal. apt waits for unattended-upgrades, and needrestart leaves the owner's services running.
+  const install = `DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get${options} -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=120 install --yes --no-remove --no-install-recommends`;
   // If the installation fails, package lists may be old or missing, or an earlier installation was interrupted. This
   // finishes it, updates the lists and tries again.
   return `set -eu
@@ -67,12 +71,8 @@ export function unpackScript({ id }: { readonly id: string }): string {
   return `set -eu
 rm -f ${softwarePath} ${unpackedPath}
 install -d -m 0700 ${hostFolder}
-if [ -e /etc/containerd/config.toml ] && [ ! -e ${ownersConfig} ] && [ ! -e ${hostFolder}/installed ]; then
-  cp -p /etc/containerd/config.toml ${ownersConfig}
-fi
-touch ${hostFolder}/installed
 systemctl stop kubelet >/dev/null 2>&1 || true
-tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first
+tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --transform='s|^etc/containerd/config.toml$|${configTemplate.slice(1)}|'
 printf '%s' '${id}' >${unpackedPath}
 `;
 }
@@ -84,15 +84,13 @@ printf '%s' '${id}' >${unpackedPath}
 export function installScript(): string {
   return `set -eu
 mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests
-for plugin in /usr/lib/cni/*; do ln -sfn "$plugin" /opt/cni/bin/; done
-${chooseCgroupDriver}
+for plugin in /usr/lib/cni/*; do [ -e "/opt/cni/bin/\${plugin##*/}" ] || ln -sfn "$plugin" /opt/cni/bin/; done
 printf 'overlay\\nbr_netfilter\\n' >/etc/modules-load.d/slipway.conf
 modprobe -a overlay br_netfilter 2>/dev/null || true
 sysctl --quiet --load /etc/sysctl.d/90-slipway.conf
+${configureContainerd}
+${importImages(`${hostFolder}/images.tar`)}
 systemctl daemon-reload
-systemctl restart containerd
-# Each is unpacked when a Pod first needs it.
-ctr --namespace k8s.io images import --no-unpack ${hostFolder}/images.tar >/dev/null
 mv ${unpackedPath} ${softwarePath}
 rm -f ${hostFolder}/images.tar
 `;
@@ -101,19 +99,10 @@ rm -f ${hostFolder}/images.tar
 /** Prepares a host for each new Machine: starts the services that cleaning has stopped. */
 export const readyScript = `set -eu
 ${setNetworksAside()}
-systemctl enable --quiet containerd kubelet slipway-pod-network.path
-systemctl start containerd slipway-pod-network.path
+${configureContainerd}
+${restoreImages}
+systemctl enable --quiet containerd kubelet slipway-pod-network.path ${restoreImagesTimer}
+systemctl start slipway-pod-network.path ${restoreImagesTimer}
 `;
 
-const ownersConfig = '/etc/containerd/config.toml.before-slipway';
 const unpackedPath = `${hostFolder}/unpacked`;
-
-/**
- * Configures the cgroup driver of both containerd and the kubelet, because containerd before 2.0 cannot tell it to the
- * kubelet.
- */
-const chooseCgroupDriver = `driver=cgroupfs systemd=false
-if [ "$(stat -f -c %T /sys/fs/cgroup)" = cgroup2fs ]; then driver=systemd systemd=true; fi
-sed -i "s/SystemdCgroup = .*/SystemdCgroup = $systemd/" /etc/containerd/config.toml
-mkdir -p /etc/systemd/system/kubelet.service.d
-printf '[Service]\\nEnvironment="KUBELET_HOST_ARGS=--cgroup-driver=%s"\\n' "$driver" >/etc/systemd/system/kubelet.service.d/20-host.conf`;

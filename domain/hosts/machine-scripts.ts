@@ -7,9 +7,15 @@ const keyPath = `${hostFolder}/authorized-key`;
 /** File with the ID of the installed software. */
 export const softwarePath = `${hostFolder}/software`;
 
+/** Files that keep unattended-upgrades and needrestart from restarting the container runtime on many Nodes at once. */
+const updateGuards: Readonly<Record<string, string>> = {
+  '/etc/apt/apt.conf.d/90slipway': 'Unattended-Upgrade::Package-Blacklist { "containerd"; "runc$"; };',
+  '/etc/needrestart/conf.d/slipway.conf': '$nrconf{override_rc}{qr(^(containerd|kubelet|slipway-))} = 0;',
+};
+
 /**
- * Allows SSH logins with the cluster's own key while the host is its Machine. The owner's key is used only for the
- * inventory.
+ * Allows SSH logins with the cluster's own key while the host is its Machine, and keeps automatic updates off its
+ * container runtime. The owner's key is used only for the inventory.
  */
 export function admitClusterScript({ user, authorizedKey }: { readonly user: string; readonly authorizedKey: string }): string {
   return `set -eu
@@ -20,12 +26,15 @@ install -d -m 0700 -o ${quote(user)} "$home/.ssh"
 printf '%s\\n' ${quote(authorizedKey)} >${keyPath}
 # A last line may have no end.
 grep -qxF ${quote(authorizedKey)} "$keys" || { [ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"; cat ${keyPath} >>"$keys"; }
+mkdir -p /etc/needrestart/conf.d
+${Object.entries(updateGuards).map(([path, line]) => `printf '%s\\n' ${quote(line)} >${path}; chmod 0644 ${path}`).join('\n')}
 `;
 }
 
-/** Removes the cluster's key from authorized_keys. */
+/** Removes the cluster's key from authorized_keys, and allows automatic updates again. */
 export function dismissClusterScript(user: string): string {
-  return `if [ -s ${keyPath} ]; then
+  return `rm -f ${Object.keys(updateGuards).join(' ')}
+if [ -s ${keyPath} ]; then
 ${withKeysFile(user)}
 if [ -e "$keys" ]; then
   grep -vxFf ${keyPath} "$keys" >"$keys.slipway" || [ $? -eq 1 ]

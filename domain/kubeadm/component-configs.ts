@@ -1,11 +1,19 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { providerOf } from '../../api/provider-name.ts';
 
 /**
- * Settings for a kubelet in a container: no negative OOM scores, no disk limits (the disk is shared with the host, so
- * its fill level says nothing about this Node), and no check for swap. The machine image sets the cgroup driver by a
- * flag, because it depends on the host's cgroup version.
+ * Settings for a kubelet in a container: no negative OOM scores, and no disk limits, because the disk is shared with the
+ * engine's host, so its fill level says nothing about this Node. Hosts get Kubernetes' defaults instead.
  */
+const kubeletInContainer = {
+  oomScoreAdj: 0,
+  imageGCHighThresholdPercent: 100,
+  evictionHard: { 'nodefs.available': '0%', 'nodefs.inodesFree': '0%', 'imagefs.available': '0%', 'imagefs.inodesFree': '0%' },
+};
 
+const isOnHosts = ({ controlPlane }: DesiredCluster): boolean => providerOf(controlPlane.infrastructure) === 'ssh';
+
+/** Leaves out the cgroup driver. Each machine sets it by a flag, because it depends on its cgroup version. */
 export function kubeletConfiguration(desired: DesiredCluster) {
   return {
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
@@ -14,14 +22,7 @@ export function kubeletConfiguration(desired: DesiredCluster) {
     failSwapOn: false,
     // From v1.35 on, a kubelet on cgroup v1 starts only with this setting.
     failCgroupV1: false,
-    oomScoreAdj: 0,
-    imageGCHighThresholdPercent: 100,
-    evictionHard: {
-      'nodefs.available': '0%',
-      'nodefs.inodesFree': '0%',
-      'imagefs.available': '0%',
-      'imagefs.inodesFree': '0%',
-    },
+    ...(isOnHosts(desired) ? {} : kubeletInContainer),
     rotateCertificates: true,
   };
 }
@@ -32,8 +33,8 @@ export function kubeProxyConfiguration(desired: DesiredCluster) {
     kind: 'KubeProxyConfiguration',
     mode: 'iptables',
     clusterCIDR: desired.network.podCIDR,
-    oomScoreAdj: 0,
-    // A container may not write these sysctls; 0 and null leave them unchanged.
+    ...(isOnHosts(desired) ? {} : { oomScoreAdj: 0 }),
+    // A container, which a host can be too, may not write these sysctls; 0 and null leave them unchanged.
     conntrack: { maxPerCore: 0, min: null },
   };
 }
