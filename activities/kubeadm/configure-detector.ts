@@ -1,5 +1,5 @@
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
-import { lookAtDetector, removeDetector, renderProblemDetector, stopDetector, withoutMissing } from '../../domain/node/problem-detector.ts';
+import { lookAtDetector, lookForContainer, removeDetector, renderProblemDetector, stopDetector, withoutMissing } from '../../domain/node/problem-detector.ts';
 import type { DetectorOptions } from '../seams/bootstrapper.ts';
 import type { CommandResult, CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import { DetectorFailedError } from './errors.ts';
@@ -22,7 +22,7 @@ export async function configureDetector(
   };
   const { exitCode, stdout } = await run(lookAtDetector);
   if (exitCode === isLacking) return wanted === undefined ? [] : [lacksDetector(target.machine)];
-  const { setup, leftOut } = wanted === undefined ? { setup: undefined, leftOut: [] } : await fit(wanted, run);
+  const { setup, leftOut } = wanted === undefined ? { setup: undefined, leftOut: [] } : await fit(wanted, target.machine, run);
   if (setup !== undefined && stdout === setup.mark) return leftOut;
   const told = (await run(stopDetector)).stdout.split('\n').filter((type) => type !== '');
   // Removes the detector's conditions from the Node, because nothing updates them any more.
@@ -42,10 +42,11 @@ function lacksDetector(machine: string): string {
  * Leaves out monitors whose program is missing on the Machine. A single one would keep node-problem-detector from
  * starting.
  */
-async function fit(wanted: ProblemDetector, run: (script: string) => Promise<CommandResult>) {
-  const setup = renderProblemDetector(wanted);
+async function fit(wanted: ProblemDetector, name: string, run: (script: string) => Promise<CommandResult>) {
+  const node = { name, hasOwnKernel: (await run(lookForContainer)).stdout.trim() === 'none' };
+  const setup = renderProblemDetector(wanted, node);
   const missing = setup.findMissing === '' ? [] : (await run(setup.findMissing)).stdout.split('\n').filter((path) => path !== '');
   if (missing.length === 0) return { setup, leftOut: [] };
   const { detector, leftOut } = withoutMissing(wanted, missing);
-  return { setup: renderProblemDetector(detector), leftOut };
+  return { setup: renderProblemDetector(detector, node), leftOut };
 }

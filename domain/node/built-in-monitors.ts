@@ -5,14 +5,12 @@ const condition = (type: string, reason: string, pattern: string): ProblemRule =
 
 /**
  * Monitor for kernel messages about failing hardware, file systems or the kernel itself. The names are those of
- * node-problem-detector's own monitors. It reads the file that a syslog daemon writes on the Machine and not the kernel
- * log, because Machines in Docker share the kernel log of their host, so one fault would mark all of them.
+ * node-problem-detector's own monitors.
  */
 const kernelMonitor: ProblemMonitor = {
-  plugin: 'filelog',
-  pluginConfig: { timestamp: String.raw`^\S+`, timestampFormat: '2006-01-02T15:04:05Z07:00', message: 'kernel: (.*)' },
+  plugin: 'kmsg',
   source: 'kernel-monitor',
-  logPath: '/var/log/kern.log',
+  logPath: '/dev/kmsg',
   lookback: '5m',
   conditions: [
     { type: 'KernelDeadlock', reason: 'NoTaskHangs', message: 'no program of the Node hangs in the kernel' },
@@ -84,4 +82,14 @@ const serviceMonitor: ProblemMonitor = {
   ],
 };
 
-export const builtInMonitors: readonly ProblemMonitor[] = [kernelMonitor, serviceMonitor];
+/** Containers read the file that a syslog daemon writes there. They share one kernel log, so one fault would mark all of them. */
+const containerKernelMonitor: ProblemMonitor = {
+  ...kernelMonitor,
+  plugin: 'filelog',
+  pluginConfig: { timestamp: String.raw`^\S+`, timestampFormat: '2006-01-02T15:04:05Z07:00', message: 'kernel: (.*)' },
+  logPath: '/var/log/kern.log',
+};
+
+export function builtInMonitors({ hasOwnKernel }: { readonly hasOwnKernel: boolean }): readonly ProblemMonitor[] {
+  return [hasOwnKernel ? kernelMonitor : containerKernelMonitor, serviceMonitor];
+}

@@ -45,10 +45,17 @@ export function withoutMissing(
   };
 }
 
-export function renderProblemDetector({ monitors }: ProblemDetector): DetectorSetup {
-  const all = [...monitors, ...builtInMonitors.filter(({ source }) => !monitors.some((own) => own.source === source))];
+/** The Node on which node-problem-detector runs. On a host, its name differs from the host name. */
+export type DetectorNode = { readonly name: string; readonly hasOwnKernel: boolean };
+
+/** Command that prints "none" on a machine with a kernel of its own, else the kind of its container. */
+export const lookForContainer = 'systemd-detect-virt --container || [ $? -eq 1 ]';
+
+export function renderProblemDetector({ monitors }: ProblemDetector, node: DetectorNode): DetectorSetup {
+  const all = [...monitors, ...builtInMonitors(node).filter(({ source }) => !monitors.some((own) => own.source === source))];
   const [logs, programs] = [all.filter(({ plugin }) => plugin !== 'custom'), all.filter(({ plugin }) => plugin === 'custom')];
   const flags = [
+    `--hostname-override=${node.name}`,
     ...(logs.length === 0 ? [] : [`--config.system-log-monitor=${pathsOf(logs)}`]),
     ...(programs.length === 0 ? [] : [`--config.custom-plugin-monitor=${pathsOf(programs)}`]),
   ];
