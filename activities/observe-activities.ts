@@ -1,3 +1,4 @@
+import { defined } from '../api/defined.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
@@ -50,7 +51,7 @@ export function createObserveActivities(deps: {
           return 'ready' as const;
         }),
         observe((signal) => workload.listNodes(access, signal)),
-        observe(async (signal) => (await provider.machines.list(identity, signal)).map(({ machine, state }) => ({ name: machine, state }))),
+        observe(async (signal) => (await provider.machines.list(identity, signal)).map(({ machine, state, unknown }) => ({ name: machine, state, ...defined({ unknown }) }))),
         observe((signal) => listApiServers(scope, signal)),
       ]);
       return { apiServer, nodes, machines, backends };

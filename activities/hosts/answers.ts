@@ -3,7 +3,7 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import { HostKeyChangedError, SshAuthenticationError, SshError } from '../ssh/errors.ts';
 import { hostTarget } from './host-target.ts';
 
-const timeoutMs = 5_000;
+export const answerTimeoutMs = 5_000;
 
 /**
  * Returns whether the host answers over SSH. A host that rejects the key or has a changed host key counts as answering;
@@ -11,7 +11,7 @@ const timeoutMs = 5_000;
  */
 export async function answers(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal): Promise<boolean> {
   try {
-    await runner.run(hostTarget(host), 'true', { signal, timeoutMs });
+    await runner.run(hostTarget(host), 'true', { signal, timeoutMs: answerTimeoutMs });
     return true;
   } catch (error) {
     if (!(error instanceof SshError)) throw error;

@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { removeBalancerScript } from '../../domain/hosts/balancer-scripts.ts';
 import { cleanScript } from '../../domain/hosts/clean-script.ts';
-import type { HostEntry } from '../../domain/hosts/host.ts';
+import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import {
   installPackagesScript,
   installRevision,
@@ -15,8 +15,9 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
-import { answers } from './answers.ts';
+import { answers, answerTimeoutMs } from './answers.ts';
 import { cleanHost } from './clean-host.ts';
+import { HostPowerError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import { hostTarget } from './host-target.ts';
 import type { Inventory } from './inventory.ts';
@@ -126,7 +127,6 @@ async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal
   if (claim?.machine === undefined || claim.made === undefined) return [];
   const { uid, ...made } = claim.made;
   const { address, port, user, hostKey, facts } = host;
-  const isStopped = !(await answers(runner, host, signal)) && (await isOff(host, signal));
   return [
     {
       machine: claim.machine,
@@ -135,7 +135,20 @@ async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal
       address: facts?.nodeAddress ?? address,
       sshPort: port,
       ssh: { host: address, user, hostKey },
-      state: isStopped ? 'stopped' : 'running',
+      ...(await lookAtState(runner, host, signal)),
     },
   ];
+}
+
+/** Reports the caller's timeout and a failing power command for this host alone, so that the other hosts stay known. */
+async function lookAtState(runner: CommandRunner, host: Host, signal: AbortSignal): Promise<Pick<ObservedMachine, 'state' | 'unknown'>> {
+  const silent = `host ${host.name} did not answer SSH within ${answerTimeoutMs / 1000} s`;
+  try {
+    if (await answers(runner, host, signal)) return { state: 'running' };
+    if (await isOff(host, signal)) return { state: 'stopped' };
+  } catch (error) {
+    if (error instanceof HostPowerError) return { state: 'running', unknown: `${silent}; ${error.message}` };
+    if (!(error instanceof DOMException && error.name === 'TimeoutError')) throw error;
+  }
+  return { state: 'running', unknown: silent };
 }

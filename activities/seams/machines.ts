@@ -29,7 +29,11 @@ export type MachineRequest = ClusterScope &
     readonly serviceSubnets?: readonly string[];
   };
 
-export type ObservedMachine = MachineFacts & { readonly state: 'running' | 'stopped' | 'absent' };
+export type ObservedMachine = MachineFacts & {
+readonly state: 'running' | 'stopped' | 'absent';
+/** Why the state could not be observed. The machine then counts as running. */
+readonly unknown?: string;
+};
 
 /** Creates, restarts and removes the containers or hosts on which Machines run. Every call is idempotent. */
 export interface Machines {

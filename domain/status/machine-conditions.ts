@@ -38,7 +38,8 @@ function infrastructureReady(machine: Machine, { machines }: ClusterObservation)
     return condition(type, 'False', { reason: machine.phase, message: 'its infrastructure is being made', since: machine.phaseSince });
   }
   if (!machines.known) return condition(type, 'Unknown', { reason: 'NotObserved', message: machines.reason });
-  const state = machines.value.find(({ name }) => name === machine.name)?.state ?? 'absent';
+  const { state = 'absent', unknown } = machines.value.find(({ name }) => name === machine.name) ?? {};
+  if (unknown !== undefined) return condition(type, 'Unknown', { reason: 'NotObserved', message: unknown });
   switch (state) {
     case 'running':
       return condition(type, 'True', { reason: 'Running' });

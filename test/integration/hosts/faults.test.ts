@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
+import { createHostMachines } from '../../../activities/hosts/machines.ts';
 import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
+import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
@@ -110,5 +112,29 @@ test('a host whose key has changed since it was claimed receives no commands', a
   await infrastructure.machines.delete(machine, signal);
   expect(await host.cleaned()).toBe(0);
   expect((await inventory.find('one')).host.quarantined?.reason).toContain('another host key');
+  await runner.close();
+});
+
+test('a host that is silent beyond the timeout, or whose power command fails, is the only one that is unknown', async () => {
+  const { inventory, host, runner } = await open();
+  const { host: one } = await inventory.find('one');
+  await inventory.save({ ...one, name: 'slow' }, host.clientKey.privateKey);
+  await inventory.save({ ...one, name: 'away', power: { on: ['true'], off: ['true'], status: ['false'] } }, host.clientKey.privateKey);
+  for (const name of ['away', 'one', 'slow']) {
+    await inventory.claim(name, { cluster, machine: name });
+    await inventory.noteMade(name, { cluster, machine: name }, { uid: name, role: 'worker', owner: 'md', version: 'v1.34.4' });
+  }
+  await host.leave();
+  const run: CommandRunner['run'] = async (target, script, options) => {
+    if (target.machine === 'one') return { exitCode: 0, stdout: '', stderr: '' };
+    const timedOut = AbortSignal.abort(new DOMException('timeout', 'TimeoutError'));
+    return runner.run(target, script, target.machine === 'slow' ? { ...options, signal: timedOut } : options);
+  };
+  const machines = createHostMachines({ inventory, runner: { ...runner, run }, software: noSoftware, isDeleted: async () => false, now: Date.now });
+  expect((await machines.list(cluster, new AbortController().signal)).map(({ state, unknown }) => [state, unknown])).toEqual([
+    ['running', expect.stringContaining('host away: its power command "status" did not work')],
+    ['running', undefined],
+    ['running', 'host slow did not answer SSH within 5 s'],
+  ]);
   await runner.close();
 });
