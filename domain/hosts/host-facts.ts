@@ -15,6 +15,11 @@ export type HostFacts = {
   readonly swapMiB: number;
   /** Free disk space of the host below /var/lib, in MiB. */
   readonly diskMiB: number;
+  /** Size of that file system, in MiB. */
+  readonly diskSizeMiB: number;
+  /** Version of containerd that is installed, else the version that the host's package sources offer; "" if there is none. */
+  readonly containerd: { readonly installed: string; readonly offered: string };
+  readonly hasDefaultRoute: boolean;
   /** Free space of the host in /run, in MiB. */
   readonly runMiB: number;
   readonly cgroups: { readonly version: number; readonly controllers: readonly string[] };
@@ -66,6 +71,9 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     memoryMiB: mebibytes('memory-kib'),
     swapMiB: mebibytes('swap-kib'),
     diskMiB: mebibytes('disk-kib'),
+    diskSizeMiB: mebibytes('disk-size-kib'),
+    containerd: { installed: text('containerd'), offered: text('containerd-offered') },
+    hasDefaultRoute: text('default-route') !== '',
     runMiB: mebibytes('run-kib'),
     cgroups: { version: Number(text('cgroup-version')), controllers: text('cgroup-controllers').split(/\s+/) },
     modules: Object.fromEntries(all('module').map((module) => splitOnce(module))),

@@ -1,4 +1,5 @@
-import type { HostEntry } from './host.ts';
+import { tooOldContainerd } from './containerd-scripts.ts';
+import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, warn, type HostFinding } from './host-finding.ts';
 import { judgeAmongOthers, type Installation, type SeenHost } from './judge-among-others.ts';
@@ -22,6 +23,8 @@ const gibibyte = 1024;
 const needed = { memoryMiB: 700, diskMiB: 3 * gibibyte, runMiB: 16 };
 /** Minimum that kubeadm requires for a control plane. */
 const controlPlane = { cpus: 2, memoryMiB: 1700 };
+/** The kubelet's default threshold for free space on the disk with its images. */
+const evictionPercent = 15;
 const roomyDiskMiB = 10 * gibibyte;
 
 /**
@@ -32,7 +35,9 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
   const isClaimed = claim !== undefined;
   return [
     ...judgeSystem(facts, installation),
+    ...judgeContainerd(facts, host),
     ...judgeSize(facts),
+    ...judgeDiskPressure(facts),
     ...judgeKernel(facts, { isClaimed }),
     ...judgeCluster(facts, { isClaimed, name: host.name }),
     ...judgePorts(facts, { isClaimed }),
@@ -78,6 +83,27 @@ function judgeSystem({ system, systemd, architecture, missingTools }: HostFacts,
         ]
       : []),
   ];
+}
+
+function judgeContainerd({ containerd: { installed, offered } }: HostFacts, { packageRepository }: Host): readonly HostFinding[] {
+  // A pool's repository replaces the host's package sources.
+  const version = installed === '' && packageRepository === undefined ? offered : installed;
+  if (!tooOldContainerd.test(version)) return [];
+  return [
+    fail(
+      'tools',
+      `${installed === '' ? 'its package sources offer' : 'it has'} containerd ${version}, and the kubelet needs 1.6 or newer`,
+      "Add the distribution's updates to its package sources (Ubuntu 22.04: jammy-updates), then on the host: sudo apt-get update && sudo apt-get install containerd",
+    ),
+  ];
+}
+
+/** Only warns, because a manifest can give the kubelet another threshold. */
+function judgeDiskPressure({ diskMiB, diskSizeMiB }: HostFacts): readonly HostFinding[] {
+  const percent = Math.floor((100 * diskMiB) / diskSizeMiB);
+  return diskMiB >= needed.diskMiB && percent < evictionPercent
+    ? [warn('disk', `${percent} % of the disk of /var/lib are free: below ${evictionPercent} % the kubelet evicts Pods and takes no new ones`, 'Free some, or set eviction-hard in kubeletExtraArgs.')]
+    : [];
 }
 
 function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostFacts): readonly HostFinding[] {
@@ -139,7 +165,7 @@ function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostF
   ];
 }
 
-function judgeNetwork({ nodeAddress, missingTools, hostName, nameServers, firewall }: HostFacts): readonly HostFinding[] {
+function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, nameServers, firewall }: HostFacts): readonly HostFinding[] {
   return [
     ...(nodeAddress === undefined && !missingTools.includes('ip')
       ? [
@@ -149,6 +175,9 @@ function judgeNetwork({ nodeAddress, missingTools, hostName, nameServers, firewa
             'Give it one and a default route, or add it by that address instead of a name.',
           ),
         ]
+      : []),
+    ...(nodeAddress !== undefined && !hasDefaultRoute
+      ? [fail('network', 'it has no default route, without which flannel does not start and Services cannot be reached', "Add one to the host's network configuration. Its gateway need not lead to the internet.")]
       : []),
     ...(hostName.resolves
       ? []

@@ -1,3 +1,4 @@
+import { containerdVersion } from './containerd-scripts.ts';
 import { forEachNetwork } from './pod-networks.ts';
 
 /** Ports of kubelet, API server, controller manager, scheduler and etcd. */
@@ -9,6 +10,7 @@ const clusterFiles = [
   '/etc/kubernetes/manifests/*.yaml',
   '/etc/kubernetes/pki/ca.crt',
   '/var/lib/etcd/member',
+  '/var/lib/etcd/*/member',
 ].join(' ');
 
 /**
@@ -40,6 +42,9 @@ say cpus "$(nproc)"
 say memory-kib "$(sed -n 's/^MemTotal: *\\([0-9]*\\).*/\\1/p' /proc/meminfo)"
 say swap-kib "$(sed -n 's/^SwapTotal: *\\([0-9]*\\).*/\\1/p' /proc/meminfo)"
 say disk-kib "$(free /var/lib)"
+say disk-size-kib "$(df -k --output=size /var/lib 2>/dev/null | tail -n 1)"
+if has containerd; then say containerd "$(${containerdVersion})"
+else say containerd-offered "$(timeout 10 apt-cache policy containerd 2>/dev/null | sed -nE 's/^ *Candidate: ([0-9.]+).*/\\1/p')"; fi
 say run-kib "$(free /run)"
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
   say cgroup-version 2

@@ -16,6 +16,8 @@ cpus=4
 memory-kib=8131204
 swap-kib=2097148
 disk-kib= 31457280
+disk-size-kib= 62914560
+containerd=1.7.24
 run-kib=812044
 cgroup-version=2
 cgroup-controllers=cpuset cpu io memory hugetlb pids rdma misc
@@ -52,6 +54,9 @@ const expected: HostFacts = {
   memoryMiB: 7940,
   swapMiB: 2047,
   diskMiB: 30_720,
+  diskSizeMiB: 61_440,
+  containerd: { installed: '1.7.24', offered: '' },
+  hasDefaultRoute: true,
   runMiB: 793,
   cgroups: { version: 2, controllers: ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids', 'rdma', 'misc'] },
   modules: { overlay: 'loaded', br_netfilter: 'available' },
