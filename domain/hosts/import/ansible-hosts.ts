@@ -5,14 +5,14 @@ import { expandPattern } from './host-pattern.ts';
 import type { HostField, HostList, ListProblem, Written, WrittenHost } from './listed-host.ts';
 import { readHost } from './read-host.ts';
 
-/** Variables of Ansible by the field that they set. Older names come first, because the newer ones override them. */
+/** Variables of Ansible by the field that they set. Later ones override earlier ones, as in Ansible's SSH plugin. */
 const fields: Readonly<Record<string, HostField>> = {
-  ansible_ssh_host: 'address',
   ansible_host: 'address',
-  ansible_ssh_port: 'port',
+  ansible_ssh_host: 'address',
   ansible_port: 'port',
-  ansible_ssh_user: 'user',
+  ansible_ssh_port: 'port',
   ansible_user: 'user',
+  ansible_ssh_user: 'user',
   ansible_private_key_file: 'keyFile',
   ansible_ssh_private_key_file: 'keyFile',
   slipway_pool: 'pool',

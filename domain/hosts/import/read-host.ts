@@ -39,7 +39,7 @@ export function readHost(written: WrittenHost, line: number): { readonly host: L
       port: read('port', readPort),
       user: read('user', checked(checkLogin)),
       name: read('name', (text) => checked(checkObjectName)(toObjectName(text))),
-      pool: read('pool', checked(checkObjectName)),
+      pool: read('pool', (text) => checked(checkObjectName)(toObjectName(text))),
       failureDomain: read('failureDomain', checked(checkFailureDomain)),
       labels: read('labels', readLabels),
       keyFile: read('keyFile', checked(checkKeyFile)),

@@ -293,3 +293,15 @@ slipway_failure_domain=north
     expect(problemsOf(text)).toEqual(problems);
   });
 });
+
+test("ansible_ssh_host, _port and _user override the general variables, as in Ansible's SSH plugin", () => {
+  const variables = 'ansible_ssh_host=192.0.2.2 ansible_host=192.0.2.1 ansible_ssh_port=2 ansible_port=1 ansible_ssh_user=bob ansible_user=ann';
+  expect(hostsOf(`[web]\none ${variables}\n`)).toMatchObject([{ address: '192.0.2.2', port: 2, user: 'bob' }]);
+});
+
+test.each([
+  ['a CSV file', 'address,name,pool\n192.0.2.1,Web_01,Rack_A\n'],
+  ['an inventory', '[web]\nWeb_01 ansible_host=192.0.2.1 slipway_pool=Rack_A\n'],
+])('names and pools in capitals become lower case in %s', (_, text) => {
+  expect(hostsOf(text)).toMatchObject([{ name: 'web-01', pool: 'rack-a' }]);
+});
