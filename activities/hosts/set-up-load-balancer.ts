@@ -41,6 +41,7 @@ export async function setUpCarriers(request: {
   readonly signal: AbortSignal;
 }): Promise<void> {
   const { run, addresses, endpoint, virtualRouterID, signal } = request;
+  const isAlone = addresses.length === 1;
   const carriers = request.carriers.map(({ host, look }) => {
     const address = nodeAddress(host);
     const links = chooseLinks(look, { address, virtualAddress: endpoint.host });
@@ -52,7 +53,8 @@ export async function setUpCarriers(request: {
     return { host, look, links, address };
   });
   await untilAllEnded(
-    carriers.map(async ({ host, look: { missing } }) => {
+    carriers.map(async ({ host, look }) => {
+      const missing = look.missing.filter((name) => !isAlone || name !== 'keepalived');
       if (missing.length > 0) {
         await run(host, `installing ${missing.join(', ')}`, installBalancerScript(missing, host.packageRepository), {
           signal,
@@ -85,7 +87,7 @@ export async function setUpCarriers(request: {
     });
     const script = configureBalancerScript({
       ...renderHaproxyFiles(endpoint.port, readSlots(look.config)),
-      keepalived,
+      keepalived: isAlone ? undefined : keepalived,
       virtualAddress: endpoint.host,
       interface: links.virtual,
     });

@@ -9,6 +9,8 @@ const services = ['haproxy', 'keepalived'] as const;
 const packages = [...services, 'socat'] as const;
 
 const allUnits = Object.values(balancerUnits).join(' ');
+/** Succeeds if one of the two units that can hold the virtual address runs. */
+const isHolderActive = `systemctl is-active --quiet ${balancerUnits.keepalived} ${balancerUnits.address}`;
 const unitFolder = '/etc/systemd/system';
 /** File that exists on a host from the time it becomes part of a load balancer until it has been cleaned. */
 export const balancerTrace = `${unitFolder}/${balancerUnits.keepalived}`;
@@ -18,7 +20,7 @@ export const lookForBalancerScript = `for package in ${packages.join(' ')}; do
   [ "$(dpkg-query --show --showformat='\${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || echo "missing=$package"
 done
 ip -4 -o address show | awk '{ print "address=" $2 " " $4 }'
-! systemctl is-active --quiet ${balancerUnits.keepalived} || echo keepalived=active
+! ${isHolderActive} || echo keepalived=active
 echo config:
 cat ${balancerPaths.config} 2>/dev/null
 true`;
@@ -47,10 +49,13 @@ ip neighbour show to ${quote(address)} | sed -n 's/.* lladdr \\([^ ]*\\).*/\\1/p
 export function configureBalancerScript(request: {
   readonly haproxy: string;
   readonly serverState: string;
-  readonly keepalived: string;
+  /** undefined for the only host of a load balancer: keepalived without peers would obey multicasts of strangers. */
+  readonly keepalived: string | undefined;
   readonly virtualAddress: string;
   readonly interface: string;
 }): string {
+  const { keepalived, address } = balancerUnits;
+  const [holder, unused] = request.keepalived === undefined ? [address, keepalived] : [keepalived, address];
   const units = Object.entries(renderBalancerUnits(request)).map(([name, text]) => `put ${unitFolder}/${name} ${quote(text)} || true`);
   return `set -eu
 put() { # PATH CONTENT; fails where it was like that before
@@ -73,15 +78,16 @@ haproxy=no keepalived=no
 ${units.join('\n')}
 put ${balancerPaths.serverState} ${quote(request.serverState)} || true
 ! put ${balancerPaths.config} ${quote(request.haproxy)} || haproxy=yes
-! put ${balancerPaths.keepalived} ${quote(request.keepalived)} || keepalived=yes
+${request.keepalived === undefined ? '' : `! put ${balancerPaths.keepalived} ${quote(request.keepalived)} || keepalived=yes`}
 systemctl daemon-reload
-systemctl enable --quiet ${allUnits}
+systemctl disable --quiet --now --no-reload ${unused}
+systemctl enable --quiet ${balancerUnits.haproxy} ${holder}
 serve ${balancerUnits.haproxy} "$haproxy"
-serve ${balancerUnits.keepalived} "$keepalived"
+serve ${holder} "$keepalived"
 `;
 }
 
-export const askServingScript = `! systemctl is-active --quiet ${balancerUnits.haproxy} || ! systemctl is-active --quiet ${balancerUnits.keepalived} || echo running`;
+export const askServingScript = `! systemctl is-active --quiet ${balancerUnits.haproxy} || ! ${isHolderActive} || echo running`;
 
 /** Prints whether this host's services run and whether it has the virtual address, for parseStanding. */
 export function askStandingScript(address: string): string {
@@ -100,8 +106,8 @@ export function tryAddressScript({ address, port }: { readonly address: string; 
  * when a Machine is removed, and never touches services of the host's owner.
  */
 export const removeBalancerScript = `set -u
-address=$(sed -n 's|^ *\\([0-9.]*\\)/32 dev .*|\\1|p' ${balancerPaths.keepalived} 2>/dev/null)
-systemctl disable --quiet --now ${balancerUnits.keepalived} ${balancerUnits.haproxy} 2>/dev/null
+address=$(sed -n 's|.* address delete \\([0-9.]*\\)/32 dev .*|\\1|p' ${balancerTrace} 2>/dev/null)
+for unit in ${allUnits}; do systemctl disable --quiet --now "$unit" 2>/dev/null; done
 left=0
 say_left() { echo "left: $1"; left=1; }
 for unit in ${allUnits}; do ! systemctl is-active --quiet "$unit" || say_left "$unit"; done

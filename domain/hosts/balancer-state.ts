@@ -8,7 +8,7 @@ export type BalancerLook = {
   /** Names of packages that the load balancer needs and the host lacks. */
   readonly missing: readonly string[];
   readonly links: readonly Link[];
-  /** True if keepalived runs, so a host of this load balancer already has the virtual address. */
+  /** True if keepalived or slipway-address runs, so a host of this load balancer already has the virtual address. */
   readonly active: boolean;
   /** HAProxy's configuration as Slipway wrote it; "" if there is none. */
   readonly config: string;
@@ -71,7 +71,7 @@ export function explainHolders(standings: readonly Standing[], virtualAddress: s
   const holders = standings.filter(({ holds }) => holds).map(({ host }) => host);
   if (holders.length === 1) return undefined;
   if (holders.length === 0) {
-    return `the address ${virtualAddress} is on none of ${standings.map(({ host }) => host).join(', ')}. See why: journalctl --unit slipway-keepalived`;
+    return `the address ${virtualAddress} is on none of ${standings.map(({ host }) => host).join(', ')}. See why: journalctl --unit slipway-keepalived --unit slipway-address`;
   }
   return `${holders.join(' and ')} have the address ${virtualAddress} at the same time, because they do not hear each other. Let VRRP (IP protocol 112) pass between them, in both directions`;
 }

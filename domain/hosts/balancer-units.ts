@@ -11,7 +11,7 @@ export const balancerPaths: HaproxyPaths & { readonly keepalived: string } = {
   keepalived: '/etc/slipway/keepalived.conf',
 };
 
-export const balancerUnits = { haproxy: 'slipway-haproxy.service', keepalived: 'slipway-keepalived.service' } as const;
+export const balancerUnits = { haproxy: 'slipway-haproxy.service', keepalived: 'slipway-keepalived.service', address: 'slipway-address.service' } as const;
 
 /** Returns the systemd unit files of the load balancer, by name. */
 export function renderBalancerUnits({
@@ -61,6 +61,23 @@ ExecReload=/bin/kill -HUP $MAINPID
 ExecStopPost=-/bin/sh -c 'ip address delete ${virtualAddress}/32 dev ${link} 2>/dev/null'
 Restart=always
 RestartSec=500ms
+
+[Install]
+WantedBy=multi-user.target
+`,
+    // Replaces keepalived if there is only one host. It adds the address repeatedly, because a network manager removes
+    // addresses of other programs when it configures the interface again.
+    [balancerUnits.address]: `[Unit]
+Description=Address of the API servers of a Kubernetes cluster (Slipway)
+Wants=network-online.target
+After=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/bin/sh -ec 'while :; do ip -o address show to ${virtualAddress} | grep -q . || ip address add ${virtualAddress}/32 dev ${link}; sleep 2; done'
+ExecStopPost=-/bin/sh -c 'ip address delete ${virtualAddress}/32 dev ${link} 2>/dev/null'
+Restart=always
+RestartSec=2
 
 [Install]
 WantedBy=multi-user.target

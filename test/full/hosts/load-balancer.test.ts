@@ -111,3 +111,25 @@ systemd-run --quiet --unit=api-server openssl s_server -quiet -www -accept 6443 
     }
   });
 });
+
+test('a load balancer of one host holds its address without keepalived, gets it back, and gives it up', async ({ onTestFinished }) => {
+  const lent = await startTestHosts({ count: 1, label: 'slipway-alone' });
+  onTestFinished(() => lent.remove());
+  const [name, address] = [lent.hosts[0]?.name ?? '', lent.hosts[0]?.address.replace(/\d+$/, '200') ?? ''];
+  const { endpoint, scope, apiServerPort, signal, remove } = await createContractWorld({
+    inMemory: false,
+    simulatorAccess: '/nonexistent/simulator-access.json',
+    endpoint: { host: address, port: 6443, loadBalancer: { hosts: [name], virtualRouterID: 51 } },
+    hosts: (access) => lendHosts(access.inventory, lent),
+    third: (isDeleted, access) => createHostInfrastructure({ ...access, host: 'local', isDeleted }),
+    powerOff: () => Promise.reject(new Error('not used here')),
+  });
+  const held = (): Promise<string> => readInside(name, `ip -4 -o address show to ${address}`);
+  await endpoint.ensure({ ...scope, apiServerPort }, signal);
+  await endpoint.ensure({ ...scope, apiServerPort }, signal);
+  expect(await readInside(name, 'command -v keepalived || echo none')).toBe('none');
+  await readInside(name, `ip address delete ${address}/32 dev eth0`);
+  await expect.poll(held, { interval: 500 }).toContain(address);
+  await remove();
+  expect(await held()).toBe('');
+});

@@ -38,10 +38,9 @@ describe('configuration files of a load balancer host', () => {
     );
   });
 
-  test("keepalived's file names no peers if there is only one host", () => {
-    expect(renderKeepalivedConfig({ ...request, hosts: ['10.0.0.11'], own: { address: '10.0.0.11', interface: 'eth0' } })).not.toContain(
-      'unicast_peer',
-    );
+  test('the only host of a load balancer holds the address without keepalived', () => {
+    const script = configureBalancerScript({ ...request, haproxy: '', serverState: '', keepalived: undefined });
+    expect(script.match(/^serve \S+/gm)).toEqual(['serve slipway-haproxy.service', 'serve slipway-address.service']);
   });
 
   test('each of thirty load balancer hosts has a priority of its own, from 1 upwards', () => {
@@ -119,7 +118,7 @@ describe('whether a load balancer host serves', () => {
     [
       'nobody has it',
       [standing('lb-1', 'running'), standing('lb-2')],
-      'the address 10.0.0.100 is on none of lb-1, lb-2. See why: journalctl --unit slipway-keepalived',
+      'the address 10.0.0.100 is on none of lb-1, lb-2. See why: journalctl --unit slipway-keepalived --unit slipway-address',
     ],
     [
       'a firewall is before the port',
