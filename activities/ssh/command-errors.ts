@@ -38,9 +38,12 @@ export class CommandFailedError extends SshError {
     retryable?: boolean;
   }) {
     const output = lastLines(scrub(result.stderr), 8) || lastLines(scrub(result.stdout), 8);
+    // Lists and progress lines show only the first line of a message, so that line has the program's last words.
+    const last = lastLines(output, 1).trim().replace(/[.:]$/, '');
+    const more = output.includes('\n') ? ` Its last lines:\n${output}\n` : '';
     super({
       target,
-      what: `${what} failed with exit code ${result.exitCode}${output === '' ? '.' : `:\n${output}\n`}`,
+      what: `${what} failed with exit code ${result.exitCode}${last === '' ? '' : `: ${last}`}.${more}`,
       outcome: 'failed',
       next,
       retryable,
