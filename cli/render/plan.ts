@@ -63,7 +63,7 @@ function headline({ cluster, action, reasons, steps, waiting, drift = [] }: Clus
 }
 
 const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: Style; readonly verb: string }>> = {
-  EnsureInfrastructure: { mark: '+', style: 'green', verb: 'make network, load balancer and keys' },
+  EnsureInfrastructure: { mark: '+', style: 'green', verb: 'prepare network, endpoint and keys' },
   ProvisionMachine: { mark: '+', style: 'green', verb: 'provision' },
   InitControlPlane: { mark: '+', style: 'green', verb: 'kubeadm init' },
   PrepareControlPlane: { mark: '+', style: 'green', verb: 'prepare to join the control plane' },

@@ -65,7 +65,7 @@ function withoutLeaving(planned: readonly PlannedStep[]): readonly PlannedStep[]
 /** Creates the network, the load balancer and the keys. */
 function createInfrastructure({ infrastructureReady, identity }: ClusterState, { scope }: Operation): readonly LanePlan[] {
   if (infrastructureReady) return [];
-  const reasons = ['network, load balancer and secrets come first'];
+  const reasons = ['network, endpoint and secrets come first'];
   // An operation with a limited scope does not own this step, so it waits for it.
   const waiting = scope === undefined ? [] : [{ subject: identity.name, reasons }];
   return [{ start: [{ kind: 'EnsureInfrastructure', reasons }], waiting }];

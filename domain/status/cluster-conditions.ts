@@ -138,7 +138,7 @@ function ownConditions(state: ClusterState, owners: readonly OwnerConditions[]):
   const parts = [
     state.infrastructureReady
       ? condition('InfrastructureReady', 'True', { reason: 'Ready' })
-      : condition('InfrastructureReady', 'False', { reason: 'NotReady', message: 'network, load balancer and secrets are not complete' }),
+      : condition('InfrastructureReady', 'False', { reason: 'NotReady', message: 'network, endpoint and secrets are not complete' }),
     ...owners.flatMap(({ kind, name, conditions }) =>
       conditions.slice(0, 1).map((summary) => ({
         ...summary,

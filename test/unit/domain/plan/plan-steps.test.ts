@@ -35,7 +35,7 @@ const rows: readonly Row[] = [
     name: 'nothing but the infrastructure starts before it is there',
     state: acceptedCluster({ controlPlanes: 3, workers: 2 }),
     action: 'start',
-    start: ['EnsureInfrastructure: network, load balancer and secrets come first'],
+    start: ['EnsureInfrastructure: network, endpoint and secrets come first'],
   },
   {
     name: 'infrastructure that is being made is waited for',
