@@ -51,7 +51,13 @@ export function createObserveActivities(deps: {
           return 'ready' as const;
         }),
         observe((signal) => workload.listNodes(access, signal)),
-        observe(async (signal) => (await provider.machines.list(identity, signal)).map(({ machine, state, unknown }) => ({ name: machine, state, ...defined({ unknown }) }))),
+        observe(async (signal) =>
+          (await provider.machines.list(identity, signal)).map(({ machine, state, unknown }) => ({
+            name: machine,
+            state,
+            ...defined({ unknown }),
+          })),
+        ),
         observe((signal) => listApiServers(scope, signal)),
       ]);
       return { apiServer, nodes, machines, backends };

@@ -1,5 +1,12 @@
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
-import { lookAtDetector, lookForContainer, removeDetector, renderProblemDetector, stopDetector, withoutMissing } from '../../domain/node/problem-detector.ts';
+import {
+  lookAtDetector,
+  lookForContainer,
+  removeDetector,
+  renderProblemDetector,
+  stopDetector,
+  withoutMissing,
+} from '../../domain/node/problem-detector.ts';
 import type { DetectorOptions } from '../seams/bootstrapper.ts';
 import type { CommandResult, CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import { DetectorFailedError } from './errors.ts';

@@ -30,9 +30,9 @@ export type MachineRequest = ClusterScope &
   };
 
 export type ObservedMachine = MachineFacts & {
-readonly state: 'running' | 'stopped' | 'absent';
-/** Why the state could not be observed. The machine then counts as running. */
-readonly unknown?: string;
+  readonly state: 'running' | 'stopped' | 'absent';
+  /** Why the state could not be observed. The machine then counts as running. */
+  readonly unknown?: string;
 };
 
 /** Creates, restarts and removes the containers or hosts on which Machines run. Every call is idempotent. */

@@ -11,7 +11,11 @@ export const balancerPaths: HaproxyPaths & { readonly keepalived: string } = {
   keepalived: '/etc/slipway/keepalived.conf',
 };
 
-export const balancerUnits = { haproxy: 'slipway-haproxy.service', keepalived: 'slipway-keepalived.service', address: 'slipway-address.service' } as const;
+export const balancerUnits = {
+  haproxy: 'slipway-haproxy.service',
+  keepalived: 'slipway-keepalived.service',
+  address: 'slipway-address.service',
+} as const;
 
 /** Returns the systemd unit files of the load balancer, by name. */
 export function renderBalancerUnits({

@@ -7,14 +7,22 @@ const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
 /** Matches the command lines of Pods' shims. The owner's containers are in other namespaces of containerd. */
 const shims = '^[^ ]*/containerd-shim[^ ]* -namespace k8s.io ';
 /** Stopped one by one, because systemctl stops none if one of them does not exist. */
-const units = ['kubelet', 'node-problem-detector', 'slipway-pod-network.path', 'slipway-pod-network.service', 'slipway-boot-commands', restoreImagesTimer];
+const units = [
+  'kubelet',
+  'node-problem-detector',
+  'slipway-pod-network.path',
+  'slipway-pod-network.service',
+  'slipway-boot-commands',
+  restoreImagesTimer,
+];
 const links = ['cni0', 'flannel.1', 'kube-ipvs0', 'kube-bridge', 'vxlan.calico', 'cilium_host', 'cilium_vxlan', 'weave', 'antrea-gw0'];
 /**
  * Matches the iptables chains of kube-proxy and network add-ons. Only these are removed. The host's own firewall stays,
  * because it may be what allows SSH. `$cni` matches those chains of CNI plugins that do not serve the owner's containers.
  */
 const chains = '(KUBE-|FLANNEL-|cali-|CILIUM_|WEAVE|ANTREA-|$cni)';
-const folders = ['/etc/kubernetes', '/var/lib/etcd', '/var/lib/kubelet', '/run/flannel', '/run/cni'];
+/** Debian's own etcd keeps its data beside kubeadm's, in /var/lib/etcd/default. */
+const folders = ['/etc/kubernetes', '/var/lib/etcd/member', '/var/lib/etcd.restored', '/var/lib/kubelet', '/run/flannel', '/run/cni'];
 
 /** Last line that a clean prints if nothing was left. */
 export const cleanMark = 'slipway: clean';
@@ -46,6 +54,7 @@ ${unmount}
 ${nameOwnersNetworks()}
 ${forgetNetwork}
 rm -rf --one-file-system ${folders.join(' ')} 2>/dev/null
+rmdir /var/lib/etcd 2>/dev/null
 # Only Slipway writes the list of conditions.
 [ ! -e /etc/node-problem-detector/conditions ] || rm -rf /etc/node-problem-detector
 ${removeLeases()}

@@ -102,7 +102,13 @@ function judgeContainerd({ containerd: { installed, offered } }: HostFacts, { pa
 function judgeDiskPressure({ diskMiB, diskSizeMiB }: HostFacts): readonly HostFinding[] {
   const percent = Math.floor((100 * diskMiB) / diskSizeMiB);
   return diskMiB >= needed.diskMiB && percent < evictionPercent
-    ? [warn('disk', `${percent} % of the disk of /var/lib are free: below ${evictionPercent} % the kubelet evicts Pods and takes no new ones`, 'Free some, or set eviction-hard in kubeletExtraArgs.')]
+    ? [
+        warn(
+          'disk',
+          `${percent} % of the disk of /var/lib are free: below ${evictionPercent} % the kubelet evicts Pods and takes no new ones`,
+          'Free some, or set eviction-hard in kubeletExtraArgs.',
+        ),
+      ]
     : [];
 }
 
@@ -177,7 +183,13 @@ function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, na
         ]
       : []),
     ...(nodeAddress !== undefined && !hasDefaultRoute
-      ? [fail('network', 'it has no default route, without which flannel does not start and Services cannot be reached', "Add one to the host's network configuration. Its gateway need not lead to the internet.")]
+      ? [
+          fail(
+            'network',
+            'it has no default route, without which flannel does not start and Services cannot be reached',
+            "Add one to the host's network configuration. Its gateway need not lead to the internet.",
+          ),
+        ]
       : []),
     ...(hostName.resolves
       ? []

@@ -10,7 +10,6 @@ const clusterFiles = [
   '/etc/kubernetes/manifests/*.yaml',
   '/etc/kubernetes/pki/ca.crt',
   '/var/lib/etcd/member',
-  '/var/lib/etcd/*/member',
 ].join(' ');
 
 /**

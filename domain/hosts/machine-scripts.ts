@@ -27,7 +27,9 @@ printf '%s\\n' ${quote(authorizedKey)} >${keyPath}
 # A last line may have no end.
 grep -qxF ${quote(authorizedKey)} "$keys" || { [ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"; cat ${keyPath} >>"$keys"; }
 mkdir -p /etc/needrestart/conf.d
-${Object.entries(updateGuards).map(([path, line]) => `printf '%s\\n' ${quote(line)} >${path}; chmod 0644 ${path}`).join('\n')}
+${Object.entries(updateGuards)
+  .map(([path, line]) => `printf '%s\\n' ${quote(line)} >${path}; chmod 0644 ${path}`)
+  .join('\n')}
 `;
 }
 

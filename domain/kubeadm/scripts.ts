@@ -164,7 +164,7 @@ export function resetScript(): string {
     `if [ -e ${notBegunPath} ]; then echo '${nothingUndone.before}'; exit 0; fi`,
     `if [ -e ${kubeadmDonePath} ] && [ ! -e ${bootstrapCompletePath} ]; then echo '${nothingUndone.after}'; exit 0; fi`,
     'kubeadm reset --force --skip-phases=remove-etcd-member',
-    'rm -rf /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/etcd',
+    'rm -rf /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/etcd/member',
     'rm -f /etc/kubernetes/*.conf',
     // Stops the Pod network, because the next Node may have another podCIDR.
     `if systemctl is-active --quiet ${podNetworkUnit}; then systemctl stop ${podNetworkUnit}; fi`,

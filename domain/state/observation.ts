@@ -25,11 +25,14 @@ export type NodeCondition = {
 export type ClusterObservation = {
   readonly apiServer: Observed<'ready'>;
   readonly nodes: Observed<readonly ObservedNode[]>;
-  readonly machines: Observed<readonly {
-readonly name: string; readonly state: 'running' | 'stopped' | 'absent';
-/** Why the state could not be observed. The machine then counts as running. */
-readonly unknown?: string;
-}[]>;
+  readonly machines: Observed<
+    readonly {
+      readonly name: string;
+      readonly state: 'running' | 'stopped' | 'absent';
+      /** Why the state could not be observed. The machine then counts as running. */
+      readonly unknown?: string;
+    }[]
+  >;
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
 };
 

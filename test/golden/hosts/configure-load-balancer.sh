@@ -56,6 +56,21 @@ RestartSec=500ms
 [Install]
 WantedBy=multi-user.target
 ' || true
+put /etc/systemd/system/slipway-address.service '[Unit]
+Description=Address of the API servers of a Kubernetes cluster (Slipway)
+Wants=network-online.target
+After=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/bin/sh -ec '\''while :; do ip -o address show to 10.0.0.100 | grep -q . || ip address add 10.0.0.100/32 dev eth0; sleep 2; done'\''
+ExecStopPost=-/bin/sh -c '\''ip address delete 10.0.0.100/32 dev eth0 2>/dev/null'\''
+Restart=always
+RestartSec=2
+
+[Install]
+WantedBy=multi-user.target
+' || true
 put /etc/slipway/haproxy.state 'STATE
 ' || true
 ! put /etc/slipway/haproxy.cfg 'HAPROXY
@@ -63,6 +78,7 @@ put /etc/slipway/haproxy.state 'STATE
 ! put /etc/slipway/keepalived.conf 'KEEPALIVED'\''s
 ' || keepalived=yes
 systemctl daemon-reload
+systemctl disable --quiet --now --no-reload slipway-address.service
 systemctl enable --quiet slipway-haproxy.service slipway-keepalived.service
 serve slipway-haproxy.service "$haproxy"
 serve slipway-keepalived.service "$keepalived"

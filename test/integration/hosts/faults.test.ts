@@ -130,7 +130,13 @@ test('a host that is silent beyond the timeout, or whose power command fails, is
     const timedOut = AbortSignal.abort(new DOMException('timeout', 'TimeoutError'));
     return runner.run(target, script, target.machine === 'slow' ? { ...options, signal: timedOut } : options);
   };
-  const machines = createHostMachines({ inventory, runner: { ...runner, run }, software: noSoftware, isDeleted: async () => false, now: Date.now });
+  const machines = createHostMachines({
+    inventory,
+    runner: { ...runner, run },
+    software: noSoftware,
+    isDeleted: async () => false,
+    now: Date.now,
+  });
   expect((await machines.list(cluster, new AbortController().signal)).map(({ state, unknown }) => [state, unknown])).toEqual([
     ['running', expect.stringContaining('host away: its power command "status" did not work')],
     ['running', undefined],

@@ -41,7 +41,9 @@ describe('SSH errors', () => {
 
   it('show the end of the output without secrets', () => {
     const error = new commandErrors.CommandFailedError({ target, what: 'kubeadm init', result, next: 'Retry.' });
-    expect(error.message).toContain('kubeadm init failed with exit code 3: --token [removed: bootstrap token]. Its last lines:\none\ntwo\n--token [removed: bootstrap token]\n');
+    expect(error.message).toContain(
+      'kubeadm init failed with exit code 3: --token [removed: bootstrap token]. Its last lines:\none\ntwo\n--token [removed: bootstrap token]\n',
+    );
   });
 });
 

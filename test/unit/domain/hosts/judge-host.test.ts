@@ -52,9 +52,18 @@ describe('a host with one fault', () => {
     ['failure tools: it lacks sysctl, pgrep', { missingTools: ['sysctl', 'pgrep'] }],
     ['failure tools: it lacks apt-get, which installs what a Machine needs', { missingTools: ['apt-get'] }],
     ['failure tools: it has containerd 1.5.9, and the kubelet needs 1.6 or newer', { containerd: { installed: '1.5.9', offered: '' } }],
-    ['failure tools: its package sources offer containerd 1.5.9, and the kubelet needs 1.6 or newer', { containerd: { installed: '', offered: '1.5.9' } }],
-    ['failure network: it has no default route, without which flannel does not start and Services cannot be reached', { hasDefaultRoute: false }],
-    ['warning disk: 10 % of the disk of /var/lib are free: below 15 % the kubelet evicts Pods and takes no new ones', { diskSizeMiB: 100 * 1024 }],
+    [
+      'failure tools: its package sources offer containerd 1.5.9, and the kubelet needs 1.6 or newer',
+      { containerd: { installed: '', offered: '1.5.9' } },
+    ],
+    [
+      'failure network: it has no default route, without which flannel does not start and Services cannot be reached',
+      { hasDefaultRoute: false },
+    ],
+    [
+      'warning disk: 10 % of the disk of /var/lib are free: below 15 % the kubelet evicts Pods and takes no new ones',
+      { diskSizeMiB: 100 * 1024 },
+    ],
     ['warning cpu: 1 CPU: too few for a control plane, which needs 2', { cpus: 1 }],
     ['warning memory: 1699 MiB of memory: too little for a control plane, which needs 1700', { memoryMiB: 1699 }],
     ['failure memory: 699 MiB of memory: a worker needs 700, a control plane 1700', { memoryMiB: 699 }],

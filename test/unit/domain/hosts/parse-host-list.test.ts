@@ -295,7 +295,8 @@ slipway_failure_domain=north
 });
 
 test("ansible_ssh_host, _port and _user override the general variables, as in Ansible's SSH plugin", () => {
-  const variables = 'ansible_ssh_host=192.0.2.2 ansible_host=192.0.2.1 ansible_ssh_port=2 ansible_port=1 ansible_ssh_user=bob ansible_user=ann';
+  const variables =
+    'ansible_ssh_host=192.0.2.2 ansible_host=192.0.2.1 ansible_ssh_port=2 ansible_port=1 ansible_ssh_user=bob ansible_user=ann';
   expect(hostsOf(`[web]\none ${variables}\n`)).toMatchObject([{ address: '192.0.2.2', port: 2, user: 'bob' }]);
 });
 

@@ -318,7 +318,10 @@ describe('the join of a control plane, in stages', () => {
 
 test("kubelets on hosts keep Kubernetes' defaults for disk and memory, also through an upgrade", () => {
   const onHosts = { desired: readCluster('examples/hosts.yaml'), allocation, machine: machine('cp-1') };
-  for (const config of [renderInitConfig({ ...onHosts, unusedToken }), renderUploadConfig({ ...onHosts, node: 'cp-1', version: 'v1.35.0' })]) {
+  for (const config of [
+    renderInitConfig({ ...onHosts, unusedToken }),
+    renderUploadConfig({ ...onHosts, node: 'cp-1', version: 'v1.35.0' }),
+  ]) {
     expect(config).toContain('KubeletConfiguration');
     expect(config).not.toMatch(/eviction|imageGC|oomScoreAdj/);
   }
