@@ -46,7 +46,7 @@ export function createSimulatedBootstrapper(client: SimulatorClient): Bootstrapp
       }
     },
     async configureDetector(target, detector, { signal }) {
-      const setup = detector === undefined ? undefined : renderProblemDetector(detector);
+      const setup = detector === undefined ? undefined : renderProblemDetector(detector, { name: target.machine, hasOwnKernel: false });
       await client.call('writeFiles', { ...at(target), paths: (setup?.files ?? []).map(({ path }) => path) }, { signal, answer: z.null() });
       return [];
     },
