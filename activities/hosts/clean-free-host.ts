@@ -3,7 +3,7 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import { cleanHost } from './clean-host.ts';
 import { HostInUseError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
-import { endQuarantine, quarantineActor, setQuarantine, type ForgetNode } from './quarantine.ts';
+import { beingCleaned, endQuarantine, quarantineActor, setQuarantine, type ForgetNode } from './quarantine.ts';
 
 /**
  * Cleans an unused host. The host stays in quarantine until it is clean; after a failure, tendHosts tries again
@@ -31,7 +31,7 @@ export async function cleanFreeHost({
     return host;
   };
   const { quarantined: before } = await refuseUse();
-  await setQuarantine(inventory, name, before ?? note('it is being cleaned'));
+  await setQuarantine(inventory, name, { ...before, ...note(beingCleaned) });
   // Checks again, because a Machine may have claimed the host before the quarantine was set. From now on none can.
   const host = await refuseUse().catch(async (error: unknown) => {
     await setQuarantine(inventory, name, before);

@@ -6,7 +6,7 @@ import { SshError } from '../ssh/errors.ts';
 import { hostTarget } from './host-target.ts';
 
 /** Resetting a control plane with many containers takes one to two minutes. */
-const timeoutMs = 5 * 60_000;
+export const cleanTimeoutMs = 5 * 60_000;
 
 /**
  * Removes everything that a Machine or a load balancer left on the host, and checks the result. Idempotent. `script`
@@ -20,7 +20,7 @@ export async function cleanHost(
   script = cleanAfterUseScript(host),
 ): Promise<string | undefined> {
   try {
-    const { stdout } = await runner.run(hostTarget(host), script, { signal, timeoutMs });
+    const { stdout } = await runner.run(hostTarget(host), script, { signal, timeoutMs: cleanTimeoutMs });
     if (stdout.trimEnd().endsWith(cleanMark)) return undefined;
     const left = stdout.split('\n').flatMap((line) => /^left: (.+)$/.exec(line)?.[1] ?? []);
     return `it could not be cleaned: ${left.length > 0 ? `there are still ${left.join(', ')}` : stdout.trim().slice(-300)}`;

@@ -5,6 +5,9 @@ import type { Inventory } from './inventory.ts';
 /** Actor of quarantines that Slipway sets and ends itself. */
 export const quarantineActor = 'slipway';
 
+/** Reason of a quarantine while `host check --clean` works. */
+export const beingCleaned = 'it is being cleaned';
+
 /** Deletes the Node that a host registered again after its Machine was removed. */
 export type ForgetNode = (was: FormerMachine, signal: AbortSignal) => Promise<void>;
 

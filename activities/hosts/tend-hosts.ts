@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
-import { cleanHost } from './clean-host.ts';
+import { cleanHost, cleanTimeoutMs } from './clean-host.ts';
 import type { Inventory } from './inventory.ts';
 import { lookAtUsedHosts } from './look-at-used-hosts.ts';
 import { switchOnAgain } from './power.ts';
-import { endQuarantine, quarantineActor, type ForgetNode } from './quarantine.ts';
+import { beingCleaned, endQuarantine, quarantineActor, type ForgetNode } from './quarantine.ts';
 
 type Deps = {
   readonly inventory: Inventory;
@@ -35,8 +35,10 @@ export async function tendHosts(deps: Deps): Promise<void> {
   }
 }
 
-function isWaiting({ host, claim }: HostEntry): boolean {
-  return claim === undefined && host.quarantined?.actor === quarantineActor;
+/** Skips a host that is being cleaned, because a second clean could still run when the first has freed it for a Machine. */
+function isWaiting({ host: { quarantined }, claim }: HostEntry): boolean {
+  if (claim !== undefined || quarantined?.actor !== quarantineActor) return false;
+  return quarantined.reason !== beingCleaned || Date.now() - quarantined.at > cleanTimeoutMs;
 }
 
 async function tend({ inventory, runner, forgetNode, signal, warn }: Deps, { host }: HostEntry): Promise<void> {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
 import { createHostMachines } from '../../../activities/hosts/machines.ts';
+import { beingCleaned, quarantineActor, setQuarantine } from '../../../activities/hosts/quarantine.ts';
 import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
@@ -73,6 +74,31 @@ test('a host whose cleaning was interrupted is given to no Machine until another
   tending.abort();
   await ended;
   expect([await host.cleaned(), await state()]).toEqual([2, { state: 'free' }]);
+  await runner.close();
+});
+
+test.each([
+  ['leaves a host alone that is being cleaned', Date.now, 0],
+  ['repeats a clean that was abandoned', () => 0, 1],
+])('the worker %s', async (_, since, cleans) => {
+  const { inventory, host, runner } = await open();
+  await setQuarantine(inventory, 'one', { at: since(), actor: quarantineActor, reason: beingCleaned });
+  const tending = new AbortController();
+  let lists = 0;
+  const list: typeof inventory.list = () => {
+    lists += 1;
+    if (lists > 4) tending.abort();
+    return inventory.list();
+  };
+  await tendHosts({
+    inventory: { ...inventory, list },
+    runner,
+    signal: tending.signal,
+    everyMs: 1,
+    forgetNode: async () => undefined,
+    warn: () => undefined,
+  });
+  expect(await host.cleaned()).toBe(cleans);
   await runner.close();
 });
 
