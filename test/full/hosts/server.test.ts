@@ -1,0 +1,183 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import { z } from 'zod';
+import { versions } from '../../../node-image/versions.mjs';
+import { kubectlFor, type Kubectl } from '../../e2e/harness/kubectl.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { getMachines } from '../../e2e/harness/views.ts';
+import { startTestHosts, type TestHosts } from './test-hosts.ts';
+import { createVirtualHost, type VirtualHost } from './virtual-host.ts';
+
+// The tests follow one cluster through its life, in order. Its control plane is a container, its worker a virtual machine.
+const installed = useInstallation('server');
+const cluster = 'lab';
+let lent: TestHosts;
+let vm: VirtualHost;
+let address: string;
+let kubectl: Kubectl;
+let worker: string;
+let ownersFiles: string;
+
+const seldom = { interval: 5_000 };
+const pathOf = (name: string): string => join(installed().home.root, name);
+const slipway = (...args: readonly string[]): Promise<string> => installed().succeed(args);
+const login = (): readonly string[] => ['--user', lent.user, '--key-file', pathOf('owner-key')];
+const describeCluster = (): Promise<string> => slipway('describe', 'cluster', cluster, '--show-conditions', 'all');
+const ofNode = (path: string): Promise<string> => kubectl('get', 'node', worker, '-o', `jsonpath={${path}}`);
+const conditionOf = (type: string) => (): Promise<string> => ofNode(`.status.conditions[?(@.type=="${type}")].status`);
+const readOwnersFiles = (): Promise<string> =>
+  vm.run(
+    'sha256sum /root/.kube/config /var/lib/etcd/default/own /etc/containerd/* /etc/apt/apt.conf.d/* /etc/needrestart/conf.d/* ~lender/.ssh/*',
+  );
+
+async function listHosts(): Promise<readonly string[]> {
+  const list = z.object({ items: z.array(z.object({ state: z.string() })) });
+  return list.parse(JSON.parse(await slipway('host', 'list', '-o', 'json'))).items.map(({ state }) => state);
+}
+
+/** Starts a Pod on the worker, and waits until the control plane reaches it over the Pod network. */
+async function expectPodServes(name: string, securityContext: object = {}): Promise<void> {
+  const overrides = JSON.stringify({ spec: { securityContext, nodeSelector: { 'kubernetes.io/hostname': worker } } });
+  await kubectl('run', name, `--image=slipway.dev/probe:${versions.probe}`, '--image-pull-policy=Never', `--overrides=${overrides}`);
+  await expect.poll(() => kubectl('get', '--raw', `/api/v1/namespaces/default/pods/${name}:8080/proxy/`), seldom).toContain(name);
+}
+
+beforeAll(async () => {
+  lent = await startTestHosts({ count: 1, label: 'server' });
+  await writeFile(pathOf('owner-key'), lent.key.privateKey, { mode: 0o600 });
+  vm = await createVirtualHost(lent, { folder: installed().home.root, keyFile: pathOf('owner-key') });
+  address = await vm.boot(100);
+  await vm.run(
+    'mkdir -p /root/.kube /var/lib/etcd/default; echo "# own" | tee -a /root/.kube/config /var/lib/etcd/default/own /etc/containerd/config.toml',
+  );
+  ownersFiles = await readOwnersFiles();
+  return vm.remove;
+});
+afterAll(() => lent.remove());
+
+test('nothing of an inventory with a jump host is taken', async () => {
+  const gate = lent.hosts[0]?.address ?? '';
+  await writeFile(
+    pathOf('hosts.ini'),
+    `[bastion]\ngate ansible_host=${gate}\n[nodes]\nnode1 ansible_host=${address}\n[nodes:vars]\nansible_ssh_common_args='-o ProxyCommand="ssh -W %h:%p ${gate}"'\n`,
+  );
+  await expect(slipway('host', 'import', '-f', pathOf('hosts.ini'), ...login(), '--trust-on-first-use')).rejects.toThrow('ProxyCommand');
+  expect(await listHosts()).toEqual([]);
+});
+
+test("the check finds a missing default route and another cluster's network, which a clean removes", async () => {
+  await slipway('host', 'add', lent.hosts[0]?.address ?? '', '--name', 'container', ...login(), '--trust-on-first-use');
+  await slipway('host', 'add', address, '--name', 'vm-1', ...login(), '--trust-on-first-use');
+  const route = await vm.run(`ip route show default; ip route delete default; mkdir -p /etc/cni/net.d
+echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
+  const { stdout } = await installed().run(['host', 'check', 'vm-1']);
+  await vm.run(`ip route add ${route}`);
+  await slipway('host', 'check', 'vm-1', '--clean', '--yes');
+  expect(stdout).toContain('no default route');
+  expect(stdout).toContain('10-calico.conflist');
+  expect(await vm.run('ls /etc/cni/net.d')).toBe('');
+});
+
+test("a create shows apt's last words, and ends in a cluster that is Available without a load balancer", async () => {
+  const spec = { clusterName: cluster, nodeProblemDetector: {}, rules: [{ signal: 'ReadonlyFilesystem', action: 'ignore' }] };
+  const policy = { apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name: cluster }, spec };
+  const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
+  await writeFile(pathOf('lab.yaml'), `${generated}---\n${stringify(policy)}`);
+  const { stdout: plan } = await installed().run(['plan', '-f', pathOf('lab.yaml')]);
+  expect(plan).toContain('would be created');
+  expect(plan).not.toContain('load balancer');
+
+  await vm.run('cp /usr/sbin/ethtool /root; dpkg --purge ethtool');
+  const create = installed().start(['apply', '-f', pathOf('lab.yaml'), '--yes']);
+  await expect.poll(create.story).toMatch(/installing ethtool failed with exit code 100: E: .*ethtool/);
+  await vm.run('mv /root/ethtool /usr/sbin');
+  const { code, stderr } = await create.ended;
+  expect(code === 0 ? '' : stderr).toBe('');
+  kubectl = await kubectlFor(installed(), cluster);
+  const [, machine] = await getMachines(installed(), cluster);
+  expect(machine).toMatchObject({ role: 'worker', address });
+  worker = machine?.name ?? '';
+  const readConditions = async (): Promise<unknown> => JSON.parse(await slipway('describe', 'cluster', cluster, '-o', 'json'));
+  await expect
+    .poll(readConditions, seldom)
+    .toMatchObject({ conditions: expect.arrayContaining([expect.objectContaining({ type: 'Available', status: 'True' })]) });
+});
+
+test('AppArmor confines Pods, whether or not they ask for it', async () => {
+  await Promise.all([expectPodServes('asks', { appArmorProfile: { type: 'RuntimeDefault' } }), expectPodServes('plain')]);
+  const profiles = await vm.run('for pid in $(pgrep -x probe); do cat /proc/$pid/attr/current; done');
+  expect(profiles.split('\n')).toEqual(['cri-containerd.apparmor.d (enforce)', 'cri-containerd.apparmor.d (enforce)']);
+});
+
+test('the kubelet keeps a reserve of memory, and is the last to be killed for a lack of it', async () => {
+  const [capacity, allocatable] = await Promise.all([ofNode('.status.capacity.memory'), ofNode('.status.allocatable.memory')]);
+  expect(Number.parseInt(capacity, 10) - Number.parseInt(allocatable, 10)).toBe(100 * 1024);
+  expect(await vm.run('cat /proc/$(pgrep -x kubelet)/oom_score_adj')).toBe('-999');
+});
+
+test("node-problem-detector reports the kernel's messages as conditions of the Node", async () => {
+  await expect.poll(conditionOf('ReadonlyFilesystem'), seldom).toBe('False');
+  await vm.run('echo "EXT4-fs (vdb): Remounting filesystem read-only" >/dev/kmsg');
+  await expect.poll(conditionOf('ReadonlyFilesystem'), seldom).toBe('True');
+});
+
+test('unattended-upgrades and needrestart leave containerd alone', async () => {
+  expect(await vm.run('unattended-upgrade --dry-run --verbose 2>&1')).toMatch(/blacklist: containerd runc/);
+  const before = await vm.run('pgrep -x containerd');
+  const said = await vm.run('cd /usr/bin; cp containerd new; mv new containerd; needrestart -l -r a 2>&1');
+  expect(said).toMatch(/deferred:[^]*containerd\.service/);
+  expect(await vm.run('pgrep -x containerd')).toBe(before);
+});
+
+test('only the Machine of a host that hangs is unknown', async () => {
+  const tree = await vm.whileFrozen(describeCluster);
+  expect(tree).toContain('host vm-1 did not answer SSH within 5 s');
+  expect(tree).toMatch(/InfrastructureReady: True +Running/);
+});
+
+test('a full disk gives DiskPressure, and the images that the kubelet deletes come back', async () => {
+  await vm.run('fallocate --length $(($(df --output=avail / | tail -n 1) - 500000))KiB /var/full');
+  await expect.poll(conditionOf('DiskPressure'), seldom).toBe('True');
+  await expect.poll(() => kubectl('get', 'pods', '-o', 'jsonpath={.items[*].status.phase}'), seldom).not.toContain('Running');
+  await expect.poll(() => vm.run('journalctl --unit containerd --grep ImageDelete --output cat'), seldom).toContain('pause');
+  // The restart spares the five minutes for which a kubelet keeps the condition.
+  await vm.run('rm /var/full; systemctl restart kubelet');
+  await expect.poll(conditionOf('DiskPressure'), seldom).toBe('False');
+  await expectPodServes('after-pressure');
+});
+
+test('a reboot that takes minutes keeps the Machine and its Node', async () => {
+  const uid = await ofNode('.metadata.uid');
+  await vm.reboot();
+  await delay(150_000);
+  expect(await conditionOf('Ready')()).toBe('Unknown');
+  await vm.boot(100);
+  await expectPodServes('after-reboot');
+  expect(await ofNode('.metadata.uid')).toBe(uid);
+  await expect.poll(() => slipway('get', 'operations'), seldom).not.toMatch(/Running|Blocked/);
+  expect((await getMachines(installed(), cluster)).slice(1)).toMatchObject([{ name: worker, phase: 'Running' }]);
+});
+
+test('a host that comes back with another address stays the same Machine', async () => {
+  await vm.reboot();
+  address = await vm.boot(101);
+  await expect.poll(describeCluster, seldom).toContain('slipway host add ADDRESS --name vm-1');
+  await slipway('host', 'add', address, '--name', 'vm-1', ...login());
+  await expect.poll(() => ofNode('.status.addresses[?(@.type=="InternalIP")].address'), seldom).toBe(address);
+  await expectPodServes('after-move');
+  await kubectl('logs', 'after-move');
+  expect(await slipway('ssh', worker, '--', 'hostname')).toBe('vm-1\n');
+});
+
+test("a delete leaves the owner's files as they were, and nothing of the cluster", async () => {
+  await slipway('delete', 'cluster', cluster, '--yes');
+  expect(await listHosts()).toEqual(['free', 'free']);
+  expect(await readOwnersFiles()).toBe(ownersFiles);
+  const left = await vm.run(`ip route show type unreachable; find /etc -name 'node-problem-detector' -o -path '/etc/cni/net.d/*'
+systemctl list-units --state=active --no-legend 'slipway-*.timer' 'slipway-pod*' 'kubelet*' 'node-problem*'
+iptables-save | grep -E 'KUBE|FLANNEL|CNI' || true`);
+  expect(left).toBe('');
+});

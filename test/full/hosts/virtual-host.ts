@@ -1,0 +1,115 @@
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdtemp, readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
+import { basePackages } from '../../../node-image/debian-packages.mjs';
+import { cacheDir } from '../../../node-image/tool-paths.mjs';
+import { versions } from '../../../node-image/versions.mjs';
+import { readInside, docker } from '../../e2e/harness/docker.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { until, untilTrue } from '../../e2e/harness/until.ts';
+import type { TestHosts } from './test-hosts.ts';
+
+const execute = promisify(execFile);
+const recipe = fileURLToPath(new URL('virtual-host-image.sh', import.meta.url));
+const ofServers = ['linux-image-cloud-amd64', 'udev', 'apparmor', 'unattended-upgrades', 'needrestart'];
+const qemu = 'qemu-system-x86_64';
+/** Kernel options that keep the fast clock on a busy machine, and let QEMU reuse translated code for the next process. */
+const forEmulation = 'no_timer_check tsc=reliable mitigations=off norandmaps';
+
+export type VirtualHost = {
+  /** Starts the machine with this last number in its address. Returns the address when sshd answers. */
+  readonly boot: (last: number) => Promise<string>;
+  /** Runs `sudo reboot`. The machine then stays silent until `boot`, like a server whose firmware checks its memory. */
+  readonly reboot: () => Promise<void>;
+  /** Runs a script as root over SSH, and returns its standard output. @throws if it fails */
+  readonly run: (script: string) => Promise<string>;
+  readonly whileFrozen: <T>(work: () => Promise<T>) => Promise<T>;
+  readonly remove: () => void;
+};
+
+/**
+ * Creates a host with its own kernel and disk in the network of `lent`, with the same user and key. QEMU emulates its
+ * processor, so KVM is not needed. Its disk and the output of its console are in `folder`.
+ */
+export async function createVirtualHost(
+  lent: TestHosts,
+  { folder, keyFile }: { readonly folder: string; readonly keyFile: string },
+): Promise<VirtualHost> {
+  await execute('sh', ['-ec', `[ "$(id -u)" = 0 ]; command -v ${qemu}; command -v mmdebstrap`]).catch((cause: unknown) => {
+    throw new Error('the virtual host needs root, and: apt-get install qemu-system-x86 mmdebstrap', { cause });
+  });
+  const image = await buildImage();
+  await execute('cp', ['--sparse=always', join(image, 'disk.img'), folder]);
+  const bridge = `br-${(await docker.getNetwork(lent.network).inspect()).Id.slice(0, 12)}`;
+  await writeFile(join(folder, 'plug-in'), `#!/bin/sh\nip link set "$1" master ${bridge} up\n`, { mode: 0o755 });
+  const gateway = await readInside(lent.hosts[0]?.name ?? '', "ip -4 route show default | cut -d ' ' -f 3");
+  let machine: ChildProcess | undefined;
+  let address = '';
+
+  const run = async (script: string): Promise<string> => {
+    const options = [
+      '-F',
+      'none',
+      '-i',
+      keyFile,
+      '-oBatchMode=yes',
+      '-oServerAliveInterval=30',
+      `-oUserKnownHostsFile=${join(folder, 'known-hosts')}`,
+    ];
+    const running = execute('ssh', [...options, `${lent.user}@${address}`, 'sudo sh -e']);
+    running.child.stdin?.end(script);
+    return (await running).stdout.trim();
+  };
+
+  return {
+    run,
+    async boot(last) {
+      address = gateway.replace(/\d+$/, String(last));
+      const given = `lend.address=${address}/24 lend.gateway=${gateway} lend.key=${btoa(`${lent.key.publicKey}\n`)}`;
+      const args = [
+        ['--pdeathsig', 'KILL', 'nice', '-n', '5', qemu, '-accel', 'tcg', '-m', '2048', '-nodefaults', '-no-reboot'],
+        ['-display', 'none', '-serial', 'file:console.log', '-device', 'virtio-rng-pci'],
+        ['-kernel', join(image, 'vmlinuz'), '-initrd', join(image, 'initrd.img')],
+        ['-append', `root=/dev/vda rw console=ttyS0 net.ifnames=0 ${forEmulation} ${given}`],
+        ['-drive', 'file=disk.img,format=raw,if=virtio,cache=unsafe'],
+        ['-netdev', 'tap,id=lan,script=./plug-in,downscript=no', '-device', 'virtio-net-pci,netdev=lan'],
+      ];
+      machine = spawn('setpriv', args.flat(), { cwd: folder, stdio: ['ignore', 'inherit', 'inherit'] });
+      const { publicLine } = await until('sshd of the virtual host', () => readHostKey({ host: address, port: 22, timeoutMs: 30_000 }));
+      await writeFile(join(folder, 'known-hosts'), `${address} ${publicLine}\n`);
+      await until('a login to the virtual host', () => run('true'));
+      note(`the virtual host is up at ${address}`);
+      return address;
+    },
+    async reboot() {
+      await run('systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1 reboot');
+      await untilTrue('the virtual host to shut down', () => machine?.exitCode === 0);
+    },
+    async whileFrozen(work) {
+      machine?.kill('SIGSTOP');
+      return work().finally(() => machine?.kill('SIGCONT'));
+    },
+    remove: () => void machine?.kill('SIGKILL'),
+  };
+}
+
+/** Returns the image's folder in set-up's cache. Builds it if its recipe has changed. */
+async function buildImage(): Promise<string> {
+  const args = [versions.debian, [...basePackages.filter((name) => name !== 'haproxy'), ...ofServers].join(',')];
+  const hash = createHash('sha256')
+    .update(await readFile(recipe))
+    .update(args.join(' '))
+    .digest('hex');
+  const image = join(cacheDir(), `virtual-host-${hash.slice(0, 12)}`);
+  if (existsSync(image)) return image;
+  note(`building ${image}`);
+  const work = await mkdtemp(`${image}.part-`);
+  await execute('nice', ['bash', recipe, work, ...args], { maxBuffer: 16 * 1024 * 1024 });
+  await rename(work, image);
+  return image;
+}
