@@ -5,6 +5,7 @@ require k8s.io/kubernetes v1.37.3
 require k8s.io/node-problem-detector v1.36.0
 require github.com/coredns/coredns v1.14.6
 require github.com/flannel-io/flannel v0.28.4
+require github.com/containerd/containerd/v2 v2.3.7
 require go.etcd.io/etcd/server/v3 v3.7.4
 require go.etcd.io/etcd/etcdctl/v3 v3.7.4
 require go.etcd.io/etcd/etcdutl/v3 v3.7.4
@@ -14,6 +15,7 @@ replace k8s.io/kubernetes => k8s.io/kubernetes v1.37.3
 replace k8s.io/node-problem-detector => k8s.io/node-problem-detector v1.36.0
 replace github.com/coredns/coredns => github.com/coredns/coredns v1.14.6
 replace github.com/flannel-io/flannel => github.com/flannel-io/flannel v0.28.4
+replace github.com/containerd/containerd/v2 => github.com/containerd/containerd/v2 v2.3.7
 replace go.etcd.io/etcd/server/v3 => go.etcd.io/etcd/server/v3 v3.7.4
 replace go.etcd.io/etcd/etcdctl/v3 => go.etcd.io/etcd/etcdctl/v3 v3.7.4
 replace go.etcd.io/etcd/etcdutl/v3 => go.etcd.io/etcd/etcdutl/v3 v3.7.4

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { pinLibraries, renderGoMod } from '../../../node-image/setup/go-build.mjs';
 import { buildInTurn, compareGoVersions } from '../../../node-image/setup/go-toolchain.mjs';
 import { namesVersion } from '../../../node-image/setup/part-sources.mjs';
-import { machineModules } from '../../../node-image/part-modules.mjs';
+import { containerdModule, machineModules } from '../../../node-image/part-modules.mjs';
 import { machineParts } from '../../../node-image/parts.mjs';
 import { releaseOf } from '../../../node-image/versions.mjs';
 
@@ -43,10 +43,11 @@ describe('the Go module that pins a build', () => {
     ]);
   });
 
-  test('all programs of a machine are built from the same versions', () => {
+  test("all programs of a machine are built from the same versions, except containerd's own libraries", () => {
     const sets = [...parts.values()].flatMap(({ build }) => (build === undefined ? [] : [build.set]));
-    expect(sets).toHaveLength(5);
-    expect(new Set(sets.map((set) => JSON.stringify(set))).size).toBe(1);
+    const shared = machineModules(wanted.release);
+    const own = ['github.com/containerd/', 'k8s.io/cri-'].map((below) => ({ of: containerdModule, below }));
+    expect(sets).toEqual([shared, shared, shared, { ...shared, libraries: [...own, ...(shared.libraries ?? [])] }, shared, shared]);
   });
 
   test('builds run one after the other, also after a failure, and queries do not wait for them', async () => {
