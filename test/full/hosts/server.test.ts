@@ -135,7 +135,7 @@ test('unattended-upgrades and needrestart leave containerd alone', async () => {
 test('only the Machine of a host that hangs is unknown', async () => {
   const tree = await vm.whileFrozen(describeCluster);
   expect(tree).toContain('host vm-1 did not answer SSH within 5 s');
-  expect(tree).toMatch(/InfrastructureReady: True +Running/);
+  expect(tree).toMatch(/InfrastructureReady +True +Running/);
 });
 
 test('a full disk gives DiskPressure, and the images that the kubelet deletes come back', async () => {
