@@ -1,7 +1,8 @@
 // @ts-check
 /**
  * Versions of everything that Slipway builds, downloads or installs. api/kubernetes-releases.mjs has the Kubernetes
- * versions and what belongs to each.
+ * versions and what belongs to each. package.json bundles Node 24, the oldest version that runs Slipway, so that the tests
+ * find what it lacks; a host's own Node 24 or 26 takes precedence.
  */
 import { kubernetesMinors, newestRelease } from '../api/kubernetes-releases.mjs';
 
