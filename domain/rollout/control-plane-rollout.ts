@@ -69,12 +69,17 @@ export function planUploadConfig(state: ClusterState, { heldUp }: ControlPlaneRo
  * own upgrade.
  */
 export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined {
-  if (state.published === undefined || outdatedControlPlanes(state).size > 0) return undefined;
+  if (!areAddonsBehind(state)) return undefined;
   const wanted = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
-  const { config, addons } = publishedBefore(state);
   const isWhole = controlPlanes(state).every((machine) => hasJoined(machine) && isStaying(machine));
-  if (addons === wanted.addons || config !== wanted.config || !isWhole) return undefined;
+  if (publishedBefore(state).config !== wanted.config || !isWhole) return undefined;
   return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine is of the new version'] };
+}
+
+/** True if the control planes have their new template, and kube-proxy and CoreDNS still have the version before. */
+function areAddonsBehind(state: ClusterState): boolean {
+  if (state.published === undefined || outdatedControlPlanes(state).size > 0) return false;
+  return state.published.addons !== wantedPublished(state.desired, wantedTemplates(state).controlPlane).addons;
 }
 
 /**
@@ -84,7 +89,7 @@ export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined 
 export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
   const own = state.machines.find(({ name }) => name === machine);
   if (own === undefined || hasJoined(own)) return [];
-  const areOutdated = planUpgradeAddons(state) !== undefined;
+  const areOutdated = areAddonsBehind(state);
   return joinedControlPlanes(state.machines)
     .filter(({ version }) => areOutdated || version !== own.version)
     .map(({ name }) => name);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import type { Step } from '../../domain/state/step.ts';
 import { applyAgreed, ofVersion, planOf } from './agreed-plan.ts';
 import { operationEnded, operationOf, untilState } from './cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired } from './simulated-world.ts';
@@ -21,7 +22,18 @@ test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no ackno
     );
     const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
     expect(plan).toMatchObject({ action: 'change', waiting: [] });
+    // The upgrade of the add-ons cannot end until the first new worker is made, so that worker always meets the old kube-proxy.
+    const fault = { cluster: uid, id: 'slow', operation: 'listAddonRollouts', effect: { kind: 'hang' }, times: 'always' } as const;
+    await world.client.call('control/addFault', fault, anyAnswer());
     const { operationId } = await applyAgreed(env(), ofVersion(before, 'v1.34.4'), plan);
+    const isWorkerMade = (step: Step): boolean =>
+      step.operation === operationId &&
+      step.kind === 'ProvisionMachine' &&
+      step.machine?.includes('-md-') === true &&
+      step.state === 'Done';
+    const { steps } = await untilState(env(), 'sim-up', (seen) => seen.steps.some(isWorkerMade));
+    expect(steps.find(isWorkerMade)?.phases.map(({ name }) => name)).toContain('add-on images');
+    await world.client.call('control/clearFaults', { cluster: uid }, anyAnswer());
     const state = await untilState(env(), 'sim-up', (seen) => operationOf(seen).id === operationId && operationEnded(seen));
     expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
     expect(state.machines.map(({ version }) => version)).toEqual(Array(5).fill('v1.34.4'));
@@ -31,9 +43,6 @@ test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no ackno
       'kubeadm add-ons',
       'add-ons rolled out',
     ]);
-    // The first new worker may join while kube-proxy still has the old version.
-    const firstWorker = state.steps.find(({ kind, machine }) => kind === 'ProvisionMachine' && machine?.includes('-md-') === true);
-    expect(firstWorker?.phases.map(({ name }) => name)).toContain('add-on images');
     expect(await world.client.call('listAddonRollouts', { cluster: created.identity.uid }, anyAnswer())).toEqual([
       { name: 'kube-proxy', wanted: 5, updated: 5, available: 5, old: 0 },
       { name: 'coredns', wanted: 2, updated: 2, available: 2, old: 0 },

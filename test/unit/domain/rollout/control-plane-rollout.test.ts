@@ -8,6 +8,7 @@ import type { Step } from '../../../../domain/state/step.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { nameMissingMachines } from '../../../../domain/plan/name-machines.ts';
 import {
+  addonImageSources,
   controlPlaneRollout,
   planBackup,
   planSurge,
@@ -336,6 +337,14 @@ describe('configuration stored in the cluster', () => {
         recordPublished(done, { kind: 'UpgradeAddons', ...(planned?.brings === undefined ? {} : { brings: planned.brings }) }),
       ),
     ).toBeUndefined();
+  });
+
+  test('a new Machine gets the images of the old add-ons until they are upgraded, also while their upgrade waits for its join', () => {
+    const joining = joined(uploaded(replaced(up)), 'cp-7', 'Pending');
+    expect(planUpgradeAddons(joining)).toBeUndefined();
+    expect(addonImageSources(joining, 'cp-7').toSorted()).toEqual(['cp-4', 'cp-5', 'cp-6']);
+    const { addons } = wantedPublished(up.desired, wantedTemplates(joining).controlPlane);
+    expect(addonImageSources(recordPublished(joining, { kind: 'UpgradeAddons', brings: addons }), 'cp-7')).toEqual([]);
   });
 
   test('updates labels of Nodes in place, but not while a join with the old labels runs', () => {
