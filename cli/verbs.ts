@@ -140,6 +140,11 @@ export const verbs: readonly Verb[] = [
     load: async () => (await import('./commands/backup.ts')).registerBackup,
   },
   {
+    verb: 'store',
+    summary: 'copy the store between a directory and PostgreSQL; generate its key',
+    load: async () => (await import('./commands/store.ts')).registerStore,
+  },
+  {
     verb: 'adopt',
     summary: 'bring a cluster under management: one that was lost, or was made with kubeadm',
     load: async () => (await import('./commands/adopt.ts')).registerAdopt,

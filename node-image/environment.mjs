@@ -26,7 +26,19 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_STORE: {
     for: 'the worker',
     default: 'SLIPWAY_HOME/store',
-    meaning: "folder of what must outlive Temporal's database: manifests, machines, secrets (encrypted), the journal",
+    meaning:
+      'where the store keeps manifests, machines, secrets (encrypted) and the journal: an absolute path, or `postgres://USER@HOST:PORT/DATABASE`',
+  },
+  SLIPWAY_STORE_KEY_FILE: {
+    for: 'the worker',
+    default: 'SLIPWAY_HOME/keys/store.json',
+    meaning: "the file with the key of the store's secrets; only the default file is created, and only for a new store",
+  },
+  SLIPWAY_STORE_KEY: { for: 'the worker', default: '', meaning: 'the content of that file, in its place' },
+  SLIPWAY_STORE_KEY_COMMAND: {
+    for: 'the worker',
+    default: '',
+    meaning: 'a shell command that prints that content, in its place; it runs once, when the worker starts',
   },
   SLIPWAY_BACKUPS: {
     for: 'the worker',

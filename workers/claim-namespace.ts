@@ -1,7 +1,9 @@
 import type { Connection } from '@temporalio/client';
+import type { OpenStore } from './open-store.ts';
 
 const storeKey = 'slipway-store';
 const hostKey = 'slipway-host';
+const copyKey = 'slipway-store-copied';
 
 export class ForeignStoreError extends Error {
   override readonly name = 'ForeignStoreError';
@@ -14,12 +16,13 @@ export class ForeignHostError extends Error {
 /**
  * Binds a Temporal namespace to one store and one provider host. The first worker writes both into the namespace's
  * data, and workers with other ones refuse to start. They would not know the clusters' keys, and would consider
- * Machines on another host's engine lost.
+ * Machines on another host's engine lost. A copy of a store has the same ID, so the namespace also records the newest
+ * copy that a worker has used, and refuses older ones and the original.
  */
 export async function claimNamespace(request: {
   readonly connection: Connection;
   readonly namespace: string;
-  readonly storeId: string;
+  readonly store: Pick<OpenStore, 'id' | 'copiedAt'>;
   readonly host: string;
   /**
    * Provider hosts of the store's clusters. Used if the namespace has no data yet, for example after Temporal's
@@ -27,7 +30,8 @@ export async function claimNamespace(request: {
    */
   readonly clusterHosts: readonly string[];
 }): Promise<void> {
-  const { connection, namespace, storeId, host, clusterHosts } = request;
+  const { connection, namespace, host, clusterHosts } = request;
+  const { id: storeId, copiedAt = 0 } = request.store;
   const { namespaceInfo } = await connection.workflowService.describeNamespace({ namespace });
   const claimed = namespaceInfo?.data ?? {};
   const store = claimed[storeKey] || storeId;
@@ -37,6 +41,13 @@ export async function claimNamespace(request: {
         'Nothing was started. Set SLIPWAY_STORE to the store that the namespace was made with, or use another namespace.',
     );
   }
+  const usedCopy = Number(claimed[copyKey] ?? 0);
+  if (copiedAt < usedCopy) {
+    throw new ForeignStoreError(
+      `this worker's store is outdated: it was copied at ${new Date(usedCopy).toISOString()}, and workers of Temporal's namespace ${namespace} have used the copy since. ` +
+        'Nothing was started. Set SLIPWAY_STORE to the copy. To go back to this store and lose what was written since, copy it to a new place with "slipway store copy".',
+    );
+  }
   const owner = claimed[hostKey] || (clusterHosts.includes(host) ? host : (clusterHosts[0] ?? host));
   if (owner !== host) {
     throw new ForeignHostError(
@@ -44,6 +55,7 @@ export async function claimNamespace(request: {
         `Nothing was started. Where their machines are, set SLIPWAY_HOST=${owner}; another host needs a store and a namespace of its own.`,
     );
   }
-  if (claimed[storeKey] === storeId && claimed[hostKey] === host) return;
-  await connection.workflowService.updateNamespace({ namespace, updateInfo: { data: { [storeKey]: storeId, [hostKey]: host } } });
+  if (claimed[storeKey] === storeId && claimed[hostKey] === host && copiedAt === usedCopy) return;
+  const data = { [storeKey]: storeId, [hostKey]: host, [copyKey]: String(copiedAt) };
+  await connection.workflowService.updateNamespace({ namespace, updateInfo: { data } });
 }

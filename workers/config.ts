@@ -2,8 +2,10 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { defined } from '../api/defined.ts';
+import { parseStoreAddress, type StoreAddress } from '../api/store-address.ts';
 import type { ListenAddress } from '../activities/alerts/alert-receiver.ts';
 import { parseDestination, type DestinationConfig } from '../activities/backup/destination-config.ts';
+import type { KeySource } from '../activities/store/key-source.ts';
 import { variables, type VariableName } from '../node-image/environment.mjs';
 import { slipwayHome } from '../node-image/tool-paths.mjs';
 
@@ -26,6 +28,9 @@ const listenAddress = z.string().transform((text, context): ListenAddress => {
 
 const schema = z.object({
   SLIPWAY_STORE: z.string().min(1).optional(),
+  SLIPWAY_STORE_KEY_FILE: z.string().startsWith('/', 'must be an absolute path').optional(),
+  SLIPWAY_STORE_KEY: z.string().optional(),
+  SLIPWAY_STORE_KEY_COMMAND: z.string().optional(),
   SLIPWAY_HOST: z
     .string()
     .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'must be a DNS label')
@@ -41,9 +46,8 @@ const schema = z.object({
 } satisfies Partial<Record<VariableName, z.ZodType>>);
 
 export type WorkerConfig = {
-  /** Folder of the store. */
-  readonly store: string;
-  readonly storeKeyFile: string;
+  readonly store: StoreAddress;
+  readonly storeKey: KeySource;
   /** Name of this provider host. It is a part of the task queue's name. */
   readonly host: string;
   /** Destination of backups. */
@@ -69,8 +73,8 @@ export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
   const { SLIPWAY_STORE, SLIPWAY_HOST, SLIPWAY_METRICS_ADDRESS, SLIPWAY_SIMULATOR, SLIPWAY_WEB_UI: webUi, SLIPWAY_BACKUPS } = parsed.data;
   const home = slipwayHome(env);
   return {
-    store: SLIPWAY_STORE ?? join(home, 'store'),
-    storeKeyFile: join(home, 'keys', 'store.json'),
+    store: parseStoreAddress(SLIPWAY_STORE ?? join(home, 'store'), 'SLIPWAY_STORE'),
+    storeKey: keySourceOf(parsed.data) ?? { kind: 'file', path: join(home, 'keys', 'store.json'), create: true },
     host: SLIPWAY_HOST ?? variables.SLIPWAY_HOST.default,
     backups:
       SLIPWAY_BACKUPS === undefined ? { kind: 'directory', path: join(home, 'backups'), create: true } : parseDestination(SLIPWAY_BACKUPS),
@@ -81,6 +85,19 @@ export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
     ...(webUi === undefined ? {} : { webUi: webUi.replace(/\/+$/, '') }),
     ...defined({ metricsAddress: SLIPWAY_METRICS_ADDRESS }),
   };
+}
+
+function keySourceOf({
+  SLIPWAY_STORE_KEY_FILE: path,
+  SLIPWAY_STORE_KEY: text,
+  SLIPWAY_STORE_KEY_COMMAND: command,
+}: z.output<typeof schema>): KeySource | undefined {
+  if ([path, text, command].filter((value) => value !== undefined).length > 1) {
+    throw new Error('set only one of SLIPWAY_STORE_KEY_FILE, SLIPWAY_STORE_KEY and SLIPWAY_STORE_KEY_COMMAND. The worker was not started.');
+  }
+  if (path !== undefined) return { kind: 'file', path, create: false };
+  if (text !== undefined) return { kind: 'environment', text };
+  return command === undefined ? undefined : { kind: 'command', command };
 }
 
 function webhookOf({

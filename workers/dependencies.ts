@@ -38,9 +38,7 @@ import { createTakeOverActivities } from '../activities/take-over-activities.ts'
 import { createUpgradeActivities } from '../activities/upgrade-activities.ts';
 import { createClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
-import { openFileStore } from '../activities/store/file-store.ts';
-import { createSecretBox } from '../activities/store/secret-box.ts';
-import { loadStoreKey } from '../activities/store/store-key.ts';
+import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createClusterLookup } from '../activities/temporal/cluster-lookup.ts';
 import { createOlderWorkflows, type TakeOverStart } from '../activities/temporal/older-workflows.ts';
 import { createStepLookup } from '../activities/temporal/step-lookup.ts';
@@ -57,6 +55,7 @@ import { createHostAccess } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { composeAutoscaler } from './autoscaler.ts';
 import { composeBackups } from './backups.ts';
+import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders } from './providers.ts';
 import { composeWatch } from './watch.ts';
 import { workerVersion } from './version.ts';
@@ -65,8 +64,8 @@ import { workerVersion } from './version.ts';
 export async function composeActivities(request: { readonly config: WorkerConfig; readonly client: Client }) {
   const { config, client } = request;
   const now = Date.now;
-  const store = await openFileStore(config.store);
-  const box = createSecretBox(await loadStoreKey(config.storeKeyFile));
+  const store = await openStore(config.store);
+  const box = await unlockStore(store, config.storeKey);
   const records = createClusterRecords(store);
   const secrets = createClusterSecrets({ store, box });
   const credentials = createCredentials({ secrets, now });
@@ -210,6 +209,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
       await autoscaler.close();
       await outside.close();
       await hosts.runner.close();
+      await store.close();
     },
   };
 }

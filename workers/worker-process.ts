@@ -17,6 +17,7 @@ import { claimNamespace } from './claim-namespace.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
 import { createHostWorkers } from './host-workers.ts';
 import { watchBlocked } from './metrics.ts';
+import type { OpenStore } from './open-store.ts';
 import { untilGone } from './until-gone.ts';
 
 /** What a worker process runs. `control` and `host` are the activities of its two task queues. */
@@ -30,7 +31,7 @@ export type HostedActivities = {
   /** Sources that report immediately when a machine of a cluster has stopped (Machines.ends). */
   readonly ends: readonly ((signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>)[];
   readonly takeAlerts: AlertTaker;
-  readonly store: { readonly id: string };
+  readonly store: Pick<OpenStore, 'id' | 'copiedAt'>;
   /** Provider hosts of the store's clusters. */
   readonly clusterHosts: readonly string[];
   readonly close: () => Promise<void> | void;
@@ -44,12 +45,14 @@ type ComposeActivities = (request: { readonly config: WorkerConfig; readonly cli
  */
 export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeActivities): Promise<void> {
   const config = readWorkerConfig(env);
+  // Programs that the worker starts inherit its environment, and must get neither the store's password nor its key.
+  for (const name of ['SLIPWAY_STORE', 'SLIPWAY_STORE_KEY', 'SLIPWAY_STORE_KEY_COMMAND']) delete env[name];
   installRuntime(config);
   const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
   const connection = await Connection.connect(connectionOptions);
   const client = new Client({ connection, namespace, dataConverter: compactPayloads });
   const activities = await compose({ config, client });
-  await claimNamespace({ connection, namespace, storeId: activities.store.id, host: config.host, clusterHosts: activities.clusterHosts });
+  await claimNamespace({ connection, namespace, store: activities.store, host: config.host, clusterHosts: activities.clusterHosts });
 
   const alerts =
     config.alerts === undefined
@@ -105,7 +108,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   );
   const tending = activities.tendHosts(stopped.signal);
   const workers = [control, ...host];
-  const keeping = endWithoutKey(workers, { file: config.storeKeyFile, signal: stopped.signal });
+  const keeping =
+    config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal: stopped.signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${activities.store.id}, host ${config.host}\n`);
   try {
     await Promise.all(workers.map((worker) => worker.run()));

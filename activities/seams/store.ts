@@ -6,6 +6,8 @@ export interface Store {
   /** ID of the installation, generated when the store is created. */
   readonly id: string;
   get(key: string): Promise<Uint8Array | undefined>;
+  /** Returns the last `bytes` bytes of a value without reading the rest, or all of a shorter value. */
+  getEnd(key: string, bytes: number): Promise<Uint8Array | undefined>;
   /** Writes the value atomically: a reader sees the old or the new value, never a part. */
   put(key: string, value: Uint8Array): Promise<void>;
   /** Stores a value under a new key. Returns false and changes nothing if the key exists. */
@@ -16,3 +18,6 @@ export interface Store {
   /** Lists keys that start with `prefix`, sorted. */
   list(prefix: string): Promise<readonly string[]>;
 }
+
+/** The keys and values of a directory or database, which need not be a store yet. */
+export type StoreValues = Omit<Store, 'id'>;

@@ -31,26 +31,28 @@ const entrySchema = z.looseObject({
   phases: z.array(phaseSchema).exactOptional(),
 });
 
+/** Bytes at the journal's end that an append searches for its entries, in addition to twice their own size. */
+const SEARCHED_BYTES = 32 * 1024;
+
 /**
- * Appends the entries whose IDs the journal does not contain yet, so callers can repeat a call whose outcome they do
- * not know. Two workers may append the same entry at the same time; readJournal drops the duplicate.
+ * Appends entries, so that callers can repeat a call whose outcome they do not know. Skips entries that are at the
+ * journal's end already, where a repeated call finds them. Older entries, and those that two workers append at the same
+ * time, are stored twice; readJournal drops the duplicate.
  */
 export async function appendJournal(store: Store, uid: string, entries: readonly JournalEntry[]): Promise<void> {
   if (entries.length === 0) return;
-  const text = await readText(store, uid);
+  const lines = entries.map((entry) => ({ id: entry.id, line: JSON.stringify(entrySchema.parse(entry)) }));
+  const bytes = lines.reduce((sum, { line }) => sum + Buffer.byteLength(line), 0);
+  const end = textOf(await store.getEnd(journalKey(uid), SEARCHED_BYTES + 2 * bytes));
   const added = new Set<string>();
-  for (const entry of entries) {
-    const checked = entrySchema.parse(entry);
-    if (added.has(checked.id) || holds(text, checked.id)) continue;
-    await store.appendLine(journalKey(uid), JSON.stringify(checked));
-    added.add(checked.id);
+  for (const { id, line } of lines) {
+    if (added.has(id) || holds(end, id)) continue;
+    await store.appendLine(journalKey(uid), line);
+    added.add(id);
   }
 }
 
-/**
- * True if the journal contains an entry with this ID. Only parses lines that contain the ID, because a journal grows
- * with every step of its cluster.
- */
+/** True if the text contains an entry with this ID. Only parses lines that contain the ID. */
 function holds(text: string, id: string): boolean {
   const mark = JSON.stringify(id);
   return text.includes(mark) && text.split('\n').some((line) => line.includes(mark) && readEntry(line)?.id === id);
@@ -62,15 +64,14 @@ function holds(text: string, id: string): boolean {
  */
 export async function readJournal(store: Store, uid: string): Promise<readonly JournalEntry[]> {
   const entries = new Map<string, JournalEntry>();
-  for (const line of (await readText(store, uid)).split('\n')) {
+  for (const line of textOf(await store.get(journalKey(uid))).split('\n')) {
     const entry = readEntry(line);
     if (entry !== undefined && !entries.has(entry.id)) entries.set(entry.id, entry);
   }
   return [...entries.values()];
 }
 
-async function readText(store: Store, uid: string): Promise<string> {
-  const bytes = await store.get(journalKey(uid));
+function textOf(bytes: Uint8Array | undefined): string {
   return Buffer.from(bytes ?? []).toString('utf8');
 }
 

@@ -8,6 +8,7 @@ import { appendJournal, readJournal } from './cluster-journal.ts';
 import { listUids, reserveUid, takeName } from './cluster-names.ts';
 import { type ClusterRecord, decodeRecord } from './cluster-record.ts';
 import { type ClusterRevision, createRevisions } from './cluster-revisions.ts';
+import { createClusterSeeds } from './cluster-seeds.ts';
 import { RecordConflictError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
 import { encodeJson, parseJson } from './store-json.ts';
@@ -43,7 +44,7 @@ export type ClusterRecords = {
   listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
   markDeleted(uid: string, at: number): Promise<void>;
   isDeleted(uid: string): Promise<boolean>;
-  /** Appends entries. Skips IDs that the journal has, so a call can be repeated. */
+  /** Appends entries. A call can be repeated, because readJournal returns each ID once. */
   appendJournal(uid: string, ...entries: readonly JournalEntry[]): Promise<void>;
   readJournal(uid: string): Promise<readonly JournalEntry[]>;
 };
@@ -112,7 +113,10 @@ export function createClusterRecords(store: Store): ClusterRecords {
     load,
     list,
     async findByName(name) {
-      const live = (await list()).filter((record) => record.identity.name === name && record.deletedAt === undefined);
+      // A cluster that is made from a backup has a seed until it has taken its name, so seeds are read before names.
+      const seeded = (await createClusterSeeds(store).list()).filter((seed) => seed.name === name).map(({ uid }) => uid);
+      const records = await Promise.all([...new Set([...seeded, ...(await listUids(store, name))])].toSorted().map(load));
+      const live = records.filter((record) => record !== undefined).filter(({ deletedAt }) => deletedAt === undefined);
       if (live.length > 1) {
         const uids = live.map((record) => record.identity.uid).join(', ');
         throw new RecordConflictError(

@@ -13,9 +13,14 @@ export class StoreVersionError extends Error {
   override readonly name = 'StoreVersionError';
 }
 
-/** The file with the store's encryption key is missing, malformed, or readable for other users. */
+/** The store's encryption key is missing, malformed, readable for other users, or the key of another store. */
 export class StoreKeyFileError extends Error {
   override readonly name = 'StoreKeyFileError';
+}
+
+/** A store was not copied: the source is no store, the destination is not empty, or the source changed meanwhile. */
+export class StoreCopyError extends Error {
+  override readonly name = 'StoreCopyError';
 }
 
 /**

@@ -1,10 +1,10 @@
 import { mkdir, open, readdir, readFile, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { Store } from '../seams/store.ts';
+import type { Store, StoreValues } from '../seams/store.ts';
 import { createFile, ensureFolder, hasCode, intoFolder, removeFile, removeStaleTemporaries, replaceFile } from './atomic-files.ts';
 import { StoreKeyError, StoreUnavailableError } from './errors.ts';
 import { ensureStoreIdentity } from './store-identity.ts';
-import { assertStoreKey, assertStorePrefix } from './store-keys.ts';
+import { assertOneLine, assertStoreKey, assertStorePrefix } from './store-keys.ts';
 
 /** Error codes when a key has the name of an existing folder, or a part of its path is a file. */
 const FOLDER_CODES = ['EISDIR', 'ENOTDIR', 'EEXIST', 'ERR_FS_EISDIR'];
@@ -17,8 +17,18 @@ const FOLDER_CODES = ['EISDIR', 'ENOTDIR', 'EEXIST', 'ERR_FS_EISDIR'];
  */
 export async function openFileStore(directory: string): Promise<Store> {
   const root = resolve(directory);
+  const values = await openFileValues(root, { create: true });
+  return { id: await ensureStoreIdentity(values, root), ...values };
+}
+
+/**
+ * Opens the values of a directory. Without `create` it changes nothing, and a missing directory has no values.
+ * @throws StoreUnavailableError
+ */
+export async function openFileValues(root: string, { create }: { readonly create: boolean }): Promise<StoreValues> {
   const data = join(root, 'data');
   const temporary = join(root, 'tmp');
+  if (!create) return createFileOperations(data, temporary);
   try {
     await mkdir(root, { recursive: true, mode: 0o700 });
     await assertNotWritableByOthers(root);
@@ -29,26 +39,26 @@ export async function openFileStore(directory: string): Promise<Store> {
     if (error instanceof StoreUnavailableError) throw error;
     throw new StoreUnavailableError(`the store in ${root} cannot be opened: ${messageOf(error)}`, { cause: error });
   }
-  const operations = createFileOperations(data, temporary);
-  return { id: await ensureStoreIdentity(operations, root), ...operations };
+  return createFileOperations(data, temporary);
 }
 
-function createFileOperations(data: string, temporary: string): Omit<Store, 'id'> {
+function createFileOperations(data: string, temporary: string): StoreValues {
   const pathOf = (key: string): string => {
     assertStoreKey(key);
     return join(data, ...key.split('/'));
   };
+  const read = (key: string, from: (path: string) => Promise<Uint8Array>): Promise<Uint8Array | undefined> =>
+    guard(`read ${key}`, async () => {
+      try {
+        return await from(pathOf(key));
+      } catch (error) {
+        if (hasCode(error, 'ENOENT')) return undefined;
+        throw error;
+      }
+    });
   return {
-    async get(key) {
-      return guard(`read ${key}`, async () => {
-        try {
-          return await readFile(pathOf(key));
-        } catch (error) {
-          if (hasCode(error, 'ENOENT')) return undefined;
-          throw error;
-        }
-      });
-    },
+    get: (key) => read(key, (path) => readFile(path)),
+    getEnd: (key, bytes) => read(key, (path) => readEnd(path, bytes)),
     async put(key, value) {
       await guard(`write ${key}`, () => replaceFile({ path: pathOf(key), temporary, value }));
     },
@@ -56,7 +66,7 @@ function createFileOperations(data: string, temporary: string): Omit<Store, 'id'
       return guard(`create ${key}`, () => createFile({ path: pathOf(key), temporary, value }));
     },
     async appendLine(key, line) {
-      if (/[\r\n]/.test(line)) throw new StoreKeyError(`a line for ${key} must not contain a line break`);
+      assertOneLine(key, line);
       await guard(`append to ${key}`, () => appendWholeLine(pathOf(key), line));
     },
     async delete(key) {
@@ -87,6 +97,18 @@ async function appendWholeLine(path: string, line: string): Promise<void> {
     const { bytesWritten } = await file.write(bytes);
     if (bytesWritten !== bytes.length) throw new Error(`only ${bytesWritten} of ${bytes.length} bytes were written`);
     await file.datasync();
+  } finally {
+    await file.close();
+  }
+}
+
+async function readEnd(path: string, bytes: number): Promise<Uint8Array> {
+  const file = await open(path, 'r');
+  try {
+    const { size } = await file.stat();
+    const end = Buffer.alloc(Math.min(size, bytes));
+    const { bytesRead } = await file.read(end, 0, end.length, size - end.length);
+    return end.subarray(0, bytesRead);
   } finally {
     await file.close();
   }

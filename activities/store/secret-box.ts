@@ -63,11 +63,15 @@ export function createSecretBox(key: StoreKey): SecretBox {
   };
 }
 
+/** Returns the ID of the key that a value was encrypted with; undefined if it is no encrypted value. */
+export function keyIdOf(value: Uint8Array): string | undefined {
+  if (value.length < HEADER_BYTES || !MAGIC.equals(value.subarray(0, MAGIC.length))) return undefined;
+  return Buffer.from(value.subarray(MAGIC.length, PREFIX_BYTES)).toString('hex');
+}
+
 function assertOwnBox(bytes: Buffer, expected: { readonly keyId: string; readonly context: string }): void {
-  if (bytes.length < HEADER_BYTES || !bytes.subarray(0, MAGIC.length).equals(MAGIC)) {
-    throw new SecretBoxError(`the secret ${expected.context} is not an encrypted value that this Slipway knows`);
-  }
-  const keyId = bytes.subarray(MAGIC.length, PREFIX_BYTES).toString('hex');
+  const keyId = keyIdOf(bytes);
+  if (keyId === undefined) throw new SecretBoxError(`the secret ${expected.context} is not an encrypted value that this Slipway knows`);
   if (keyId !== expected.keyId) {
     throw new SecretBoxError(
       `the secret ${expected.context} was encrypted with key ${keyId}; the key file holds key ${expected.keyId}. ` +

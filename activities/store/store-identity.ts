@@ -1,29 +1,46 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
-import type { Store } from '../seams/store.ts';
+import type { StoreValues } from '../seams/store.ts';
 import { StoreUnavailableError, StoreVersionError } from './errors.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 
-const IDENTITY_KEY = 'store.json';
+export const IDENTITY_KEY = 'store.json';
+/** A copy writes this key first and the identity last, so an unfinished copy has this key but no identity. */
+export const COPY_KEY = 'copied.json';
 /** Incremented only when older Slipway versions would misread the store. They refuse to open it then. */
 const SCHEMA_VERSION = 1;
 
 const versionSchema = z.object({ schemaVersion: z.int().positive() });
 const identitySchema = versionSchema.extend({ id: z.uuid() });
+const copySchema = z.object({ store: z.string(), at: z.number() });
+
+/** Says that the values are a copy of the store with the ID `store`, made `at` epoch milliseconds. */
+export type CopyMark = z.infer<typeof copySchema>;
 
 /**
  * Returns the store's ID, and creates it in a new store. All backends use the same key, so a copied store keeps its ID.
  * Parallel callers get the same ID.
  * @throws StoreVersionError if a later Slipway version wrote the store
  */
-export async function ensureStoreIdentity(store: Omit<Store, 'id'>, location: string): Promise<string> {
-  const made = { schemaVersion: SCHEMA_VERSION, id: randomUUID() };
+export async function ensureStoreIdentity(store: StoreValues, location: string): Promise<string> {
   const existing = await store.get(IDENTITY_KEY);
-  if (existing === undefined && (await store.createIfAbsent(IDENTITY_KEY, encodeJson(made)))) return made.id;
-  return readIdentity(existing ?? (await store.get(IDENTITY_KEY)), location);
+  if (existing !== undefined) return readIdentity(existing, location);
+  if ((await store.get(COPY_KEY)) !== undefined) {
+    throw new StoreUnavailableError(
+      `the store in ${location} is a copy that was not finished. Nothing was changed. Run "slipway store copy" again.`,
+    );
+  }
+  const made = { schemaVersion: SCHEMA_VERSION, id: randomUUID() };
+  return (await store.createIfAbsent(IDENTITY_KEY, encodeJson(made))) ? made.id : readIdentity(await store.get(IDENTITY_KEY), location);
 }
 
-function readIdentity(bytes: Uint8Array | undefined, location: string): string {
+/** Returns undefined for a store that is no copy. */
+export async function readCopyMark(store: StoreValues): Promise<CopyMark | undefined> {
+  return copySchema.safeParse(parseJson((await store.get(COPY_KEY)) ?? '')).data;
+}
+
+/** Returns the ID in the value of IDENTITY_KEY. @throws StoreVersionError, StoreUnavailableError */
+export function readIdentity(bytes: Uint8Array | undefined, location: string): string {
   const value = parseJson(bytes ?? '');
   const version = versionSchema.safeParse(value);
   if (version.success && version.data.schemaVersion > SCHEMA_VERSION) {

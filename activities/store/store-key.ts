@@ -32,28 +32,44 @@ const fileSchema = z.object({
  * @throws StoreKeyFileError if other users can read the file, or if it contains no valid key
  */
 export async function loadStoreKey(path: string): Promise<StoreKey> {
-  const file = resolve(path);
-  try {
-    return decodeKey(file, (await readPrivateFile(file)) ?? (await createKeyFile(file)));
-  } catch (error) {
-    if (error instanceof StoreKeyFileError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new StoreKeyFileError(`the store's key file ${file} cannot be read or made: ${reason}`, { cause: error });
-  }
+  const existing = await readKeyFile(path);
+  if (existing !== undefined) return existing;
+  await createKeyFile(path);
+  const made = await readKeyFile(path);
+  if (made !== undefined) return made;
+  throw new StoreKeyFileError(`the store's key file ${resolve(path)} vanished while it was being made`);
 }
 
-async function createKeyFile(file: string): Promise<string> {
+/** Returns undefined if the file does not exist. @throws StoreKeyFileError */
+export async function readKeyFile(path: string): Promise<StoreKey | undefined> {
+  const file = resolve(path);
+  const content = await guard(file, () => readPrivateFile(file));
+  return content === undefined ? undefined : decodeKey(`the store's key file ${file}`, content);
+}
+
+/** Writes a new key to the file. Returns false and changes nothing if the file exists. @throws StoreKeyFileError */
+export async function createKeyFile(path: string): Promise<boolean> {
+  const file = resolve(path);
   const content = `${JSON.stringify({
     schemaVersion: SCHEMA_VERSION,
     keyId: randomBytes(8).toString('hex'),
     encryptionKey: randomBytes(32).toString('base64'),
     sealingPrivateKey: createSealingKeyPair().privateKey,
   })}\n`;
-  await ensureFolder(dirname(file));
-  if (await createFile({ path: file, temporary: dirname(file), value: Buffer.from(content) })) return content;
-  const winner = await readPrivateFile(file);
-  if (winner !== undefined) return winner;
-  throw new StoreKeyFileError(`the store's key file ${file} vanished while it was being made`);
+  return guard(file, async () => {
+    await ensureFolder(dirname(file));
+    return createFile({ path: file, temporary: dirname(file), value: Buffer.from(content) });
+  });
+}
+
+async function guard<T>(file: string, run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
+  } catch (error) {
+    if (error instanceof StoreKeyFileError) throw error;
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new StoreKeyFileError(`the store's key file ${file} cannot be read or made: ${reason}`, { cause: error });
+  }
 }
 
 /** Reads mode and content through one file handle, so that the file cannot be replaced in between. */
@@ -79,7 +95,8 @@ async function readPrivateFile(path: string): Promise<string | undefined> {
   }
 }
 
-function decodeKey(path: string, content: string): StoreKey {
+/** Parses the content of a key file. `origin` says where it came from. @throws StoreKeyFileError */
+export function decodeKey(origin: string, content: string): StoreKey {
   try {
     const key = fileSchema.parse(JSON.parse(content));
     const sealingPrivateKey = createPrivateKey({
@@ -92,7 +109,7 @@ function decodeKey(path: string, content: string): StoreKey {
   } catch {
     // The error has no cause, because the parsers' messages quote the file's content.
     throw new StoreKeyFileError(
-      `the store's key file ${path} holds no key that this Slipway knows. Nothing was changed. ` +
+      `${origin} holds no key that this Slipway knows. Nothing was changed. ` +
         'Restore it from a backup: a new key cannot read the secrets that are already stored.',
     );
   }

@@ -25,6 +25,11 @@ export function assertStorePrefix(prefix: string): void {
   if (prefix.length > MAX_KEY_LENGTH || !segments.every(isSegment) || !lastFits) throw keyError('prefix', prefix);
 }
 
+/** @throws StoreKeyError if the line to append contains a line break */
+export function assertOneLine(key: string, line: string): void {
+  if (/[\r\n]/.test(line)) throw new StoreKeyError(`a line for ${key} must not contain a line break`);
+}
+
 /**
  * Returns the key of a value that belongs to one cluster. An empty last part makes it a prefix. Refuses parts with a
  * slash, because they would point to other keys.

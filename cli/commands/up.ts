@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { readVariable, variables } from '../../node-image/environment.mjs';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { UsageError } from '../errors.ts';
-import { localHome, prepareHome, type LocalHome } from '../local/home.ts';
+import { localHome, prepareHome, requireStoreAddress, type LocalHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
@@ -48,6 +48,7 @@ export type RunningInstallation = { readonly installation: InstallationDescripti
 /** Starts Temporal and a worker, waits until both answer, and prints to stderr what it started. */
 export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
   const home = localHome();
+  requireStoreAddress(home.store, 'SLIPWAY_STORE');
   prepareHome(home);
   const { port, uiPort } = choosePorts(home, flags);
   return withHomeLock(home, async () => {

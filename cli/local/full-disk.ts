@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statfsSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import { localHome, type LocalHome } from './home.ts';
 import { readRecord } from './process-record.ts';
@@ -27,7 +27,7 @@ export function findFullDiskOfServer(): FullDisk | undefined {
 
 /** Returns the first folder on a full disk: one that the installation writes to, or one of `others`. */
 export function findFullDisk(home: LocalHome, others: readonly string[] = []): FullDisk | undefined {
-  const folder = [home.root, home.store, ...others].find(hasNoRoom);
+  const folder = [home.root, ...(isAbsolute(home.store) ? [home.store] : []), ...others].find(hasNoRoom);
   if (folder === undefined) return undefined;
   const evidence = lastComplaint(join(home.logs, 'temporal.log'));
   return { folder, disk: mountPoint(folder), ...defined({ evidence }) };

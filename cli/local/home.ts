@@ -1,8 +1,9 @@
 import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parseStoreAddress, StoreAddressError, type StoreAddress } from '../../api/store-address.ts';
 import { readVariable } from '../../node-image/environment.mjs';
 import { slipwayHome } from '../../node-image/tool-paths.mjs';
-import { SetupError } from '../errors.ts';
+import { SetupError, UsageError } from '../errors.ts';
 
 /** Folders in which the local Temporal server and worker keep records, logs and data. */
 export type LocalHome = {
@@ -13,7 +14,7 @@ export type LocalHome = {
   readonly database: string;
   /**
    * Address of the store from `SLIPWAY_STORE`; default: a folder in `root`. It contains everything that must survive
-   * the loss of Temporal's database.
+   * the loss of Temporal's database. The address is not checked yet, and may contain a password.
    */
   readonly store: string;
 };
@@ -25,7 +26,7 @@ export function localHome(env: NodeJS.ProcessEnv = process.env): LocalHome {
     run: join(root, 'run'),
     logs: join(root, 'logs'),
     database: join(root, 'temporal.db'),
-    store: storeLocation(readVariable('SLIPWAY_STORE', env), root),
+    store: storeLocation(readVariable('SLIPWAY_STORE', env) ?? join(root, 'store')),
   };
 }
 
@@ -50,8 +51,33 @@ export function prepareHome(home: LocalHome): void {
   }
 }
 
-/** Makes a relative path absolute, because the worker runs in another folder. Returns a URL unchanged. */
-function storeLocation(chosen: string | undefined, root: string): string {
-  if (chosen === undefined) return join(root, 'store');
-  return chosen.includes('://') ? chosen : resolve(chosen);
+/**
+ * Parses the address of a store that the variable or flag `source` names.
+ * @throws UsageError
+ */
+export function requireStoreAddress(text: string, source: string): StoreAddress {
+  try {
+    return parseStoreAddress(storeLocation(text), source);
+  } catch (error) {
+    if (!(error instanceof StoreAddressError)) throw error;
+    throw new UsageError({ what: error.message, unchanged: 'nothing was started or changed' });
+  }
+}
+
+/** Returns the address of the store without its password. */
+export function shownStore(home: LocalHome): string {
+  try {
+    return parseStoreAddress(home.store, 'SLIPWAY_STORE').shown;
+  } catch (error) {
+    if (!(error instanceof StoreAddressError)) throw error;
+    return `none: ${error.message}`;
+  }
+}
+
+/**
+ * Makes a relative path absolute, because the worker runs in another folder. Leaves other text unchanged, so that a
+ * mistyped URL, a connection string or a "~" that no shell expanded is refused and does not become a folder.
+ */
+function storeLocation(chosen: string): string {
+  return /^(~|[^/]*[:=@]|postgres(ql)?\/\/|$)/.test(chosen) ? chosen : resolve(chosen);
 }

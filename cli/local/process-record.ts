@@ -25,6 +25,8 @@ export type ProcessRecord = {
   readonly version: string;
   /** Workflow generation of the worker. Workers before generation 6 do not record it. */
   readonly generation?: number;
+  /** Address of the worker's store, without a password. Workers before generation 11 do not record it. */
+  readonly store?: string;
 };
 
 function recordPath(home: LocalHome, name: LocalProcessName): string {

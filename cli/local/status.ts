@@ -5,9 +5,9 @@ import { findFullDisk } from './full-disk.ts';
 import { otherEngineHere } from './other-engine.ts';
 import { openSession } from '../temporal/session.ts';
 import { resolveTarget } from '../temporal/target.ts';
-import type { LocalHome } from './home.ts';
+import { shownStore, type LocalHome } from './home.ts';
 import { hasStuckDatabase } from './stuck-database.ts';
-import { readRecord, isRunning, type LocalProcessName, type ProcessRecord } from './process-record.ts';
+import { readRecord, isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
 import { describeInstallation } from './worker.ts';
 
 export type ComponentStatus = {
@@ -60,7 +60,8 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   if (simulator !== undefined) components.push(simulatorStatus(home, simulator));
   const full = findFullDisk(home);
   if (full !== undefined) components.push({ name: 'disk', healthy: false, state: `no room is left at ${full.disk}`, address: full.folder });
-  return { healthy: components.every(({ healthy }) => healthy), home: home.root, store: home.store, components };
+  const store = runningRecord(home, 'worker')?.store ?? shownStore(home);
+  return { healthy: components.every(({ healthy }) => healthy), home: home.root, store, components };
 }
 
 type Session = Awaited<ReturnType<typeof openSession>>;

@@ -10,7 +10,7 @@ import { hasWorker, runWorkflow } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { cliVersion } from '../version.ts';
 import { hasCodeChangedSince } from './changed-code.ts';
-import type { LocalHome } from './home.ts';
+import { shownStore, type LocalHome } from './home.ts';
 import { ownProgram, productRoot } from './own-program.ts';
 import { isRunning, runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
 import { lastLogLines, START_LIMIT_MS, startProcess, type StartedProcess } from './start-process.ts';
@@ -41,7 +41,7 @@ const TAKE_OVER_TIMEOUT_MS = 600_000;
 
 /**
  * Starts the local worker, unless it runs, and waits until it answers.
- * @throws ConflictError if a running worker uses another Temporal server; SetupError if it ends or does not answer
+ * @throws ConflictError if a running worker uses another Temporal server or store; SetupError if it ends or does not answer
  */
 export async function ensureWorker(home: LocalHome, session: TemporalSession): Promise<RunningWorker> {
   const { address, namespace } = session.target;
@@ -58,7 +58,17 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
   // A worker of another version or generation is replaced, because it could not run the current workflows.
   const isOther = running.version !== cliVersion() || running.generation !== workflowGeneration;
   // In a checkout, code can change without a new version.
-  if (isOther || hasCodeChangedSince(productRoot, running.startedAt)) {
+  const isReplaced = isOther || hasCodeChangedSince(productRoot, running.startedAt);
+  // Without SLIPWAY_STORE the user has chosen no store, so a worker that stays may keep its own.
+  if ((isReplaced || readVariable('SLIPWAY_STORE') !== undefined) && running.store !== undefined && running.store !== shownStore(home)) {
+    throw new ConflictError({
+      what: `the worker that runs (process ${running.pid}) uses the store in ${running.store}`,
+      where: `wanted: ${shownStore(home)}`,
+      unchanged: 'nothing was started or stopped',
+      next: ['set SLIPWAY_STORE to that store, or', 'slipway down, then slipway up'],
+    });
+  }
+  if (isReplaced) {
     await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
     return { ...(await startWorker(home, session)), replaced: running.version };
   }
@@ -112,6 +122,7 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
     namespace,
     version: cliVersion(),
     generation: workflowGeneration,
+    store: shownStore(home),
   };
   writeRecord(home, record);
   const installation = await untilAnswering({ session, started, record });

@@ -4,9 +4,9 @@ import { knownReleases, releaseBefore } from '../../api/kubernetes-releases.mjs'
 import { releaseOf, versions } from '../versions.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
-/** What set-up can install. The browser is only needed by Slipway's own tests. */
-export const scopes = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'browser']);
-const usual = scopes.filter((scope) => scope !== 'browser');
+/** What set-up can install. PostgreSQL and the browser are only needed by Slipway's own tests. */
+export const scopes = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'postgresql', 'browser']);
+const usual = scopes.filter((scope) => scope !== 'postgresql' && scope !== 'browser');
 
 /** @typedef {typeof scopes[number]} Scope */
 
@@ -27,7 +27,7 @@ usage: ${withFlags} [flags]
   --only WHAT                   one of ${scopes.join(', ')}; may be given several times
   --kubernetes-version VERSION  the machines' version (default ${versions.kubernetes}); may be given several times,
                                 as for an upgrade over several minor versions
-  --for-tests                   also what Slipway's own tests need: machines of ${releaseBefore}, which they upgrade; with
+  --for-tests                   also what Slipway's own tests need: PostgreSQL, and machines of ${releaseBefore} to upgrade; with
                                 SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI
   -h, --help
 
@@ -57,6 +57,7 @@ export function parseSetupArguments(argv, env = process.env) {
     const only = readScopes(values.only);
     const forTests = values['for-tests'];
     const isFull = forTests && env['SLIPWAY_TEST_FULL'] === '1';
+    if (forTests) only.add('postgresql');
     if (isFull) only.add('browser');
     const tested = isFull ? knownReleases : forTests ? [releaseBefore] : [];
     const otherVersions = only.has('image') ? [...new Set([...others, ...tested])].filter((release) => release !== kubernetesVersion) : [];

@@ -24,7 +24,7 @@ export function findBrowser(env = process.env, os = process.platform) {
 }
 
 /** @param {string} path */
-function isProgram(path) {
+export function isProgram(path) {
   try {
     accessSync(path, constants.X_OK);
     return statSync(path).isFile();

@@ -14,6 +14,7 @@
 export const costs = Object.freeze({
   npm: { cpu: 35, alone: 25 },
   docker: { cpu: 15, alone: 10 },
+  postgresql: { cpu: 15, alone: 10 },
   'kubernetes/build': { cpu: 540, alone: 20 },
   'etcd/build': { cpu: 70, alone: 5 },
   'coredns/build': { cpu: 35, alone: 10 },

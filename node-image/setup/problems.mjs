@@ -17,6 +17,7 @@ export const exitCodes = Object.freeze({
   step: 16,
   checksum: 17,
   browser: 18,
+  postgresql: 19,
   cancelled: 130,
 });
 

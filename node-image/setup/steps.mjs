@@ -13,6 +13,7 @@ import { buildInTurn, containerGo, findGo } from './go-toolchain.mjs';
 import { planImages } from './image-steps.mjs';
 import { installPackages } from './npm-packages.mjs';
 import { chooseSources, comesWithPip, planParts } from './part-steps.mjs';
+import { installPostgresql, postgresqlFacts, requirePostgresqlInstallable } from './postgresql.mjs';
 import { checkDisks, measureDisks, neededBytes } from './preflight.mjs';
 import { measureSlowness } from './measure-speed.mjs';
 import { goProblem } from './problems.mjs';
@@ -54,6 +55,7 @@ export async function planSteps(found, kubernetesVersion) {
     });
     return { steps: [start], estimate: [], looksAgain: true };
   }
+  if (!found.postgresql) requirePostgresqlInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
   const missing = [...found.missingMachineParts, ...found.missingTools];
   const sources = await chooseSources(missing);
@@ -79,12 +81,23 @@ export async function planSteps(found, kubernetesVersion) {
       : []),
     ...planParts({ sources, go }),
     ...planImages({ found, release }),
+    ...(found.postgresql
+      ? []
+      : [
+          step({
+            name: 'postgresql',
+            // apt-get runs only once at a time.
+            after: ['docker', 'base', 'load-balancer-image'],
+            title: 'PostgreSQL for tests',
+            run: (log, detail) => installPostgresql({ log, detail }),
+          }),
+        ]),
     ...(found.browser
       ? []
       : [
           step({
             name: 'browser',
-            after: ['docker', 'base', 'load-balancer-image'],
+            after: ['docker', 'base', 'load-balancer-image', 'postgresql'],
             title: 'browser for tests',
             run: (log, detail) => installBrowser({ log, detail }),
           }),

@@ -14,6 +14,7 @@ import { loadBalancerContent } from './load-balancer-image.mjs';
 import { machineContent } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
 import { isPresent } from './part-sources.mjs';
+import { findPostgresql } from './postgresql.mjs';
 
 /** @typedef {import('../parts.mjs').Part} Part */
 
@@ -25,6 +26,7 @@ export const checkout = fileURLToPath(new URL('../..', import.meta.url)).replace
  * @property {import('./docker-cli.mjs').EngineState | undefined} engine undefined if this set-up needs no engine
  * @property {boolean} engineNeeded
  * @property {readonly Part[]} missingTools
+ * @property {boolean} postgresql true if installed or not requested
  * @property {boolean} browser true if installed or not requested
  * @property {boolean} machineImage true if up to date or not requested
  * @property {boolean} loadBalancerImage true if up to date or not requested
@@ -45,6 +47,7 @@ export async function survey({ only, kubernetesVersion }) {
     engineNeeded ? engineState() : undefined,
     only.has('tools') ? describeParts(hostParts({ release, platform: platformOf() })) : [],
   ]);
+  const postgresql = only.has('postgresql') ? findPostgresql() : undefined;
   const browser = only.has('browser') ? findBrowser() : undefined;
   const ready = engine?.state === 'ready';
   const arch = ready ? engine.arch : (platformOf().split('-')[1] ?? 'amd64');
@@ -61,6 +64,7 @@ export async function survey({ only, kubernetesVersion }) {
     packages,
     engine,
     engineNeeded,
+    postgresql: postgresql !== undefined || !only.has('postgresql'),
     browser: browser !== undefined || !only.has('browser'),
     missingTools: tools.filter(({ present }) => !present).map(({ part }) => part),
     machineImage,
@@ -73,6 +77,9 @@ export async function survey({ only, kubernetesVersion }) {
       ...[...tools, ...described].map(({ part, present }) => ({ name: part.name, present, detail: part.version })),
       ...(images ? [{ name: 'machine image', present: machineImage, detail: nodeImage(kubernetesVersion) }] : []),
       ...(images ? [{ name: 'load balancer image', present: loadBalancerImage, detail: haproxyImage }] : []),
+      ...(only.has('postgresql')
+        ? [{ name: 'PostgreSQL for tests', present: postgresql !== undefined, detail: postgresql ?? 'postgresql' }]
+        : []),
       ...(only.has('browser') ? [{ name: 'browser for tests', present: browser !== undefined, detail: browser ?? 'chromium' }] : []),
     ],
   };

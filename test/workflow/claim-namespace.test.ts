@@ -13,6 +13,8 @@ import { useTemporal } from './temporal.ts';
 const { env } = useTemporal();
 const worker = fileURLToPath(new URL('../../workers/main.ts', import.meta.url));
 
+type Claimant = { readonly host: string; readonly storeId?: string; readonly copiedAt?: number; readonly clusterHosts?: readonly string[] };
+
 /** Creates a namespace, and returns a function that claims it as a starting worker does. */
 async function newNamespace() {
   const { connection } = env();
@@ -20,8 +22,8 @@ async function newNamespace() {
   await connection.workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msToTs('1 day') });
   return {
     namespace,
-    claim: (by: { readonly host: string; readonly storeId?: string; readonly clusterHosts?: readonly string[] }) =>
-      claimNamespace({ connection, namespace, storeId: 'store-1', clusterHosts: [], ...by }),
+    claim: ({ host, storeId = 'store-1', copiedAt, clusterHosts = [] }: Claimant) =>
+      claimNamespace({ connection, namespace, store: { id: storeId, copiedAt }, host, clusterHosts }),
   };
 }
 
@@ -32,6 +34,17 @@ test('only workers with the same host and store can serve a namespace', async ()
   await expect(claim({ host: 'other' })).rejects.toThrow(ForeignHostError);
   await expect(claim({ host: 'local', storeId: 'store-2' })).rejects.toThrow(ForeignStoreError);
   await claim({ host: 'local' });
+});
+
+test('after a worker has used a copy of the store, the original and older copies are refused', async () => {
+  const { claim } = await newNamespace();
+  await claim({ host: 'local' });
+  await claim({ host: 'local', copiedAt: 2_000 });
+  await expect(claim({ host: 'local' })).rejects.toThrow("this worker's store is outdated: it was copied at 1970-01-01T00:00:02.000Z");
+  await expect(claim({ host: 'local', copiedAt: 1_000 })).rejects.toThrow(ForeignStoreError);
+  await claim({ host: 'local', copiedAt: 2_000 });
+  await claim({ host: 'local', copiedAt: 3_000 });
+  await expect(claim({ host: 'local', copiedAt: 2_000 })).rejects.toThrow(ForeignStoreError);
 });
 
 test('a namespace without a recorded host belongs to the host that has clusters in it', async () => {

@@ -16,6 +16,7 @@ import { parseManifest } from '../../api/read/parse-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { ActivityGuard } from '../../workers/activity-interceptor.ts';
+import { directoryAddress } from '../../api/store-address.ts';
 import { composeActivities } from '../../workers/dependencies.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
@@ -70,8 +71,8 @@ export async function createSimulatedWorld(
   if (beside === undefined) onTestFinished((await startSimulator(accessFile, speed)).stop);
   const client = createSimulatorClient({ accessFile });
   const config = {
-    store: join(folder, 'store'),
-    storeKeyFile: join(folder, 'key.json'),
+    store: directoryAddress(join(folder, 'store')),
+    storeKey: { kind: 'file', path: join(folder, 'key.json'), create: true },
     host: 'local',
     identity: 'test',
     simulatorAccess: accessFile,

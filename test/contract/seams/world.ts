@@ -16,6 +16,7 @@ import type { ApiAccess, Whereabouts } from '../../../activities/seams/workload-
 import { sshTarget } from '../../../activities/ssh/ssh-target.ts';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
+import { directoryAddress } from '../../../api/store-address.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
@@ -92,8 +93,8 @@ export async function createContractWorld(backend: Backend): Promise<ContractWor
   const secrets = createClusterSecrets({ store, box });
   const credentials = createCredentials({ secrets, now: Date.now });
   const config = {
-    store: folder,
-    storeKeyFile: '',
+    store: directoryAddress(folder),
+    storeKey: { kind: 'environment', text: '' },
     host: 'local',
     identity: 'test',
     simulatorAccess: backend.simulatorAccess,

@@ -58,7 +58,7 @@ describe('localHome', () => {
   it('makes the path of the store absolute, because the worker runs in another folder, but keeps a URL', () => {
     expect(localHome({ SLIPWAY_HOME: '/h' }).store).toBe('/h/store');
     expect(localHome({ SLIPWAY_HOME: '/h', SLIPWAY_STORE: 'mine' }).store).toBe(join(process.cwd(), 'mine'));
-    expect(localHome({ SLIPWAY_HOME: '/h', SLIPWAY_STORE: 's3://bucket/x' }).store).toBe('s3://bucket/x');
+    expect(localHome({ SLIPWAY_HOME: '/h', SLIPWAY_STORE: 'postgres://db/x' }).store).toBe('postgres://db/x');
   });
 
   it('creates folders that only the user can read', () => {

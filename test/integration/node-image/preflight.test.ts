@@ -70,7 +70,7 @@ describe('arguments of set-up', () => {
   test('without arguments, prepares everything that Slipway needs in the pinned version', () => {
     const wanted = parseSetupArguments([]);
     expect(wanted.otherVersions).toEqual([]);
-    expect([...wanted.only]).toEqual(scopes.filter((scope) => scope !== 'browser'));
+    expect([...wanted.only]).toEqual(scopes.filter((scope) => scope !== 'postgresql' && scope !== 'browser'));
     expect(wanted).toMatchObject({ check: false, help: false, kubernetesVersion: versions.kubernetes });
   });
 

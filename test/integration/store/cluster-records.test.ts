@@ -1,8 +1,9 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
+import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
 import { PlainSecretError, RecordConflictError, StoreKeyError, StoreVersionError } from '../../../activities/store/errors.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { sampleDesired, sampleEntry, sampleMachine, sampleRecord } from './sample-records.ts';
@@ -89,10 +90,14 @@ test.each(['', 'a/b', '../x', 'A', 'x'.repeat(64)])("refuses %j as a cluster's U
 
 test('finds the existing cluster with a name, not the deleted ones', async () => {
   const { records, installation } = await openRecords();
-  await records.save(sampleRecord({ installation, version: 1, uid: 'old' }));
+  const create = async (uid: string, name = 'demo') => {
+    await records.takeName(name, uid);
+    await records.save(sampleRecord({ installation, version: 1, uid, name }));
+  };
+  await create('old');
   await records.markDeleted('old', 5_000);
-  await records.save(sampleRecord({ installation, version: 1, uid: 'new' }));
-  await records.save(sampleRecord({ installation, version: 1, uid: 'else', name: 'demo-2' }));
+  await create('new');
+  await create('else', 'demo-2');
   expect((await records.findByName('demo'))?.identity.uid).toBe('new');
   expect(await records.findByName('nobody')).toBeUndefined();
   expect((await records.list()).map((record) => [record.identity.uid, record.deletedAt])).toEqual([
@@ -100,8 +105,35 @@ test('finds the existing cluster with a name, not the deleted ones', async () =>
     ['new', undefined],
     ['old', 5_000],
   ]);
-  await records.save(sampleRecord({ installation, version: 1, uid: 'twin' }));
+  await create('twin');
   await expect(records.findByName('demo')).rejects.toThrow('2 live clusters named demo (UIDs new, twin)');
+});
+
+test('finds a cluster that was made from a backup before it has taken its name', async () => {
+  const { records, store, installation } = await openRecords();
+  await createClusterSeeds(store).begin({ uid: 'uid-1', name: 'demo', attempt: { workflowId: 'w', runId: 'r' } });
+  expect(await records.findByName('demo')).toBeUndefined();
+  await records.save(sampleRecord({ installation, version: 1 }));
+  expect((await records.findByName('demo'))?.identity.uid).toBe('uid-1');
+});
+
+test('finding a cluster by its name reads no record of another cluster', async () => {
+  const { records, store, installation } = await openRecords();
+  const uid = await records.reserveUid('demo');
+  await records.save(sampleRecord({ installation, version: 1, uid }));
+  await store.put(`clusters/${await records.reserveUid('other')}/records/000000000001.json`, Buffer.from('reading this fails'));
+  expect((await records.findByName('demo'))?.identity.uid).toBe(uid);
+});
+
+test('an append reads only the end of a long journal, and an old entry that is sent again is read once', async () => {
+  const { records, store } = await openRecords();
+  const old = Array.from({ length: 3000 }, (_, index) => sampleEntry(`old-${index}`));
+  await store.put('clusters/uid-1/journal.jsonl', Buffer.from(old.map((entry) => `${JSON.stringify(entry)}\n`).join('')));
+  const [get, getEnd] = [vi.spyOn(store, 'get'), vi.spyOn(store, 'getEnd')];
+  await records.appendJournal('uid-1', sampleEntry('old-0', { at: 9 }), sampleEntry('new'));
+  expect(get).not.toHaveBeenCalled();
+  expect(getEnd.mock.calls.map(([, bytes]) => bytes < 40_000)).toEqual([true]);
+  expect(await records.readJournal('uid-1')).toEqual([...old, sampleEntry('new')]);
 });
 
 test('a name keeps its UID until the cluster is deleted, also for simultaneous requests', async () => {

@@ -50,6 +50,36 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(lines.every((line) => whole.includes(line))).toBe(true);
     });
 
+    test('appended lines follow the value that was put, on a new line, until the next put or delete', async () => {
+      const store = await open();
+      await store.put('log', Buffer.from('one\ntor'));
+      await store.appendLine('log', 'two');
+      await store.appendLine('log', 'drei ä');
+      expect(text(await store.get('log'))).toBe('one\ntor\ntwo\ndrei ä\n');
+      await store.put('log', Buffer.from('new'));
+      expect(text(await store.get('log'))).toBe('new');
+      await store.appendLine('log', 'gone');
+      await store.delete('log');
+      await store.appendLine('log', 'alone');
+      expect(text(await store.get('log'))).toBe('alone\n');
+      expect(await store.createIfAbsent('log', Buffer.from('x'))).toBe(false);
+      expect(await store.list('l')).toEqual(['log']);
+    });
+
+    test('getEnd returns the last bytes of what get returns', async () => {
+      const store = await open();
+      expect(await store.getEnd('log', 5)).toBeUndefined();
+      const line = fc.stringMatching(/^[a-z]{0,12}$/);
+      await fc.assert(
+        fc.asyncProperty(line, fc.array(line, { maxLength: 5 }), fc.integer({ min: 1, max: 50 }), async (first, lines, bytes) => {
+          await store.put('log', Buffer.from(first));
+          for (const one of lines) await store.appendLine('log', one);
+          expect(text(await store.getEnd('log', bytes))).toBe(text(await store.get('log'))?.slice(-bytes));
+        }),
+        { numRuns: 40 },
+      );
+    });
+
     test('refuses a line with a line break, and writes nothing', async () => {
       const store = await open();
       await expect(store.appendLine('log', 'a\nb')).rejects.toThrow(StoreKeyError);
@@ -80,6 +110,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       const store = await open();
       const value = Buffer.from('v');
       await expect(store.get(key)).rejects.toThrow(StoreKeyError);
+      await expect(store.getEnd(key, 1)).rejects.toThrow(StoreKeyError);
       await expect(store.put(key, value)).rejects.toThrow(StoreKeyError);
       await expect(store.createIfAbsent(key, value)).rejects.toThrow(StoreKeyError);
       await expect(store.appendLine(key, 'v')).rejects.toThrow(StoreKeyError);

@@ -98,7 +98,11 @@ describe('the worker service', () => {
 
   test('has valid settings, and keeps store and key in its volume', () => {
     const { metricsAddress, ...config } = readWorkerConfig(env);
-    expect(config).toMatchObject({ host: 'local', store: '/var/lib/slipway/store', storeKeyFile: '/var/lib/slipway/keys/store.json' });
+    expect(config).toMatchObject({
+      host: 'local',
+      store: { path: '/var/lib/slipway/store' },
+      storeKey: { path: '/var/lib/slipway/keys/store.json' },
+    });
     expect(env).toMatchObject(allocatorSettings);
     expect(metricsAddress).toBe('127.0.0.1:9464');
     expect(worker.volumes).toContain('slipway-home:/var/lib/slipway');

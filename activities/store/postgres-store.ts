@@ -1,0 +1,139 @@
+import { Pool, type QueryResultRow } from 'pg';
+import type { StoreValues } from '../seams/store.ts';
+import { StoreUnavailableError } from './errors.ts';
+import { assertOneLine, assertStoreKey, assertStorePrefix } from './store-keys.ts';
+
+/** Connections of one worker. PostgreSQL allows 100 by default, and a Temporal server takes 30 of them. */
+const CONNECTIONS = 8;
+/** Timeout for a connection and for a statement. Shorter than that of an activity, so that its error names the store. */
+const TIMEOUT_MS = 25_000;
+
+/**
+ * A value is its row in slipway_values followed by its rows in slipway_lines, so an append writes only its line. The
+ * collation "C" sorts keys as the directory does, and lets a prefix use the index. The lock makes workers that start at
+ * the same time wait for each other, because "if not exists" alone fails then.
+ */
+const CREATE_TABLES = `
+  select pg_advisory_xact_lock(hashtext('slipway_values'));
+  create table if not exists slipway_values (key text collate "C" primary key, value bytea not null);
+  create table if not exists slipway_lines (
+    key text collate "C" not null references slipway_values on delete cascade,
+    number bigint generated always as identity,
+    line bytea not null,
+    primary key (key, number)
+  )`;
+
+const GET = `
+  select value, (select string_agg(line, ''::bytea order by number) from slipway_lines where key = $1) as lines
+  from slipway_values where key = $1`;
+
+/** Follows the index from the newest line backwards, and stops as soon as it has $2 bytes. */
+const GET_END = `
+  with recursive newest as (
+    (select number, line, length(line) as bytes from slipway_lines where key = $1 order by number desc limit 1)
+    union all
+    select before.number, before.line, newest.bytes + length(before.line)
+    from newest, lateral (select * from slipway_lines where key = $1 and number < newest.number order by number desc limit 1) before
+    where newest.bytes < $2
+  ), tail as (select string_agg(line, ''::bytea order by number) as lines, coalesce(max(bytes), 0) as bytes from newest)
+  select case when bytes < $2 then substring(value from greatest(1, length(value) - $2 + 1)) else '' end as value, lines
+  from slipway_values, tail where key = $1`;
+
+const PUT = `
+  with dropped as (delete from slipway_lines where key = $1)
+  insert into slipway_values values ($1, $2) on conflict (key) do update set value = excluded.value`;
+
+const CREATE = 'insert into slipway_values values ($1, $2) on conflict do nothing returning key';
+
+const APPEND = `
+  with created as (insert into slipway_values values ($1, '') on conflict do nothing)
+  insert into slipway_lines (key, line) values ($1, $2)`;
+
+/** "~" sorts after every character of a key. */
+const LIST = `select key from slipway_values where key >= $1 and key < $1 || '~' order by key`;
+
+type ValueRow = { readonly value: Buffer; readonly lines: Buffer | null };
+
+/**
+ * Opens the values in a PostgreSQL database, which workers of several hosts can share. Each operation is one statement,
+ * and so atomic. An operation fails while the server is away, and the next one connects again. With `create` it creates
+ * missing tables; without, they are an error.
+ * @throws StoreUnavailableError
+ */
+export async function openPostgresValues(
+  { url, shown }: { readonly url: string; readonly shown: string },
+  { create }: { readonly create: boolean },
+): Promise<StoreValues & { readonly close: () => Promise<void> }> {
+  const pool = new Pool({
+    // Gives sslmode the meaning that it has for psql.
+    connectionString: `${url}${url.includes('?') ? '&' : '?'}uselibpqcompat=true`,
+    application_name: 'slipway',
+    max: CONNECTIONS,
+    connectionTimeoutMillis: TIMEOUT_MS,
+    query_timeout: TIMEOUT_MS,
+    keepAlive: true,
+    allowExitOnIdle: true,
+  });
+  // The pool drops an idle connection that the server has closed. Without a listener that event would end the process.
+  pool.on('error', () => undefined);
+
+  const run = async <Row extends QueryResultRow>(action: string, text: string, values: unknown[] = []): Promise<readonly Row[]> => {
+    try {
+      return (await pool.query<Row>(text, values)).rows;
+    } catch (error) {
+      // The error has no cause, because PostgreSQL's details can quote a row.
+      throw new StoreUnavailableError(`cannot ${action} the store in ${shown}: ${reasonOf(error)}`);
+    }
+  };
+  const runOn = async <Row extends QueryResultRow>(verb: string, text: string, key: string, ...values: readonly unknown[]) => {
+    assertStoreKey(key);
+    return run<Row>(`${verb} ${key} in`, text, [key, ...values]);
+  };
+
+  try {
+    // Looks first, so that a role which may not create tables can use existing ones.
+    const [tables] = await run<{ missing: boolean }>('open', `select to_regclass('slipway_lines') is null as missing`);
+    if (tables?.missing === true) {
+      if (!create) throw new StoreUnavailableError(`there is no store in ${shown}`);
+      await run('create the tables of', CREATE_TABLES);
+    }
+  } catch (error) {
+    await pool.end();
+    throw error;
+  }
+
+  return {
+    get: async (key) => joinLines(await runOn<ValueRow>('read', GET, key)),
+    getEnd: async (key, bytes) => joinLines(await runOn<ValueRow>('read', GET_END, key, bytes))?.subarray(-bytes),
+    async put(key, value) {
+      await runOn('write', PUT, key, value);
+    },
+    createIfAbsent: async (key, value) => (await runOn('create', CREATE, key, value)).length > 0,
+    async appendLine(key, line) {
+      assertOneLine(key, line);
+      await runOn('append to', APPEND, key, Buffer.from(`${line}\n`));
+    },
+    async delete(key) {
+      await runOn('delete', 'delete from slipway_values where key = $1', key);
+    },
+    async list(prefix) {
+      assertStorePrefix(prefix);
+      return (await run<{ key: string }>(`list ${prefix} in`, LIST, [prefix])).map(({ key }) => key);
+    },
+    close: () => pool.end(),
+  };
+}
+
+/** Appended lines begin on a new line, because a value that was copied from a directory may end in a truncated one. */
+function joinLines([row]: readonly ValueRow[]): Uint8Array | undefined {
+  if (row?.lines == null) return row?.value;
+  const isTruncated = row.value.length > 0 && row.value.at(-1) !== 0x0a;
+  return Buffer.concat([row.value, Buffer.from(isTruncated ? '\n' : ''), row.lines]);
+}
+
+function reasonOf(error: unknown): string {
+  // Node reports a host name with several addresses as an AggregateError without a message.
+  if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
+  const message = error instanceof Error ? error.message : String(error);
+  return message.includes('client password must be') ? 'the server asks for a password: set PGPASSWORD' : message;
+}

@@ -1,0 +1,93 @@
+import { z } from 'zod';
+import type { Store } from '../seams/store.ts';
+import { removeFile } from './atomic-files.ts';
+import { SecretBoxError, StoreKeyFileError, StoreVersionError } from './errors.ts';
+import { describeSource, readKey, type KeySource } from './key-source.ts';
+import { createSecretBox, keyIdOf, type SecretBox } from './secret-box.ts';
+import { encodeJson, parseJson } from './store-json.ts';
+import { createKeyFile } from './store-key.ts';
+
+const MARK_KEY = 'key-id.json';
+
+/** Names the store's key. `fingerprint` tells it from a damaged key with the same ID. Neither reveals the key. */
+const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
+type KeyMark = z.infer<typeof markSchema>;
+
+/**
+ * Returns the SecretBox for a store, and refuses every key but the store's own: other workers could not read what a
+ * worker encrypts with another. The first worker records its key's ID in the store. It generates a key only if the
+ * store has neither that record nor a secret.
+ * @throws StoreKeyFileError
+ */
+export async function unlockStore(store: Store, source: KeySource): Promise<SecretBox> {
+  const recorded = await readMark(store);
+  // A store of an earlier release has no record of its key, but each of its secrets names the key.
+  const secrets = recorded === undefined ? await sampleSecrets(store) : new Map<string, Samples>();
+  const knownIds = recorded === undefined ? [...secrets.keys()] : [recorded.keyId];
+
+  const given = await readKey(source);
+  const mayCreate = given === undefined && knownIds.length === 0 && source.kind === 'file' && source.create;
+  const madeFile = mayCreate && (await createKeyFile(source.path));
+  const key = mayCreate ? await readKey(source) : given;
+  if (key === undefined) throw refusal(knownIds, `${describeSource(source)} does not exist`);
+  const box = createSecretBox(key);
+  const own = { keyId: key.keyId, fingerprint: box.fingerprint(`key ${key.keyId} ${box.publicKey}`) };
+  const other = (ids: readonly string[]): StoreKeyFileError =>
+    refusal(ids, `${describeSource(source)} holds ${ids.includes(key.keyId) ? 'an altered key with that ID' : `key ${key.keyId}`}`);
+
+  if (secrets.size > 0 && !opensAny(box, secrets.get(key.keyId) ?? [])) throw other(knownIds);
+  if (recorded === undefined) await store.createIfAbsent(MARK_KEY, encodeJson(own));
+  const mark = recorded ?? (await readMark(store)) ?? own;
+  if (mark.fingerprint === own.fingerprint) return box;
+  if (!madeFile) throw other([mark.keyId]);
+  // The worker of another host was the first. Nothing was encrypted with the key that this one generated.
+  await removeFile(source.path);
+  throw refusal([mark.keyId], `${describeSource(source)} does not exist`);
+}
+
+function refusal(keyIds: readonly string[], found: string): StoreKeyFileError {
+  if (keyIds.length === 0) {
+    return new StoreKeyFileError(`${found}. Nothing was changed. For a new store, run: slipway store key generate -f FILE`);
+  }
+  return new StoreKeyFileError(
+    `the store's secrets are encrypted with key ${keyIds.join(' or ')}, and ${found}. Nothing was changed. ` +
+      "Give this worker the key of the store's first worker: copy its keys/store.json, or set SLIPWAY_STORE_KEY_FILE, " +
+      'SLIPWAY_STORE_KEY or SLIPWAY_STORE_KEY_COMMAND. If that key is lost, recover the clusters from their backups into a new store.',
+  );
+}
+
+async function readMark(store: Store): Promise<KeyMark | undefined> {
+  const bytes = await store.get(MARK_KEY);
+  if (bytes === undefined) return undefined;
+  const mark = markSchema.safeParse(parseJson(bytes));
+  if (mark.success) return mark.data;
+  throw new StoreVersionError(`${MARK_KEY} is not of a form that this Slipway knows. Nothing was changed. Use the Slipway that wrote it.`);
+}
+
+type Samples = readonly { readonly key: string; readonly value: Uint8Array }[];
+
+/** Number of secrets to try for each key, so that one damaged value does not lock the right key out. */
+const SAMPLES = 5;
+
+/** Returns a few encrypted values by the ID of their key. There are several IDs if a user lost a key and went on with a new one. */
+async function sampleSecrets(store: Store): Promise<ReadonlyMap<string, Samples>> {
+  const samples = new Map<string, Samples>();
+  for (const key of await store.list('')) {
+    const value = /\.(json|jsonl|gz)$/.test(key) ? undefined : await store.get(key);
+    const keyId = value === undefined ? undefined : keyIdOf(value);
+    if (value !== undefined && keyId !== undefined) samples.set(keyId, [...(samples.get(keyId) ?? []), { key, value }].slice(-SAMPLES));
+  }
+  return samples;
+}
+
+function opensAny(box: SecretBox, secrets: Samples): boolean {
+  return secrets.some(({ key, value }) => {
+    try {
+      box.decrypt(value, key);
+      return true;
+    } catch (error) {
+      if (error instanceof SecretBoxError) return false;
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,24 @@
+import type { StoreAddress } from './store-address.ts';
+
+/** Result of a copy of a store. Users rely on these keys in JSON. */
+export type StoreCopy = {
+  /** ID of the store, which the copy keeps. */
+  readonly id: string;
+  readonly from: string;
+  readonly to: string;
+  /** Number of values, and their size. */
+  readonly count: number;
+  readonly bytes: number;
+  /** "sha256:…" of all keys and values. Source and copy have the same. */
+  readonly digest: string;
+};
+
+/** What the CLI asks of workers/store-tool.ts. It sends this as a message, because an address may contain a password. */
+export type StoreToolRequest =
+  | { readonly kind: 'copy'; readonly from: StoreAddress; readonly to: StoreAddress }
+  | { readonly kind: 'generateKey'; readonly path: string };
+
+export type StoreToolAnswer =
+  | { readonly kind: 'copied'; readonly copy: StoreCopy }
+  | { readonly kind: 'generated' }
+  | { readonly kind: 'refused' | 'failed'; readonly message: string };

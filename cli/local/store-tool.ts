@@ -1,0 +1,23 @@
+import { fork } from 'node:child_process';
+import type { StoreToolAnswer, StoreToolRequest } from '../../api/store-tool.ts';
+import { ConflictError, GeneralError } from '../errors.ts';
+import { ownProgram } from './own-program.ts';
+
+/**
+ * Sends a request to the program that opens stores; the CLI itself never does. `unchanged` is for the error.
+ * @throws ConflictError if the program refuses; GeneralError if it fails
+ */
+export async function runStoreTool(request: StoreToolRequest, unchanged: string): Promise<StoreToolAnswer> {
+  const child = fork(ownProgram('workers', 'store-tool'), { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  const answer = await new Promise<StoreToolAnswer>((resolve, reject) => {
+    child.once('message', (message: StoreToolAnswer) => resolve(message));
+    child.once('error', reject);
+    child.once('close', (code, signal) =>
+      resolve({ kind: 'failed', message: `the store's tool ended (${signal ?? `exit status ${code}`})` }),
+    );
+    child.send(request);
+  });
+  if (answer.kind === 'refused') throw new ConflictError({ what: answer.message, unchanged });
+  if (answer.kind === 'failed') throw new GeneralError({ what: answer.message, unchanged });
+  return answer;
+}

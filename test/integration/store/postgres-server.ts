@@ -1,0 +1,106 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { Client } from 'pg';
+import { findPostgresql } from '../../../node-image/setup/postgresql.mjs';
+
+/** Has characters that a URL must escape. */
+export const postgresPassword = 'canary/5e1b@x';
+
+/** PostgreSQL refuses to run as root, so root runs it as "nobody". */
+const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+
+export type PostgresServer = {
+  /** Returns the address of an empty schema, with the password. A schema is made much faster than a database. */
+  readonly newPlace: () => Promise<string>;
+  readonly query: (text: string) => Promise<readonly unknown[]>;
+  /** Stops the server, runs `meanwhile`, and starts it on the same port. */
+  readonly restart: (meanwhile?: () => Promise<void>) => Promise<void>;
+  readonly remove: () => Promise<void>;
+};
+
+/** Starts a PostgreSQL server on loopback, with its data in a temporary directory. */
+export async function startPostgres(): Promise<PostgresServer> {
+  const programs = findPostgresql();
+  if (programs === undefined) throw new Error('PostgreSQL is not installed. Run: npm run setup -- --only postgresql');
+  const folder = await mkdtemp(join(tmpdir(), 'slipway-postgres-'));
+  const [data, passwordFile] = [join(folder, 'data'), join(folder, 'password')];
+  await writeFile(passwordFile, postgresPassword);
+  if (user !== undefined) for (const path of [folder, passwordFile]) await chown(path, user.uid, user.gid);
+  const options = { ...user, cwd: folder, env: { LC_ALL: 'C' } };
+  const settings = ['--username=slipway', `--pwfile=${passwordFile}`, '--auth=scram-sha-256', '--encoding=UTF8', '--no-sync'];
+  await promisify(execFile)(join(programs, 'initdb'), [...settings, data], options);
+
+  /** Resolves with undefined if another program has the port. */
+  const start = (port: number): Promise<ChildProcess | undefined> =>
+    new Promise((resolve, reject) => {
+      const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', '', '-F', '-c', 'shared_buffers=16MB'];
+      const child = spawn(join(programs, 'postgres'), args, { ...options, stdio: ['ignore', 'ignore', 'pipe'] });
+      let log = '';
+      child.stderr.on('data', (chunk: Buffer) => {
+        log = `${log}${chunk.toString()}`.slice(-10_000);
+        if (log.includes('ready to accept connections')) resolve(child);
+      });
+      child.once('error', reject);
+      child.once('close', () => (log.includes('could not bind') ? resolve(undefined) : reject(new Error(`PostgreSQL ended:\n${log}`))));
+    });
+
+  let port = 0;
+  let server: ChildProcess | undefined;
+  while (server === undefined) server = await start((port = await freePort()));
+  const stop = async (): Promise<void> => {
+    if (server?.kill('SIGINT') === true) await once(server, 'close');
+    server = undefined;
+  };
+
+  const url = `postgres://slipway:${encodeURIComponent(postgresPassword)}@127.0.0.1:${port}/postgres`;
+  const query = async (text: string): Promise<readonly unknown[]> => {
+    const client = new Client(url);
+    await client.connect();
+    try {
+      return (await client.query(text)).rows;
+    } finally {
+      await client.end();
+    }
+  };
+  return {
+    query,
+    async newPlace() {
+      const schema = `s${randomUUID().replaceAll('-', '')}`;
+      await query(`create schema ${schema}`);
+      return `${url}?options=-csearch_path%3D${schema}`;
+    },
+    async restart(meanwhile) {
+      await stop();
+      try {
+        await meanwhile?.();
+      } finally {
+        while (server === undefined) server = await start(port);
+      }
+    },
+    async remove() {
+      await stop();
+      await rm(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+/** Chooses a port below those that the system gives to other tests, so that it stays free during a restart. */
+async function freePort(): Promise<number> {
+  for (;;) {
+    const port = 20_000 + Math.floor(Math.random() * 10_000);
+    const probe = createServer().listen(port, '127.0.0.1');
+    const isFree = await once(probe, 'listening').then(
+      () => true,
+      () => false,
+    );
+    if (!isFree) continue;
+    await once(probe.close(), 'close');
+    return port;
+  }
+}

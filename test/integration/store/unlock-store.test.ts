@@ -1,0 +1,107 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { StoreKeyFileError } from '../../../activities/store/errors.ts';
+import { openFileStore } from '../../../activities/store/file-store.ts';
+import type { KeySource } from '../../../activities/store/key-source.ts';
+import { createSecretBox } from '../../../activities/store/secret-box.ts';
+import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import { unlockStore } from '../../../activities/store/unlock-store.ts';
+import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+/** The default key file of a host that has none yet. */
+async function newHost() {
+  return { kind: 'file', path: join(await temporaryDirectory(), 'keys', 'store.json'), create: true } as const;
+}
+
+async function usedStore() {
+  const [store, first] = [await openFileStore(await temporaryDirectory()), await newHost()];
+  const box = await unlockStore(store, first);
+  return { store, first, box, keyId: (await loadStoreKey(first.path)).keyId, text: await readFile(first.path, 'utf8') };
+}
+
+test('a second host generates no key of its own, and learns which key it needs', async () => {
+  const [{ store, keyId }, second] = [await usedStore(), await newHost()];
+  await expect(unlockStore(store, second)).rejects.toThrow(`encrypted with key ${keyId}, and the key file ${second.path} does not exist`);
+  expect(existsSync(second.path)).toBe(false);
+});
+
+test('of hosts that start on a new store at the same time, one keeps a key and the others are refused', async () => {
+  const [store, hosts] = [await openFileStore(await temporaryDirectory()), await Promise.all([1, 2, 3, 4].map(newHost))];
+  const started = (await Promise.allSettled(hosts.map((host) => unlockStore(store, host)))).map(({ status }) => status === 'fulfilled');
+  expect(started.filter(Boolean)).toHaveLength(1);
+  expect(hosts.map(({ path }) => existsSync(path))).toEqual(started);
+});
+
+test('workers of one host that start on a new store at the same time get the same key', async () => {
+  const [store, host] = [await openFileStore(await temporaryDirectory()), await newHost()];
+  const boxes = await Promise.all([1, 2, 3, 4].map(() => unlockStore(store, host)));
+  expect(new Set(boxes.map(({ publicKey }) => publicKey)).size).toBe(1);
+});
+
+test("refuses another store's key, and a key with the right ID that was altered", async () => {
+  const [{ store, keyId }, other] = [await usedStore(), await usedStore()];
+  await expect(unlockStore(store, other.first)).rejects.toThrow(
+    `key ${keyId}, and the key file ${other.first.path} holds key ${other.keyId}`,
+  );
+  const altered = { kind: 'environment', text: other.text.replace(other.keyId, keyId) } as const;
+  await expect(unlockStore(store, altered)).rejects.toThrow('SLIPWAY_STORE_KEY holds an altered key with that ID');
+});
+
+test('takes the key from a file, the environment or a command, and the store holds no part of it', async () => {
+  const { store, first, box, text } = await usedStore();
+  const sources: KeySource[] = [
+    { ...first, create: false },
+    { kind: 'environment', text },
+    { kind: 'command', command: `cat '${first.path}'` },
+  ];
+  for (const source of sources) {
+    expect((await unlockStore(store, source)).decrypt(box.encrypt('secret', 'k'), 'k').toString()).toBe('secret');
+  }
+  expect(await store.list('')).toEqual(['key-id.json', 'store.json']);
+  expect(Object.keys(JSON.parse(Buffer.from((await store.get('key-id.json')) ?? []).toString()))).toEqual(['keyId', 'fingerprint']);
+});
+
+test.each<[KeySource, string]>([
+  [
+    { kind: 'file', path: '/nowhere/key.json', create: false },
+    'does not exist. Nothing was changed. For a new store, run: slipway store key',
+  ],
+  [{ kind: 'environment', text: 'canary' }, 'SLIPWAY_STORE_KEY holds no key'],
+  [{ kind: 'command', command: 'echo canary' }, 'the output of SLIPWAY_STORE_KEY_COMMAND holds no key'],
+  [{ kind: 'command', command: 'echo canary; echo canary >&2; exit 7' }, 'SLIPWAY_STORE_KEY_COMMAND failed (exit status 7)'],
+])('refuses the source %j without quoting it, and records no key', async (source, message) => {
+  const store = await openFileStore(await temporaryDirectory());
+  const error: unknown = await unlockStore(store, source).catch((caught: unknown) => caught);
+  expect(error).toBeInstanceOf(StoreKeyFileError);
+  expect(String(error)).toContain(message);
+  expect(inspect(error)).not.toContain('canary');
+  expect(await store.list('')).toEqual(['store.json']);
+});
+
+describe('a store that has secrets but no record of its key', () => {
+  test.each(['8bf4e5a', '8f7c8551'])('of the release %s accepts only the key of its secrets, and records it', async (release) => {
+    const home = await temporaryDirectory();
+    await unpackReleasedHome(release, home);
+    const [store, path] = [await openFileStore(join(home, 'store')), join(home, 'keys', 'store.json')];
+    const [{ keyId }, before, second, other] = [await loadStoreKey(path), await store.list(''), await newHost(), await usedStore()];
+    await expect(unlockStore(store, second)).rejects.toThrow(`encrypted with key ${keyId}`);
+    expect(existsSync(second.path)).toBe(false);
+    await expect(unlockStore(store, other.first)).rejects.toThrow(`holds key ${other.keyId}`);
+    await expect(unlockStore(store, { kind: 'environment', text: other.text.replace(other.keyId, keyId) })).rejects.toThrow('altered');
+    expect(await store.list('')).toEqual(before);
+    await unlockStore(store, { kind: 'file', path, create: true });
+    expect(await store.list('')).toEqual([...before, 'key-id.json'].toSorted());
+  });
+
+  test('accepts the key that replaced a lost one', async () => {
+    const [store, lost, present] = [await openFileStore(await temporaryDirectory()), await newHost(), await newHost()];
+    await store.put('a', createSecretBox(await loadStoreKey(lost.path)).encrypt('old', 'a'));
+    await store.put('b', createSecretBox(await loadStoreKey(present.path)).encrypt('new', 'b'));
+    await unlockStore(store, present);
+    await expect(unlockStore(store, lost)).rejects.toThrow(StoreKeyFileError);
+  });
+});

@@ -1,0 +1,47 @@
+import { inspect } from 'node:util';
+import { expect, test } from 'vitest';
+import { readWorkerConfig } from '../../../workers/config.ts';
+
+const read = (env: NodeJS.ProcessEnv) => readWorkerConfig({ SLIPWAY_HOME: '/h', ...env });
+
+test.each([
+  ['', 'directory', '/h/store'],
+  ['/srv/store', 'directory', '/srv/store'],
+  ['postgres://me:canary@db:5433/slipway', 'postgres', 'postgres://me@db:5433/slipway'],
+  ['postgresql://me:can@ary%2F@[::1]/slipway?sslmode=verify-full', 'postgres', 'postgresql://me@[::1]/slipway?sslmode=verify-full'],
+  ['postgres:///slipway?host=/run/postgresql', 'postgres', 'postgres:///slipway?host=/run/postgresql'],
+])('SLIPWAY_STORE=%s is a store of the kind %s, shown as %s', (text, kind, shown) => {
+  expect(read({ SLIPWAY_STORE: text }).store).toMatchObject({ kind, shown });
+});
+
+test.each([
+  ['store', 'is no address of a store'],
+  ['mysql://me:canary@db/x', 'is no address of a store'],
+  ['postgres:/me:canary@db/x', 'is no address of a store'],
+  ['postgres://me:canary@db', 'is not of the form'],
+  ['postgres://me:canary/1@db/x', 'percent-encode'],
+  ['postgres://me:1/canary@db/x', 'percent-encode'],
+  ['postgres://me:1/x#canary@db/x', 'percent-encode'],
+  ['postgres://me:canary%@db/x', 'percent-encode'],
+  ['postgres://me@db/x?password=canary', 'has a parameter that is none of'],
+  ['postgres://me:canary@db/x?sslmod=require', 'has a parameter that is none of'],
+  ['postgres://me:canary@db/x?sslmode=prefer', 'has an sslmode that is none of'],
+])('SLIPWAY_STORE=%s is refused without being quoted', (text, message) => {
+  const attempt = () => read({ SLIPWAY_STORE: text });
+  expect(attempt).toThrow(message);
+  expect(attempt).toThrow(expect.toSatisfy((error) => !inspect(error).includes('canary')));
+});
+
+test.each([
+  [{}, { kind: 'file', path: '/h/keys/store.json', create: true }],
+  [{ SLIPWAY_STORE_KEY_FILE: '/run/key' }, { kind: 'file', path: '/run/key', create: false }],
+  [{ SLIPWAY_STORE_KEY: '{}' }, { kind: 'environment', text: '{}' }],
+  [{ SLIPWAY_STORE_KEY_COMMAND: 'pass slipway' }, { kind: 'command', command: 'pass slipway' }],
+])('with %j the key comes from %j', (env, source) => {
+  expect(read(env).storeKey).toEqual(source);
+});
+
+test('refuses two sources of the key, and a relative path', () => {
+  expect(() => read({ SLIPWAY_STORE_KEY: '{}', SLIPWAY_STORE_KEY_FILE: '/run/key' })).toThrow('set only one of');
+  expect(() => read({ SLIPWAY_STORE_KEY_FILE: 'key' })).toThrow('must be an absolute path');
+});

@@ -1,0 +1,31 @@
+import { copyStore } from '../activities/store/copy-store.ts';
+import { StoreCopyError } from '../activities/store/errors.ts';
+import { createKeyFile } from '../activities/store/store-key.ts';
+import type { StoreAddress } from '../api/store-address.ts';
+import type { StoreToolAnswer, StoreToolRequest } from '../api/store-tool.ts';
+import { openValues } from './open-store.ts';
+
+// Does the work of `slipway store`, which must run while no worker does. Answers one request of its parent, and ends.
+process.once('disconnect', () => process.exit());
+process.once('message', (request: StoreToolRequest) => {
+  void answer(request).then((message) => process.send?.(message, () => process.exit()));
+});
+
+async function answer(request: StoreToolRequest): Promise<StoreToolAnswer> {
+  try {
+    if (request.kind === 'copy') {
+      const from = await open(request.from, { create: false });
+      return { kind: 'copied', copy: await copyStore(from, () => open(request.to, { create: true }), Date.now()) };
+    }
+    return (await createKeyFile(request.path)) ? { kind: 'generated' } : { kind: 'refused', message: `${request.path} exists` };
+  } catch (error) {
+    return {
+      kind: error instanceof StoreCopyError ? 'refused' : 'failed',
+      message: error instanceof Error ? error.message : String(error),
+    };
+  }
+}
+
+async function open(address: StoreAddress, options: { readonly create: boolean }) {
+  return { values: await openValues(address, options), shown: address.shown };
+}
