@@ -2,9 +2,8 @@ import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { toTemporalCron } from '../../../api/cron-times.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { checkCron } from '../../../api/validation/cron.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 
 const schedule = (spec: object, name = 'nightly'): string =>
@@ -102,13 +101,13 @@ describe('BackupSchedule', () => {
     ['another cluster', 'spec.clusterName', { clusterName: 'other' }, "is not the name of the manifest's Cluster"],
     ['an unknown field', 'spec.cron', { cron: '* * * * *' }, 'there is no field cron here'],
   ])('%s is refused, naming %s', ([, path, spec, message]) => {
-    const result = parseManifest(withSchedule(spec));
-    expect(result.ok ? [] : result.problems).toMatchObject([{ path, message: expect.stringContaining(message) }]);
+    expect(problemsIn(withSchedule(spec))).toMatchObject([{ path, message: expect.stringContaining(message) }]);
   });
 
   test('refuses a second BackupSchedule for one cluster', () => {
-    const result = parseManifest(schedule({}, 'one') + schedule({}, 'two') + writeManifest());
-    expect(result.ok ? [] : result.problems).toMatchObject([{ document: 2, path: 'kind', message: 'a cluster has one BackupSchedule' }]);
+    expect(problemsIn(schedule({}, 'one') + schedule({}, 'two') + writeManifest())).toMatchObject([
+      { document: 2, path: 'kind', message: 'a cluster has one BackupSchedule' },
+    ]);
   });
 });
 

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { edit, FULL } from './support/edit-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 
 const withTemplate = (name: string): string => FULL.replaceAll('full-cp-machine', name);
 
@@ -15,8 +14,7 @@ describe('names of objects', () => {
   const NAMES = ['Full', 'full_a', '-full', 'full-', 'fu..ll', 'fu.ll', 'füll', 'ful l', '""', 'full/a', '"full\\n"'];
   test.for(NAMES)('refuses the name %s', (name) => {
     const { text, line, column } = edit(FULL, 'metadata:\n  name: full\n', `metadata:\n  name: «${name}\n`);
-    const result = parseManifest(text);
-    const about = result.ok ? [] : result.problems.filter(({ path }) => path === 'metadata.name');
+    const about = problemsIn(text).filter(({ path }) => path === 'metadata.name');
     expect(about).toMatchObject([{ ...WRONG, line, column }]);
   });
 
@@ -24,8 +22,7 @@ describe('names of objects', () => {
     const name = `payments.${'n'.repeat(66)}`;
     expect(parseGood(withTemplate(name)).cluster).toEqual(parseGood(FULL).cluster);
     expect(parseGood(withTemplate(name.padEnd(253, 'n'))).cluster).toEqual(parseGood(FULL).cluster);
-    const result = parseManifest(withTemplate(name.padEnd(254, 'n')));
-    expect(result.ok ? [] : result.problems).toContainEqual(
+    expect(problemsIn(withTemplate(name.padEnd(254, 'n')))).toContainEqual(
       expect.objectContaining({ path: 'metadata.name', message: 'must be a DNS-1123 subdomain of at most 253 characters' }),
     );
   });
@@ -36,8 +33,7 @@ describe('names of objects', () => {
     ['metadata:\n  name: full-md\n', 51],
   ] as const)('names are short enough to add the suffixes of Machines: %s', ([find, max]) => {
     const reasonsFor = (length: number): readonly string[] => {
-      const result = parseManifest(edit(FULL, find, `metadata:\n  name: «${'n'.repeat(length)}\n`).text);
-      const problems = result.ok ? [] : result.problems;
+      const problems = problemsIn(edit(FULL, find, `metadata:\n  name: «${'n'.repeat(length)}\n`).text);
       return problems.filter(({ path }) => path === 'metadata.name').map(({ reason }) => reason);
     };
     expect(reasonsFor(max)).not.toContain('Too long');

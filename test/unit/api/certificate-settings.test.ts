@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { clusterConfiguration } from '../../../domain/kubeadm/cluster-configuration.ts';
 import { controlPlaneTemplate } from '../../../domain/rollout/machine-template.ts';
 import { checkCoreDns } from '../../../domain/version/check-coredns.ts';
-import { parseGood } from './support/parse-good.ts';
+import { adviceOf, parseGood } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 import { toV1Beta2, withField } from './support/to-v1beta2.ts';
 
@@ -13,10 +12,6 @@ const SMALL = toV1Beta2(writeManifest());
 
 const withSettings = (settings: Readonly<Record<string, unknown>>, text = SMALL): string =>
   withField(text, { kind: 'KubeadmControlPlane', path: CONFIGURATION.split('.'), value: settings });
-const problemsOf = (text: string): readonly string[] => {
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems.map(({ path, message, expected }) => `${path}: ${message}; ${expected}`);
-};
 
 describe('certificate settings in v1beta2', () => {
   test("kubeadm's configuration has the validity period and the key algorithm", () => {
@@ -70,7 +65,7 @@ describe('certificate settings in v1beta2', () => {
       'encryptionAlgorithm: is not one of the values; use "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256" or "ECDSA-P384"',
     ],
   ] as const)('refuses the certificate settings %j', ([settings, problem]) => {
-    expect(problemsOf(withSettings(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
+    expect(adviceOf(withSettings(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
   });
 
   test('refuses to replace Machines for expiring certificates earlier than these are valid', () => {
@@ -79,7 +74,7 @@ describe('certificate settings in v1beta2', () => {
       path: ['spec', 'rollout'],
       value: { before: { certificatesExpiryDays: 30 } },
     });
-    expect(problemsOf(text)).toEqual([
+    expect(adviceOf(text)).toEqual([
       'spec.rollout.before.certificatesExpiryDays: certificates are valid for 30 days: each Machine would be replaced as soon as it is there; use fewer than 30',
     ]);
   });
@@ -89,14 +84,14 @@ describe('image tag of CoreDNS', () => {
   test.for(['1-7', 'latest', 'v1.12', 'v1.12.1-mine'])(
     'refuses the tag %s, because kubeadm cannot read a CoreDNS version from it',
     (imageTag) => {
-      expect(problemsOf(withSettings({ dns: { imageTag } }))).toEqual([
+      expect(adviceOf(withSettings({ dns: { imageTag } }))).toEqual([
         `${CONFIGURATION}.dns.imageTag: is not a release of CoreDNS: kubeadm reads from the tag which version it upgrades from; write a tag such as "v1.12.1"`,
       ]);
     },
   );
 
   test('refuses a CoreDNS version that kubeadm does not know yet', () => {
-    expect(problemsOf(withSettings({ dns: { imageTag: 'v1.99.0' } }))).toEqual([
+    expect(adviceOf(withSettings({ dns: { imageTag: 'v1.99.0' } }))).toEqual([
       expect.stringMatching(/dns\.imageTag: kubeadm v1\.\S+ cannot migrate from this version of CoreDNS/),
     ]);
   });

@@ -7,7 +7,7 @@ import { cores, gibibytes } from '../../../api/quantity.ts';
 import { usualReplicas } from '../../../api/usual-replicas.ts';
 import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
 import { settingsOf } from '../../../domain/autoscaler/read/settings-of.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 
 const autoscaler = (spec: object): string =>
@@ -94,8 +94,7 @@ describe('ClusterAutoscaler', () => {
       'use a number from 0 to 1, such as 0.5',
     ],
   ])('%s is refused', ([, spec, path, expected]) => {
-    const result = parseManifest(autoscaler(spec));
-    expect(result.ok ? [] : result.problems).toMatchObject([{ path, expected }]);
+    expect(problemsIn(autoscaler(spec))).toMatchObject([{ path, expected }]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { kubernetesMinors } from '../../../api/kubernetes-releases.mjs';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { findDropped } from '../../../api/validation/versions.ts';
+import { problemsIn } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 import { toV1Beta2, withField } from './support/to-v1beta2.ts';
 
@@ -12,8 +12,7 @@ const problemsOf = (version: string, path: readonly string[], value: unknown): r
     /version: v1\.\d+\.\d+/g,
     `version: ${version}`,
   );
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems.map(({ message }) => message);
+  return problemsIn(text).map(({ message }) => message);
 };
 
 describe('features that a Kubernetes version has removed', () => {

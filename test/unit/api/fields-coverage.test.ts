@@ -8,7 +8,7 @@ import { kubeadmConfigTemplateSchema, machineDeploymentSchema } from '../../../a
 import { machineHealthCheckSchema } from '../../../api/schema/machine-health-check.ts';
 import { sshClusterSchema, sshMachineTemplateSchema } from '../../../api/schema/ssh.ts';
 import { EXAMPLES, listFields } from './support/field-examples.ts';
-import { listSchemaFields } from './support/schema-fields.ts';
+import { z } from 'zod';
 
 /** Schemas of v1beta1. fields-in-all-versions.test.ts checks v1beta2, and the Dev kinds have the fields of the Docker kinds. */
 const SCHEMAS: Readonly<Partial<Record<Kind, unknown>>> = {
@@ -32,6 +32,19 @@ const listPaths = (value: unknown, path: string): readonly string[] => {
   return isMap(value) ? Object.entries(value).flatMap(([key, inner]) => listPaths(inner, `${path}.${key}`)) : [path];
 };
 
+/** Returns the paths of all fields of a schema, such as "spec.files[].path". A map with free keys counts as one field. */
+const listSchemaFields = (schema: unknown, path = ''): readonly string[] => {
+  if (schema instanceof z.ZodOptional) return listSchemaFields(schema.unwrap(), path);
+  // A pipe removes nulls before it parses a map, or changes the form after it; the fields are those of the parsed side.
+  if (schema instanceof z.ZodPipe) {
+    return listSchemaFields(schema.in instanceof z.ZodTransform ? schema.out : schema.in, path);
+  }
+  if (schema instanceof z.ZodArray) return listSchemaFields(schema.element, `${path}[]`);
+  if (!(schema instanceof z.ZodObject)) return [path];
+  const shape: Readonly<Record<string, unknown>> = schema.shape;
+  return Object.entries(shape).flatMap(([name, field]) => listSchemaFields(field, path === '' ? name : `${path}.${name}`));
+};
+
 const joinPath = (path: readonly (string | number)[]): string =>
   path.map((part, index) => (typeof part === 'number' ? '[]' : index === 0 ? part : `.${part}`)).join('');
 
@@ -51,7 +64,7 @@ describe('test/fixtures/manifest-fields.yaml has every field of the schemas', ()
     const missing = listSchemaFields(schema).filter(
       (field) =>
         !EVERYWHERE.has(field) &&
-        // secret-sources.test.ts and bad-kubeadm-settings.test.ts test these fields.
+        // secret-sources.test.ts and bad-values.test.ts test these fields.
         !/\.(contentFrom|passwdFrom)\.secret\.|initConfiguration\.patches/.test(field) &&
         !references.some((reference) => isBelow(field, reference)) &&
         !tried.some((path) => path === field || isBelow(path, field)),

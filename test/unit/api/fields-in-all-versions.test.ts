@@ -4,7 +4,7 @@ import { formatPath } from '../../../api/validation/hidden.ts';
 import { REMOVED_FIELDS, RENAMED_FIELDS } from '../../../api/validation/renamed-fields.ts';
 import { readFixture } from './support/edit-manifest.ts';
 import { isEverywhere, listFields } from './support/field-examples.ts';
-import { bareCluster, parseFields, parseGood, parseGoodFields } from './support/parse-good.ts';
+import { bareCluster, parseFields, parseGood, parseGoodFields, problemsIn } from './support/parse-good.ts';
 import { bare, makeManifest, setAt, type Setting } from './support/small-manifest.ts';
 import { asDevKind, asV1Beta2, readValues, type Fields } from './support/to-v1beta2.ts';
 import { howMany, isFull } from '../../how-many.ts';
@@ -94,8 +94,9 @@ const withField = (documents: readonly Fields[], { kind, path, value }: Setting)
     });
 
 const adviceFor = (documents: readonly Fields[], { kind, field }: { readonly kind: string; readonly field: string }): readonly string[] => {
-  const result = parseFields(withField(documents, { kind, path: field.split('.'), value: 'any' }));
-  return result.ok ? [] : result.problems.filter(({ reason }) => reason === 'Unknown field').map(({ expected }) => expected);
+  return problemsIn(parseFields(withField(documents, { kind, path: field.split('.'), value: 'any' })))
+    .filter(({ reason }) => reason === 'Unknown field')
+    .map(({ expected }) => expected);
 };
 
 const RENAMED = RENAMED_FIELDS.flatMap(({ kinds, v1beta1, v1beta2 }) => kinds.map((kind) => [kind, v1beta1, v1beta2] as const));
@@ -116,8 +117,9 @@ describe('a field of the other API version is refused with its correct name', ()
 
   test('the error for a moved field names the new places of all its parts', () => {
     const strategy = { type: 'RollingUpdate', rollingUpdate: { deletePolicy: 'Oldest' }, remediation: { maxInFlight: 1 } };
-    const result = parseFields(withField(inV1Beta2, { kind: 'MachineDeployment', path: ['spec', 'strategy'], value: strategy }));
-    expect(result.ok ? [] : result.problems).toContainEqual(
+    expect(
+      problemsIn(parseFields(withField(inV1Beta2, { kind: 'MachineDeployment', path: ['spec', 'strategy'], value: strategy }))),
+    ).toContainEqual(
       expect.objectContaining({
         path: 'spec.strategy',
         expected: 'in v1beta2 this is spec.rollout.strategy, spec.deletion.order and spec.remediation',

@@ -6,13 +6,12 @@ import { apiVersionsOf, KIND_NAMES, withArticle } from '../../../api/kinds.ts';
 import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
 import { formatPath } from '../../../api/validation/hidden.ts';
 import { EXAMPLES, listFields, readPath, type FieldExample } from './support/field-examples.ts';
-import { bareCluster, parseFields, parseGoodFields } from './support/parse-good.ts';
+import { bareCluster, parseFields, parseGoodFields, problemsIn } from './support/parse-good.ts';
 import { bare, makeManifest } from './support/small-manifest.ts';
 import { storedName } from '../../../domain/commands/merge-apply.ts';
 
 const problemsOf = (documents: Parameters<typeof parseFields>[0]) => {
-  const result = parseFields(documents);
-  return result.ok ? [] : result.problems;
+  return problemsIn(parseFields(documents));
 };
 
 const titled = (fields: readonly FieldExample[]) =>
@@ -65,7 +64,7 @@ describe('fields of a manifest', () => {
         const fields = refused.filter(({ kind }) => !kind.startsWith(other));
         const kinds = [...new Set(fields.map(({ kind }) => kind))].map(bare);
         const unset = fields.map((field) => ({ ...field, value }));
-        expect(parseGoodFields(makeManifest(...kinds, ...unset)).cluster).toEqual(parseGoodFields(makeManifest(...kinds)).cluster);
+        expect(parseGoodFields(makeManifest(...kinds, ...unset))).toEqual(parseGoodFields(makeManifest(...kinds)));
       },
     );
   });
@@ -129,4 +128,44 @@ describe('secrets and changes', () => {
     // Overrides of released versions are stored under the names of v1beta1.
     expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
   });
+});
+
+const CONFIG = 'spec.kubeadmConfigSpec';
+
+test.for<readonly [kind: string, field: string, value: unknown]>([
+  ['Cluster', 'spec.controlPlaneEndpoint', { host: '', port: 0 }],
+  ['Cluster', 'metadata.creationTimestamp', null],
+  ['DockerCluster', 'status', {}],
+  ['DockerCluster', 'spec', { loadBalancer: {}, controlPlaneEndpoint: { host: '', port: 0 } }],
+  ['DockerMachineTemplate', 'spec.template.spec', { preLoadImages: [], bootstrapTimeout: '3m0s' }],
+  ['KubeadmControlPlane', 'spec.machineTemplate.nodeDrainTimeout', '0s'],
+  ['KubeadmControlPlane', `${CONFIG}.mounts`, []],
+  ['KubeadmControlPlane', `${CONFIG}.clusterConfiguration`, { apiVersion: 'kubeadm.k8s.io/v1beta3', dns: {} }],
+  ['KubeadmControlPlane', `${CONFIG}.clusterConfiguration.imageRepository`, 'registry.k8s.io'],
+  ['KubeadmControlPlane', `${CONFIG}.clusterConfiguration.apiServer.timeoutForControlPlane`, '4m0s'],
+  ['KubeadmControlPlane', `${CONFIG}.initConfiguration`, { localAPIEndpoint: {}, skipPhases: [] }],
+  ['KubeadmControlPlane', `${CONFIG}.initConfiguration.nodeRegistration.imagePullPolicy`, 'IfNotPresent'],
+  ['MachineDeployment', 'spec.strategy', { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }],
+  ['MachineDeployment', 'spec.progressDeadlineSeconds', 600],
+  ['MachineDeployment', 'spec.minReadySeconds', 0],
+])('accepts %s %s without a warning if its value %j changes nothing', ([kind, field, value]) => {
+  expect(parseGoodFields(makeManifest({ kind, path: readPath(field), value }))).toEqual({ cluster: bareCluster(kind), warnings: [] });
+});
+
+test("a field that repeats a setting must agree with the manifest's own value, not with the default", () => {
+  const repeated = (port: number) => ({
+    clusterConfiguration: { networking: { podSubnet: '10.200.0.0/16', serviceSubnet: '10.201.0.0/20', dnsDomain: 'own.local' } },
+    initConfiguration: { localAPIEndpoint: { bindPort: port } },
+    joinConfiguration: { controlPlane: { localAPIEndpoint: { bindPort: 7443 } } },
+  });
+  const value = {
+    pods: { cidrBlocks: ['10.200.0.0/16'] },
+    services: { cidrBlocks: ['10.201.0.0/20'] },
+    serviceDomain: 'own.local',
+    apiServerPort: 7443,
+  };
+  const network = { kind: 'Cluster', path: ['spec', 'clusterNetwork'], value };
+  const withPort = (port: number) => makeManifest(network, { kind: 'KubeadmControlPlane', path: readPath(CONFIG), value: repeated(port) });
+  expect(parseGoodFields(withPort(7443))).toEqual(parseGoodFields(makeManifest(network)));
+  expect(problemsOf(withPort(6443))).toMatchObject([{ path: `${CONFIG}.initConfiguration.localAPIEndpoint.bindPort` }]);
 });

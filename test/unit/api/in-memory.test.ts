@@ -1,13 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { problemsIn } from './support/parse-good.ts';
 
 const example = readFileSync(new URL('../../../examples/in-memory.yaml', import.meta.url), 'utf8');
-
-function problemsOf(manifest: string): readonly { readonly path: string; readonly expected?: string }[] {
-  const result = parseManifest(manifest);
-  return result.ok ? [] : result.problems;
-}
 
 describe('backend.inMemory', () => {
   test('reads the durations of the example in milliseconds, and leaves out unset ones', () => {
@@ -43,7 +39,7 @@ describe('backend.inMemory', () => {
     ['inMemory: {} # and', 'docker: {} # and', 'spec.template.spec.backend.inMemory'],
   ])('refuses %j changed to %j, at %s', (from, to, path) => {
     expect(example).toContain(from);
-    expect(problemsOf(example.replace(from, to)).map((problem) => problem.path)).toContain(path);
+    expect(problemsIn(example.replace(from, to)).map((problem) => problem.path)).toContain(path);
   });
 
   test('refuses simulated and Docker machines in one cluster, and says what to do', () => {
@@ -53,6 +49,6 @@ describe('backend.inMemory', () => {
     const mixed = documents
       .join('---\n')
       .replace('kind: DevMachineTemplate\n        name: in-memory-md-0', 'kind: DockerMachineTemplate\n        name: in-memory-md-0');
-    expect(problemsOf(mixed)).toMatchObject([{ path: 'kind', expected: 'use one backend for the whole cluster' }]);
+    expect(problemsIn(mixed)).toMatchObject([{ path: 'kind', expected: 'use one backend for the whole cluster' }]);
   });
 });

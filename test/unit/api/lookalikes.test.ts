@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { edit, FULL } from './support/edit-manifest.ts';
+import { problemsIn } from './support/parse-good.ts';
 
 const SPACE = '\u00A0';
 
@@ -56,13 +57,11 @@ test.for([
   ],
 ] as const)('names a character that only looks like the right one: %s', ([, find, replace, message, expected]) => {
   const { text, line, column } = edit(FULL, find, replace);
-  const result = parseManifest(text);
-  expect(result.ok ? [] : result.problems).toMatchObject([{ line, column, message, expected }]);
+  expect(problemsIn(text)).toMatchObject([{ line, column, message, expected }]);
 });
 
 test('reports both Markdown fences around a manifest', () => {
-  const result = parseManifest(`\`\`\`yaml\n${FULL}\`\`\`\n`);
-  const problems = result.ok ? [] : result.problems;
+  const problems = problemsIn(`\`\`\`yaml\n${FULL}\`\`\`\n`);
   expect(problems.map(({ line, expected }) => [line, expected])).toEqual([
     [1, 'remove the line'],
     [FULL.split('\n').length + 1, 'remove the line'],

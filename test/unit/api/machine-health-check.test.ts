@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import type { HealthCheckedOwner } from '../../../api/remediation.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { bare, writeManifest, type Setting } from './support/small-manifest.ts';
 import { toV1Beta2 } from './support/to-v1beta2.ts';
 
@@ -78,14 +77,14 @@ describe('MachineHealthCheck', () => {
       'write matchLabels, such as cluster.x-k8s.io/deployment-name and the name of a MachineDeployment',
     ],
   ])('refuses the selector %j, because it selects no Machines', ([selector, path, expected]) => {
-    const result = parseManifest(writeManifest(set('spec.selector', selector)));
-    expect(result.ok ? [] : result.problems).toMatchObject([{ path, expected }]);
+    expect(problemsIn(writeManifest(set('spec.selector', selector)))).toMatchObject([{ path, expected }]);
   });
 
   test('an invalid label of a template causes no second error about the selector', () => {
     const labels: Setting = { kind: 'MachineDeployment', path: ['spec', 'template', 'metadata', 'labels'], value: { pool: 'a b' } };
-    const result = parseManifest(writeManifest(labels, set('spec.selector', { matchLabels: { pool: 'a' } })));
-    expect(result.ok ? [] : result.problems).toMatchObject([{ kind: 'MachineDeployment' }]);
+    expect(problemsIn(writeManifest(labels, set('spec.selector', { matchLabels: { pool: 'a' } })))).toMatchObject([
+      { kind: 'MachineDeployment' },
+    ]);
   });
 
   test('a paused MachineHealthCheck is ignored', () => {

@@ -5,6 +5,7 @@ import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL, FULL_V1BETA2 } from './support/edit-manifest.ts';
 import { anyCharacter } from '../../any-character.ts';
 import { howMany } from '../../how-many.ts';
+import { problemsIn } from './support/parse-good.ts';
 
 /** Realistic secrets, one for each field that may hold one. All contain "canary" in some letter case. */
 const SECRETS = {
@@ -78,8 +79,7 @@ const mutate = (text: string, mutations: readonly ((lines: string[]) => void)[])
 describe('secrets of a manifest in messages', () => {
   test.for(Object.entries(MANIFESTS))('the test manifest in %s has a secret in every field that can hold one', ([, text]) => {
     expect(text.split('\n').filter(isSecretLine)).toHaveLength(8);
-    const result = parseManifest(text);
-    expect(result.ok ? [] : result.problems.map(({ path, value }) => [path, value])).toEqual([
+    expect(problemsIn(text).map(({ path, value }) => [path, value])).toEqual([
       ['spec.kubeadmConfigSpec.initConfiguration.bootstrapTokens', '(hidden)'],
     ]);
     expect(findEchoes(text)).toEqual([]);

@@ -4,7 +4,7 @@ import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 
 const withoutLines = (text: string, pattern: RegExp): string =>
   text
@@ -96,8 +96,7 @@ describe('errors of a whole manifest', () => {
     ['# only a comment\n---\n', 'the manifest is empty'],
     [FULL.split('---\n').slice(1, 2).join(''), 'the manifest has no Cluster'],
   ])('refuses the manifest %j, because it has no Cluster', ([text = '', message = '']) => {
-    const result = parseManifest(text, SOURCE);
-    expect(result.ok ? [] : result.problems).toContainEqual({
+    expect(problemsIn(parseManifest(text, SOURCE))).toContainEqual({
       source: 'cluster.yaml',
       document: 1,
       path: '',
@@ -121,15 +120,13 @@ describe('errors of a whole manifest', () => {
       .replace('version: v1.33.13', 'version: v1.29.0')
       .replace('effect: NoSchedule', 'effect: noSchedule')
       .replace('passwd: $6$salt$hash', 'passwd: hunter2');
-    const result = parseManifest(text, SOURCE);
-    const lines = result.ok ? [] : result.problems.map(describeProblem);
+    const lines = problemsIn(parseManifest(text, SOURCE)).map(describeProblem);
     await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('../../golden/api/many-problems.txt');
   });
 
   test('reports at most 200 errors', () => {
     const labels = Array.from({ length: 1000 }, (_, index) => `    -${index}: a`).join('\n');
-    const result = parseManifest(FULL.replace('    example.com/team: a', labels));
-    const problems = result.ok ? [] : result.problems;
+    const problems = problemsIn(parseManifest(FULL.replace('    example.com/team: a', labels)));
     expect(problems).toHaveLength(200);
     expect(problems.at(-1)).toMatchObject({ message: '801 more problems follow, which are not listed', path: '' });
   });
@@ -140,8 +137,7 @@ describe('errors of a whole manifest', () => {
       .replace('name: full-infra\n  namespace', `name: ${evil}\n  namespace`)
       .replace('    example.com/team: a', `    ${evil}: ${evil}`)
       .replace('kind: KubeadmConfigTemplate\nmetadata', `kind: ${evil}\nmetadata`);
-    const result = parseManifest(text);
-    const lines = result.ok ? [] : result.problems.map(describeProblem);
+    const lines = problemsIn(text).map(describeProblem);
     expect(lines.length).toBeGreaterThan(5);
     expect(lines.filter((line) => /[^\u0020-\u007e…]/.test(line))).toEqual([]);
   });
@@ -150,8 +146,7 @@ describe('errors of a whole manifest', () => {
     const text = FULL.replace('replicas: 3', 'replicas: 2')
 
       .replace('kind: DockerCluster\nmetadata:\n', 'kind: DockerCluster\nmetadata: [\n');
-    const result = parseManifest(text);
-    const found = result.ok ? [] : result.problems.map(({ reason, path }) => [reason, path]);
+    const found = problemsIn(text).map(({ reason, path }) => [reason, path]);
     expect(found).toContainEqual(['Invalid value', 'spec.replicas']);
     expect(found.map(([reason]) => reason)).toContain('Syntax error');
     // References to the broken document are not reported, because its content is unknown.

@@ -1,8 +1,7 @@
 import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 
 const policy = (nodeProblemDetector: unknown): string =>
@@ -90,8 +89,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
       'write lowercase letters, digits, "-" and ".", such as "disk-monitor"',
     ],
   ])('%s is refused', ([, monitor, path, expected]) => {
-    const result = parseManifest(policy({ monitors: [monitor] }));
-    expect(result.ok ? [] : result.problems).toMatchObject([{ path: `spec.nodeProblemDetector.monitors[0].${path}`, expected }]);
+    expect(problemsIn(policy({ monitors: [monitor] }))).toMatchObject([{ path: `spec.nodeProblemDetector.monitors[0].${path}`, expected }]);
   });
 });
 

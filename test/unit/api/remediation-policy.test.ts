@@ -2,9 +2,8 @@ import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { generateRemediationPolicy } from '../../../api/generate/remediation-policy.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { BUILT_IN_RULES } from '../../../api/remediation.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
 
 const policy = (spec: object, name = 'demo'): string =>
@@ -180,13 +179,13 @@ describe('RemediationPolicy', () => {
     ['half on', { remediation: 'half' }, 'spec.remediation', 'use "on" or "off"'],
     ['another cluster', { clusterName: 'other' }, 'spec.clusterName', 'use "demo"'],
   ])('%s is refused', ([, spec, path, expected]) => {
-    const result = parseManifest(policy(spec) + writeManifest());
-    expect(result.ok ? [] : result.problems).toMatchObject([{ path, expected }]);
+    expect(problemsIn(policy(spec) + writeManifest())).toMatchObject([{ path, expected }]);
   });
 
   test('refuses a second RemediationPolicy for one cluster', () => {
-    const result = parseManifest(policy({}, 'one') + policy({}, 'two') + writeManifest());
-    expect(result.ok ? [] : result.problems).toMatchObject([{ document: 2, path: 'kind', message: 'a cluster has one RemediationPolicy' }]);
+    expect(problemsIn(policy({}, 'one') + policy({}, 'two') + writeManifest())).toMatchObject([
+      { document: 2, path: 'kind', message: 'a cluster has one RemediationPolicy' },
+    ]);
   });
 
   test('adding, changing or removing a policy replaces no Machine, and the plan lists its changed rules', () => {

@@ -3,7 +3,7 @@ import { approvalGates } from '../../../api/approval-gates.ts';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { parseDateTime } from '../../../api/validation/dates.ts';
-import { parseGood } from './support/parse-good.ts';
+import { adviceOf, parseGood } from './support/parse-good.ts';
 import { writeManifest, type Setting } from './support/small-manifest.ts';
 import { toV1Beta2, withField } from './support/to-v1beta2.ts';
 
@@ -13,10 +13,6 @@ const ofWorkers = (field: string, value: unknown) => set('MachineDeployment', fi
 const SURGE = 'rolloutStrategy.rollingUpdate.maxSurge';
 const STRATEGY = 'strategy.rollingUpdate';
 
-const problemsOf = (text: string): readonly string[] => {
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems.map(({ path, message, expected }) => `${path}: ${message}; ${expected}`);
-};
 const warningsOf = (text: string): readonly string[] => {
   const result = parseManifest(text);
   if (!result.ok) throw new Error('The manifest is not valid');
@@ -46,8 +42,8 @@ describe('rollout settings of a control plane', () => {
     const text = writeManifest(ofControlPlane('replicas', replicas), ofControlPlane(SURGE, 0));
     const advice =
       'a control plane of 1 would lose its majority with the machine that goes first; use 1, or set spec.replicas to 3 or more';
-    expect(problemsOf(text)).toEqual(isGood ? [] : [`spec.${SURGE}: ${advice}`]);
-    expect(problemsOf(toV1Beta2(text))).toEqual(isGood ? [] : [`spec.rollout.strategy.rollingUpdate.maxSurge: ${advice}`]);
+    expect(adviceOf(text)).toEqual(isGood ? [] : [`spec.${SURGE}: ${advice}`]);
+    expect(adviceOf(toV1Beta2(text))).toEqual(isGood ? [] : [`spec.rollout.strategy.rollingUpdate.maxSurge: ${advice}`]);
   });
 
   test.for([
@@ -59,13 +55,13 @@ describe('rollout settings of a control plane', () => {
   });
 
   test.for([2, -1, 0.5, '50%', '2', true])('refuses maxSurge %j for a control plane', (value) => {
-    expect(problemsOf(writeManifest(ofControlPlane('replicas', 3), ofControlPlane(SURGE, value)))).toEqual([
+    expect(adviceOf(writeManifest(ofControlPlane('replicas', 3), ofControlPlane(SURGE, value)))).toEqual([
       `spec.${SURGE}: is not one of the values; use 0 or 1`,
     ]);
   });
 
   test.for([0, 6, 365, 21.5])('refuses certificatesExpiryDays %j', (days) => {
-    expect(problemsOf(writeManifest(ofControlPlane('rolloutBefore', { certificatesExpiryDays: days })))).toHaveLength(1);
+    expect(adviceOf(writeManifest(ofControlPlane('rolloutBefore', { certificatesExpiryDays: days })))).toHaveLength(1);
   });
 });
 
@@ -111,8 +107,8 @@ describe('rollout settings of workers', () => {
     const text = writeManifest(ofWorkers(STRATEGY, { maxSurge, maxUnavailable }));
     const wrong =
       'no machine could be replaced: maxUnavailable is 0 as well, which is its default; use 1 for maxSurge or for maxUnavailable';
-    expect(problemsOf(text)).toEqual(isGood ? [] : [`spec.${STRATEGY}.maxSurge: ${wrong}`]);
-    expect(problemsOf(toV1Beta2(text))).toEqual(isGood ? [] : [`spec.rollout.${STRATEGY}.maxSurge: ${wrong}`]);
+    expect(adviceOf(text)).toEqual(isGood ? [] : [`spec.${STRATEGY}.maxSurge: ${wrong}`]);
+    expect(adviceOf(toV1Beta2(text))).toEqual(isGood ? [] : [`spec.rollout.${STRATEGY}.maxSurge: ${wrong}`]);
   });
 
   test('reads an amount written as text as a number', () => {
@@ -126,7 +122,7 @@ describe('rollout settings of workers', () => {
     'refuses %j as maxSurge and maxUnavailable',
     (value) => {
       for (const field of ['maxSurge', 'maxUnavailable']) {
-        expect(problemsOf(writeManifest(ofWorkers(`${STRATEGY}.${field}`, value)))).toEqual([
+        expect(adviceOf(writeManifest(ofWorkers(`${STRATEGY}.${field}`, value)))).toEqual([
           `spec.${STRATEGY}.${field}: must be a number of machines or a percentage; use a number from 0 to 1000, or a percentage from "0%" to "100%"`,
         ]);
       }
@@ -135,10 +131,10 @@ describe('rollout settings of workers', () => {
 
   test('refuses a progressDeadlineSeconds that is not longer than minReadySeconds', () => {
     const text = writeManifest(ofWorkers('minReadySeconds', 60), ofWorkers('progressDeadlineSeconds', 60));
-    expect(problemsOf(text)).toEqual([
+    expect(adviceOf(text)).toEqual([
       'spec.progressDeadlineSeconds: a machine that must be ready for 60 s (minReadySeconds) would never be in time; use more than 60',
     ]);
-    expect(problemsOf(writeManifest(ofWorkers('minReadySeconds', 60), ofWorkers('progressDeadlineSeconds', 61)))).toEqual([]);
+    expect(adviceOf(writeManifest(ofWorkers('minReadySeconds', 60), ofWorkers('progressDeadlineSeconds', 61)))).toEqual([]);
   });
 });
 
@@ -178,7 +174,7 @@ describe('approval gates', () => {
   });
 
   test('refuses an unknown gate', () => {
-    expect(problemsOf(annotate('Cluster', GATES, 'control-plane,canary'))).toEqual([
+    expect(adviceOf(annotate('Cluster', GATES, 'control-plane,canary'))).toEqual([
       `metadata.annotations[${GATES}]: there is no gate "canary"; use "control-plane" and "after-canary", separated by a comma`,
     ]);
   });

@@ -3,7 +3,7 @@ import { parseAllDocuments } from 'yaml';
 import { isMap } from '../../../api/read/manifest-document.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 
 const objects = parseAllDocuments(FULL).map((document): unknown => document.toJS());
 
@@ -73,11 +73,13 @@ test.each([
   ['a Machine that somebody wrote', 'cluster.x-k8s.io/v1beta1', 'Machine', undefined],
   ['what people write, whoever owns it', 'cluster.x-k8s.io/v1beta1', 'MachinePool', 'Cluster'],
 ])('refuses %s as an unsupported kind', (_what, apiVersion, kind, owner) => {
-  const result = parseManifest(listWith(made(apiVersion, kind, owner)));
-  expect(result.ok ? [] : result.problems).toMatchObject([{ path: 'kind', value: `"${kind}"`, reason: 'Unsupported value' }]);
+  expect(problemsIn(listWith(made(apiVersion, kind, owner)))).toMatchObject([
+    { path: 'kind', value: `"${kind}"`, reason: 'Unsupported value' },
+  ]);
 });
 
 test('refuses a controlPlaneEndpoint that the user has written', () => {
-  const result = parseManifest(FULL.replace('spec:\n', 'spec:\n  controlPlaneEndpoint: {host: 192.0.2.7, port: 6443}\n'));
-  expect(result.ok ? [] : result.problems).toMatchObject([{ path: 'spec.controlPlaneEndpoint', reason: 'Forbidden' }]);
+  expect(
+    problemsIn(parseManifest(FULL.replace('spec:\n', 'spec:\n  controlPlaneEndpoint: {host: 192.0.2.7, port: 6443}\n'))),
+  ).toMatchObject([{ path: 'spec.controlPlaneEndpoint', reason: 'Forbidden' }]);
 });

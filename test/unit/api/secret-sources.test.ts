@@ -1,9 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { collectSecrets, mapSecrets } from '../../../api/secrets/map-secrets.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { secret, writeWith } from './support/provided-documents.ts';
 import { readFixture } from './support/edit-manifest.ts';
 import type { Setting } from './support/small-manifest.ts';
@@ -101,8 +100,7 @@ describe('secret sources that are refused', () => {
       /is not encoded as gzip\+base64/,
     ],
   ])('%s', ([, documents, setting, expected]) => {
-    const result = parseManifest(writeWith(documents, setting));
-    const problems = result.ok ? [] : result.problems.map(describeProblem);
+    const problems = problemsIn(writeWith(documents, setting)).map(describeProblem);
     expect(problems).toContainEqual(expect.stringMatching(expected));
     expect(problems.join('\n')).not.toContain('canary');
   });

@@ -3,7 +3,7 @@ import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { providerOf } from '../../../api/provider-name.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { bare, writeManifest, type Setting } from './support/small-manifest.ts';
 import { toV1Beta2 } from './support/to-v1beta2.ts';
 
@@ -20,8 +20,7 @@ const alone = cluster({});
 
 const read = (...settings: readonly Setting[]) => parseGood(writeManifest(bare('SSHCluster'), ...settings)).cluster;
 const problemsOf = (text: string): readonly string[] => {
-  const result = parseManifest(text, { source: 'f' });
-  return result.ok ? [] : result.problems.map(describeProblem);
+  return problemsIn(parseManifest(text, { source: 'f' })).map(describeProblem);
 };
 
 describe('SSHCluster', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { KIND_NAMES } from '../../../api/kinds.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
+import { problemsIn } from './support/parse-good.ts';
 
 const NO_PROVIDER =
   'Slipway makes machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
@@ -9,11 +9,6 @@ const WITH_KUBEADM = 'Slipway makes clusters with kubeadm';
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 
 const SERVED = 'use "cluster.x-k8s.io/v1beta2" or "cluster.x-k8s.io/v1beta1"';
-
-const problemsOf = (text: string) => {
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems;
-};
 
 describe('refuses a known but unsupported kind, and says what to use instead', () => {
   test.for([
@@ -46,7 +41,7 @@ describe('refuses a known but unsupported kind, and says what to use instead', (
     ['cluster.x-k8s.io/v1beta1', 'MachineDeploymet', 'did you mean MachineDeployment?'],
   ])('%s %s', ([apiVersion = '', kind = '', expected = '']) => {
     const text = `${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: more\n`;
-    expect(problemsOf(text)).toEqual([
+    expect(problemsIn(text)).toEqual([
       {
         document: 9,
         kind,
@@ -77,7 +72,7 @@ spec: {template: {spec: {}}}
 `;
 
   test('refuses the topology, without errors about references that it replaces', () => {
-    expect(problemsOf(TOPOLOGY)).toMatchObject([
+    expect(problemsIn(TOPOLOGY)).toMatchObject([
       { path: 'spec.topology', line: 5, expected: expect.stringContaining('"slipway generate cluster NAME"') },
     ]);
   });
@@ -86,7 +81,7 @@ spec: {template: {spec: {}}}
     const text = [TOPOLOGY, 'apiVersion: cluster.x-k8s.io/v1beta2\nkind: ClusterClass\nmetadata: {name: quick-start}\n', TEMPLATE].join(
       '---\n',
     );
-    expect(problemsOf(text).map(({ path }) => path)).toEqual(['spec.topology', 'kind']);
+    expect(problemsIn(text).map(({ path }) => path)).toEqual(['spec.topology', 'kind']);
   });
 });
 
@@ -99,7 +94,7 @@ describe('refuses the configuration of another tool', () => {
     ['kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration', 'write its fields as kubeletExtraArgs, below nodeRegistration'],
     ['kustomize.config.k8s.io/v1beta1', 'Kustomization', 'use what it builds: "kubectl kustomize FOLDER" prints that'],
   ])('%s %s', ([apiVersion = '', kind = '', expected = '']) => {
-    expect(problemsOf(`${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\n`)).toMatchObject([
+    expect(problemsIn(`${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\n`)).toMatchObject([
       { document: 9, path: 'apiVersion', value: `"${apiVersion}"`, message: 'configures another tool', expected },
     ]);
   });
@@ -111,7 +106,7 @@ test.for([
   ['services: {web: {image: nginx}}', 'is missing: this looks like a file of Docker Compose'],
   ['replicaCount: 1', 'is missing'],
 ])('the error for a file without a kind says what it looks like: %s', ([text = '', message = '']) => {
-  expect(problemsOf(text)).toMatchObject([{ path: 'kind', reason: 'Required value', message }]);
+  expect(problemsIn(text)).toMatchObject([{ path: 'kind', reason: 'Required value', message }]);
 });
 
 describe('refuses an unsupported apiVersion', () => {
@@ -126,7 +121,7 @@ describe('refuses an unsupported apiVersion', () => {
     ['v1beta2', 'is not the API group of Cluster'],
   ])('%s', ([apiVersion = '', message = '']) => {
     const text = FULL.replace('apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\n', `apiVersion: ${apiVersion}\nkind: Cluster\n`);
-    expect(problemsOf(text)).toMatchObject([
+    expect(problemsIn(text)).toMatchObject([
       {
         document: 1,
         path: 'apiVersion',
@@ -141,16 +136,16 @@ describe('refuses an unsupported apiVersion', () => {
   });
 
   test('a missing kind and a missing apiVersion', () => {
-    expect(problemsOf(FULL.replace('kind: Cluster\n', ''))).toMatchObject([
+    expect(problemsIn(FULL.replace('kind: Cluster\n', ''))).toMatchObject([
       { path: 'kind', line: 2, reason: 'Required value', expected: `use one of ${KIND_NAMES.join(', ')}` },
     ]);
-    expect(problemsOf(FULL.replace('apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\n', 'kind: Cluster\n'))).toMatchObject([
+    expect(problemsIn(FULL.replace('apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\n', 'kind: Cluster\n'))).toMatchObject([
       { path: 'apiVersion', line: 2, reason: 'Required value', expected: SERVED },
     ]);
   });
 
   test('a file of an older version causes one error for each document, and no others', () => {
-    const problems = problemsOf(FULL.replaceAll('/v1beta1', '/v1alpha4'));
+    const problems = problemsIn(FULL.replaceAll('/v1beta1', '/v1alpha4'));
     expect(problems.map(({ path }) => path)).toEqual(Array.from({ length: 8 }, () => 'apiVersion'));
   });
 });

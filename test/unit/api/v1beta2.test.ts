@@ -2,9 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL, FULL_V1BETA2, readFixture } from './support/edit-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 import { writeManifest } from './support/small-manifest.ts';
-import { testBadValues } from './support/test-bad-values.ts';
 import { toDevKinds, toV1Beta2, withField } from './support/to-v1beta2.ts';
 import { isFull } from '../../how-many.ts';
 
@@ -80,100 +79,6 @@ describe('a manifest in v1beta2', () => {
   });
 });
 
-const SCHEDULER = 'spec.kubeadmConfigSpec.clusterConfiguration.scheduler.extraArgs';
-const KUBELET = 'spec.kubeadmConfigSpec.joinConfiguration.nodeRegistration.kubeletExtraArgs';
-
-testBadValues(
-  'arguments of v1beta2',
-  {
-    'the same twice': {
-      find: '          - name: v\n            value: "2"',
-      replace: '          - name: v\n            value: "2"\n          - «name: v\n            value: "2"',
-      document: 3,
-      path: `${SCHEDULER}[1]`,
-      reason: 'Duplicate value',
-      message: 'is there already, with the same value',
-      expected: 'keep one of them',
-    },
-    'a name with dashes': {
-      find: '- name: v\n',
-      replace: '- name: «--v\n',
-      document: 3,
-      path: `${SCHEDULER}[0].name`,
-      value: '"--v"',
-      message: "the argument's name is not valid",
-      expected: 'write "v", without dashes before it',
-    },
-    'without a value': {
-      find: '- name: v\n            value: "2"',
-      replace: '- «name: v',
-      document: 3,
-      path: `${SCHEDULER}[0].value`,
-      reason: 'Required value',
-      message: 'is missing',
-      expected: 'add it: a string',
-    },
-    'a number': {
-      find: 'value: "2"\n',
-      replace: 'value: «2\n',
-      document: 3,
-      path: `${SCHEDULER}[0].value`,
-      value: '2',
-      message: 'must be a string',
-      expected: 'quote it: "2"',
-    },
-    'one that Slipway sets': {
-      find: '- name: v\n',
-      replace: '- name: «kubeconfig\n',
-      document: 3,
-      path: `${SCHEDULER}[0].name`,
-      reason: 'Forbidden',
-      value: '"kubeconfig"',
-      message: 'kubeadm and Slipway set this argument of kube-scheduler',
-      expected: 'leave it out',
-    },
-    'a bad value': {
-      find: '- name: max-pods\n            value: "50"',
-      replace: '- name: node-labels\n            value: «"=a"',
-      document: 3,
-      path: `${KUBELET}[0].value`,
-      value: '"=a"',
-      message: 'is not a list of labels',
-      expected: 'write "key=value,other=value"',
-    },
-  },
-  FULL_V1BETA2,
-);
-
-const OLDER = ['infrastructure.cluster.x-k8s.io', 'DockerCluster'] as const;
-
-testBadValues(
-  'references of v1beta2',
-  {
-    'a group with a version': {
-      find: `apiGroup: ${OLDER[0]}\n    kind: ${OLDER[1]}`,
-      replace: `apiGroup: «${OLDER[0]}/v1beta2\n    kind: ${OLDER[1]}`,
-      document: 1,
-      path: 'spec.infrastructureRef.apiGroup',
-      reason: 'Unsupported value',
-      value: '"infrastructure.cluster.x-k8s.io/v1beta2"',
-      message: 'must be a group without a version',
-      expected: 'use "infrastructure.cluster.x-k8s.io"',
-    },
-    'another group': {
-      find: `apiGroup: ${OLDER[0]}\n    kind: ${OLDER[1]}`,
-      replace: `apiGroup: «cluster.x-k8s.io\n    kind: ${OLDER[1]}`,
-      document: 1,
-      path: 'spec.infrastructureRef.apiGroup',
-      reason: 'Unsupported value',
-      value: '"cluster.x-k8s.io"',
-      message: 'must refer to infrastructure.cluster.x-k8s.io',
-      expected: 'use "infrastructure.cluster.x-k8s.io"',
-    },
-  },
-  FULL_V1BETA2,
-);
-
 const withTimeLimit = (configuration: string, field: string, value: unknown): string => {
   const path = ['spec', 'kubeadmConfigSpec', configuration, 'timeouts', `${field}Seconds`];
   return withField(toV1Beta2(writeManifest()), { kind: 'KubeadmControlPlane', path, value });
@@ -229,8 +134,9 @@ describe('DevCluster and DevMachineTemplate', () => {
     ['DockerMachineTemplate', 'spec.template.spec.backend', 'use a DevMachineTemplate, or write the fields of backend.docker here'],
   ] as const)('the error for a field of the other kind says where it belongs: %s %s', ([kind, field, expected]) => {
     const text = kind.startsWith('Dev') ? DEV : writeManifest();
-    const result = parseManifest(withField(text, { kind, path: field.split('.'), value: 'any' }));
-    expect(result.ok ? [] : result.problems).toMatchObject([{ path: field, reason: 'Unknown field', expected }]);
+    expect(problemsIn(withField(text, { kind, path: field.split('.'), value: 'any' }))).toMatchObject([
+      { path: field, reason: 'Unknown field', expected },
+    ]);
   });
 
   test('may be used beside Docker kinds with the same names', () => {

@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { isMap } from '../../../../api/read/manifest-document.ts';
-import { describeProblem } from '../../../../api/read/manifest-problem.ts';
+import { describeProblem, type ManifestProblem } from '../../../../api/read/manifest-problem.ts';
 import { type ManifestResult, parseDocuments, parseManifest } from '../../../../api/read/parse-manifest.ts';
 import { bare, makeManifest } from './small-manifest.ts';
 
@@ -42,7 +42,14 @@ export const bareCluster = (kind: string): DesiredCluster => {
   return cluster;
 };
 
-export const problemsOf = (text: string): readonly string[] => {
-  const result = parseManifest(text);
-  return result.ok ? [] : result.problems.map(describeProblem);
+/** Returns the problems of a manifest, or of what was parsed already; none if it is valid. */
+export const problemsIn = (manifest: string | ManifestResult): readonly ManifestProblem[] => {
+  const result = typeof manifest === 'string' ? parseManifest(manifest) : manifest;
+  return result.ok ? [] : result.problems;
 };
+
+/** Returns each problem without its place in the text. */
+export const adviceOf = (text: string): readonly string[] =>
+  problemsIn(text).map(({ path, message, expected }) => `${path}: ${message}; ${expected}`);
+
+export const problemsOf = (text: string): readonly string[] => problemsIn(text).map(describeProblem);
