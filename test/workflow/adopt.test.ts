@@ -3,11 +3,11 @@ import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import type { AdoptResult } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { applyCluster, countCalls, desiredCluster, operationEnded, operationOf, untilState, withWorkers } from './cluster-fixture.ts';
-import { createFakeWorld, type FakeWorld } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
+import { countCalls, desiredCluster, operationOf } from './cluster-fixture.ts';
+import type { FakeWorld } from './fake-activities.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
+const { env, startWorld, apply, create, untilEnded } = useClusters();
 
 async function adopt(name: string): Promise<AdoptResult> {
   return env().client.workflow.execute<(input: { readonly name: string; readonly actor: string }) => Promise<AdoptResult>>('adoptCluster', {
@@ -19,8 +19,7 @@ async function adopt(name: string): Promise<AdoptResult> {
 
 /** Creates a cluster and removes its workflow, so that only the store's record is left. */
 async function loseCluster(world: FakeWorld, name: string): Promise<AdoptableCluster> {
-  await applyCluster(env(), desiredCluster(name, 1, 1));
-  await untilState(env(), name, operationEnded);
+  await create(desiredCluster(name, 1, 1));
   await expect.poll(() => world.recorded.state?.phase).toBe('Provisioned');
   await env().client.workflow.getHandle(clusterWorkflowId(name)).terminate('the database is lost');
   const { state } = world.recorded;
@@ -54,54 +53,46 @@ const touched = (world: FakeWorld) => world.calls.filter((call) => touchesMachin
 
 describe('adoption', () => {
   test('brings a cluster back under management and touches no Machine', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      world.adoptable = await loseCluster(world, 'lost');
-      expect(await adopt('lost')).toEqual({ identity: world.adoptable.identity, machines: 2 });
-      const state = await untilState(env(), 'lost', operationEnded);
-      expect(operationOf(state)).toMatchObject({ verb: 'adopt', phase: 'Succeeded' });
-      expect(state.phase).toBe('Provisioned');
-      expect(touched(world)).toEqual([]);
-      expect((await applyCluster(env(), desiredCluster('lost', 1, 1))).result).toBe('unchanged');
-    });
+    await using world = await startWorld();
+    world.adoptable = await loseCluster(world, 'lost');
+    expect(await adopt('lost')).toEqual({ identity: world.adoptable.identity, machines: 2 });
+    const state = await untilEnded('lost');
+    expect(operationOf(state)).toMatchObject({ verb: 'adopt', phase: 'Succeeded' });
+    expect(state.phase).toBe('Provisioned');
+    expect(touched(world)).toEqual([]);
+    expect((await apply(desiredCluster('lost', 1, 1))).result).toBe('unchanged');
   });
 
   test('touches no Machine while the API server does not answer', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      world.adoptable = { ...(await loseCluster(world, 'dark')), nodes: [] };
-      await adopt('dark');
-      expect(operationOf(await untilState(env(), 'dark', operationEnded)).phase).toBe('Succeeded');
-      expect(touched(world)).toEqual([]);
-    });
+    await using world = await startWorld();
+    world.adoptable = { ...(await loseCluster(world, 'dark')), nodes: [] };
+    await adopt('dark');
+    expect(operationOf(await untilEnded('dark')).phase).toBe('Succeeded');
+    expect(touched(world)).toEqual([]);
   });
 
   test('finishes a create that the loss has interrupted', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const found = await loseCluster(world, 'half');
-      const machines = found.machines.map(
-        (machine) => ({ ...machine, phase: machine.role === 'worker' ? 'Provisioned' : 'Bootstrapping' }) as const,
-      );
-      world.adoptable = { ...found, machines, nodes: [] };
-      await adopt('half');
-      expect(operationOf(await untilState(env(), 'half', operationEnded)).phase).toBe('Succeeded');
-      expect(countCalls(world, 'runKubeadm')).toBe(2);
-      expect(countCalls(world, 'ensureMachine')).toBe(0);
-    });
+    await using world = await startWorld();
+    const found = await loseCluster(world, 'half');
+    const machines = found.machines.map(
+      (machine) => ({ ...machine, phase: machine.role === 'worker' ? 'Provisioned' : 'Bootstrapping' }) as const,
+    );
+    world.adoptable = { ...found, machines, nodes: [] };
+    await adopt('half');
+    expect(operationOf(await untilEnded('half')).phase).toBe('Succeeded');
+    expect(countCalls(world, 'runKubeadm')).toBe(2);
+    expect(countCalls(world, 'ensureMachine')).toBe(0);
   });
 
   test('is refused for a cluster that is still managed, or unknown to the store', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const found = await loseCluster(world, 'kept');
-      await expect(adopt('kept')).rejects.toMatchObject({ cause: { cause: { type: 'ClusterNotFoundError' } } });
-      world.adoptable = found;
-      await adopt('kept');
-      await untilState(env(), 'kept', operationEnded);
-      await expect(adopt('kept')).rejects.toMatchObject({
-        cause: { type: 'Conflict', message: expect.stringContaining('is under management already') },
-      });
+    await using world = await startWorld();
+    const found = await loseCluster(world, 'kept');
+    await expect(adopt('kept')).rejects.toMatchObject({ cause: { cause: { type: 'ClusterNotFoundError' } } });
+    world.adoptable = found;
+    await adopt('kept');
+    await untilEnded('kept');
+    await expect(adopt('kept')).rejects.toMatchObject({
+      cause: { type: 'Conflict', message: expect.stringContaining('is under management already') },
     });
   });
 });

@@ -6,50 +6,43 @@ import { inputOf } from '../../domain/autoscaler/read/input-of.ts';
 import { NO_MEMORY } from '../../domain/autoscaler/memory.ts';
 import { hostTaskQueue, workflowTypes, type AutoscaleInput, type AutoscaleResult } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { operationEnded, untilState } from './cluster-fixture.ts';
-import { createSimulatedWorld, simulatedDesired } from './simulated-world.ts';
-import { useTemporal } from './temporal.ts';
+import { operationEnded } from './cluster-fixture.ts';
+import { simulatedDesired } from './simulated-world.ts';
+import { useClusters } from './use-clusters.ts';
 import { growing, waitingPods } from './waiting-pods.ts';
 
-const { env } = useTemporal();
+const { env, startSimulation, until, untilEnded } = useClusters();
 test('a decision of the autoscaler becomes an operation of its own, and the same decision again changes nothing', async () => {
   const name = 'sim-autoscaler';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    await world.apply(growing(simulatedDesired(name, 1, 1)));
-    const state = await untilState(env(), name, operationEnded);
-    const { identity: cluster, host, machines, desired } = state;
-    const [group = ''] = desired.machineDeployments.map((deployment) => deployment.name);
-    const [worker = ''] = machines.filter(({ role }) => role === 'worker').map((machine) => machine.name);
+  await using world = await startSimulation(50);
+  const state = await world.create(growing(simulatedDesired(name, 1, 1)));
+  const { identity: cluster, host, machines, desired } = state;
+  const [group = ''] = desired.machineDeployments.map((deployment) => deployment.name);
+  const [worker = ''] = machines.filter(({ role }) => role === 'worker').map((machine) => machine.name);
 
-    const ledger = createLedger(await openFileStore(join(world.folder, 'store')));
-    const decision = await ledger.add(
-      cluster.uid,
-      inputOf(state, { objects: waitingPods([worker], 2), memory: NO_MEMORY, now: Date.now(), seed: 'a' }),
-    );
-    const input: AutoscaleInput = { cluster, host, decision };
-    const carryOut = async (): Promise<AutoscaleResult> =>
-      env().client.workflow.execute(workflowTypes.autoscale, {
-        workflowId: `${clusterWorkflowId(name)}/autoscaler`,
-        taskQueue: hostTaskQueue(host),
-        args: [input],
-      });
-
-    expect(await carryOut()).toMatchObject({ changes: [{ group, from: 1, to: 3, reason: '2 Pods have no Node' }] });
-    const grown = await untilState(
-      env(),
-      name,
-      (now) => operationEnded(now) && now.machines.filter(({ role }) => role === 'worker').length === 3,
-    );
-    expect(grown.operations.at(-1)).toMatchObject({
-      verb: 'scale',
-      actor: 'autoscaler',
-      phase: 'Succeeded',
-      reason: '2 Pods have no Node',
+  const ledger = createLedger(await openFileStore(join(world.folder, 'store')));
+  const decision = await ledger.add(
+    cluster.uid,
+    inputOf(state, { objects: waitingPods([worker], 2), memory: NO_MEMORY, now: Date.now(), seed: 'a' }),
+  );
+  const input: AutoscaleInput = { cluster, host, decision };
+  const carryOut = async (): Promise<AutoscaleResult> =>
+    env().client.workflow.execute(workflowTypes.autoscale, {
+      workflowId: `${clusterWorkflowId(name)}/autoscaler`,
+      taskQueue: hostTaskQueue(host),
+      args: [input],
     });
-    expect(await ledger.list(cluster.uid)).toMatchObject([{ id: decision, chosen: group, changes: [{ from: 1, to: 3 }] }]);
 
-    await carryOut();
-    expect((await untilState(env(), name, operationEnded)).operations).toHaveLength(grown.operations.length);
+  expect(await carryOut()).toMatchObject({ changes: [{ group, from: 1, to: 3, reason: '2 Pods have no Node' }] });
+  const grown = await until(name, (now) => operationEnded(now) && now.machines.filter(({ role }) => role === 'worker').length === 3);
+  expect(grown.operations.at(-1)).toMatchObject({
+    verb: 'scale',
+    actor: 'autoscaler',
+    phase: 'Succeeded',
+    reason: '2 Pods have no Node',
   });
+  expect(await ledger.list(cluster.uid)).toMatchObject([{ id: decision, chosen: group, changes: [{ from: 1, to: 3 }] }]);
+
+  await carryOut();
+  expect((await untilEnded(name)).operations).toHaveLength(grown.operations.length);
 });

@@ -5,11 +5,10 @@ import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import { backupScheduleId, type BackupInput } from '../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
-import { withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
+const { env, startWorld } = useClusters();
 
 /** Activities with which taking the backup always succeeds. */
 const taking = {
@@ -33,24 +32,22 @@ const asking = {
 };
 
 test('a backup succeeds and gives a warning if older ones may not be removed', async () => {
-  const world = createFakeWorld();
+  await using _workers = await startWorld(createFakeWorld({ control: asking, host: taking }));
   const input: BackupInput = { cluster: 'kept', origin: 'scheduled', actor: 'schedule often', keep: { last: 1, hourly: 0, daily: 0 } };
-  await withWorkers(env(), { ...world, control: { ...world.control, ...asking }, host: { ...world.host, ...taking } }, async () => {
-    const result = await env().client.workflow.execute<(input: BackupInput) => Promise<BackupResult>>(workflowTypes.backup, {
-      workflowId: 'cluster/kept/backup/1',
-      taskQueue: controlTaskQueue,
-      args: [input],
-      typedSearchAttributes: [{ key: clusterNameKey, value: 'kept' }],
-    });
-    expect(result).toMatchObject({ removed: [], notRemoved: 'may not delete' });
-    const start = {
-      workflowType: workflowTypes.backup,
-      taskQueue: controlTaskQueue,
-      scheduleId: backupScheduleId,
-      workflowId: (name: string) => name,
-      searchAttributes: () => [],
-    };
-    const schedules = createBackupSchedules({ client: env().client, start });
-    await expect.poll(() => schedules.findFailure('kept')).toMatchObject({ message: 'may not delete', isStored: true });
+  const result = await env().client.workflow.execute<(input: BackupInput) => Promise<BackupResult>>(workflowTypes.backup, {
+    workflowId: 'cluster/kept/backup/1',
+    taskQueue: controlTaskQueue,
+    args: [input],
+    typedSearchAttributes: [{ key: clusterNameKey, value: 'kept' }],
   });
+  expect(result).toMatchObject({ removed: [], notRemoved: 'may not delete' });
+  const start = {
+    workflowType: workflowTypes.backup,
+    taskQueue: controlTaskQueue,
+    scheduleId: backupScheduleId,
+    workflowId: (name: string) => name,
+    searchAttributes: () => [],
+  };
+  const schedules = createBackupSchedules({ client: env().client, start });
+  await expect.poll(() => schedules.findFailure('kept')).toMatchObject({ message: 'may not delete', isStored: true });
 });

@@ -11,12 +11,10 @@ import { backupScheduleId, type BackupInput } from '../../workflows/contracts/ba
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
-import { clusterHandle, operationEnded, operationOf, untilState } from './cluster-fixture.ts';
-import { applyDesired, createSimulatedWorld, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
-import { useTemporal } from './temporal.ts';
-import { anyAnswer } from './simulator-calls.ts';
+import { applyDesired, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env, ask } = useTemporal();
+const { env, ask, startSimulation, send, untilEnded, handleOf } = useClusters();
 
 const back = (cluster: string, more: Partial<BackupInput> = {}): Promise<BackupResult> => {
   const input: BackupInput = { cluster, origin: 'manual', actor: 'tester', ...more };
@@ -34,13 +32,13 @@ const health = async (cluster: string, uid: string) => {
   return `${status}/${reason}`;
 };
 const partition = (world: SimulatedWorld, cluster: string, machine: string, partitioned: boolean) =>
-  world.client.call('control/setPartitioned', { cluster, machine, partitioned }, anyAnswer());
+  world.call('control/setPartitioned', { cluster, machine, partitioned });
 const scheduled = async (cluster: string) => (await list(cluster)).backups.filter(({ origin }) => origin === 'scheduled');
 const change = (cluster: string, wanted: ScheduleQuestion) => ask('changeBackupSchedule', { cluster, change: wanted, actor: 'tester' });
 
 /** Sets a backup schedule as the CLI does. */
 const keep = async (cluster: string, changeRequest: ScheduleRequest) => {
-  await clusterHandle(env(), cluster).executeUpdate(commandUpdate('schedule'), { args: [{ change: changeRequest, actor: 'tester' }] });
+  await send(cluster, 'schedule', { change: changeRequest });
   return change(cluster, { kind: 'show', settled: true });
 };
 
@@ -56,196 +54,176 @@ async function causeOf(failing: Promise<unknown>): Promise<string> {
 }
 
 test('a backup is taken, listed, verified and reported as healthy, and only its own key opens it', async () => {
-  const world = await createSimulatedWorld(env());
-  await world.withWorkers(async () => {
-    await world.apply(simulatedDesired('kept', 3, 0));
-    const { identity, machines } = await untilState(env(), 'kept', operationEnded);
-    expect(await health('kept', identity.uid)).toBe('False/NoBackup');
-    const { backup } = await back('kept');
-    expect(backup).toMatchObject({ origin: 'manual', cluster: identity, kubernetesVersion: machines[0]?.version });
-    expect(machines.map(({ name }) => name)).toContain(backup.etcd.machine);
-    expect(await list('kept')).toMatchObject({ backups: [{ id: backup.id, bytes: backup.bytes }], unreadable: [] });
-    expect(await list('other')).toMatchObject({ backups: [], unreadable: [] });
+  await using world = await startSimulation();
+  const { identity, machines } = await world.create(simulatedDesired('kept', 3, 0));
+  expect(await health('kept', identity.uid)).toBe('False/NoBackup');
+  const { backup } = await back('kept');
+  expect(backup).toMatchObject({ origin: 'manual', cluster: identity, kubernetesVersion: machines[0]?.version });
+  expect(machines.map(({ name }) => name)).toContain(backup.etcd.machine);
+  expect(await list('kept')).toMatchObject({ backups: [{ id: backup.id, bytes: backup.bytes }], unreadable: [] });
+  expect(await list('other')).toMatchObject({ backups: [], unreadable: [] });
 
-    const verified = await ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: false });
-    expect(verified).toMatchObject({ id: backup.id, bytes: backup.bytes, etcd: backup.etcd });
-    expect(verified.parts.map(({ path }) => path)).toEqual([
-      'revisions.json',
-      'secrets.json',
-      'control-plane-files.tar',
-      'etcd-snapshot.db',
-    ]);
-    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: true }))).toContain('NotSimulatedError');
+  const verified = await ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: false });
+  expect(verified).toMatchObject({ id: backup.id, bytes: backup.bytes, etcd: backup.etcd });
+  expect(verified.parts.map(({ path }) => path)).toEqual(['revisions.json', 'secrets.json', 'control-plane-files.tar', 'etcd-snapshot.db']);
+  expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: backup.id, restore: true }))).toContain('NotSimulatedError');
 
-    expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
-    const { publicKey, privateKey } = createSealingKeyPair();
-    const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
-    const file = Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
-    await ask('confirmBackupKeyExport', { keyIds: [backup.keyId], actor: 'tester' });
-    expect(await health('kept', identity.uid)).toBe('True/Fresh');
+  expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
+  const { publicKey, privateKey } = createSealingKeyPair();
+  const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
+  const file = Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
+  await ask('confirmBackupKeyExport', { keyIds: [backup.keyId], actor: 'tester' });
+  expect(await health('kept', identity.uid)).toBe('True/Fresh');
 
-    await ask('rotateBackupKey');
-    expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
-    const second = await back('kept');
-    expect(second.backup.keyId).not.toBe(backup.keyId);
-    const { sealingKey } = await ask('describeInstallation');
-    const key = seal(sealingKey, file, 'backup-key');
-    const verify = (id: string) => ask('verifyBackup', { cluster: 'kept', id, restore: false, key });
-    expect((await verify(backup.id)).id).toBe(backup.id);
-    expect(await causeOf(verify(second.backup.id))).toMatch(/^BackupKeyError: .*was sealed to backup key/);
+  await ask('rotateBackupKey');
+  expect(await health('kept', identity.uid)).toBe('False/KeyNotExported');
+  const second = await back('kept');
+  expect(second.backup.keyId).not.toBe(backup.keyId);
+  const { sealingKey } = await ask('describeInstallation');
+  const key = seal(sealingKey, file, 'backup-key');
+  const verify = (id: string) => ask('verifyBackup', { cluster: 'kept', id, restore: false, key });
+  expect((await verify(backup.id)).id).toBe(backup.id);
+  expect(await causeOf(verify(second.backup.id))).toMatch(/^BackupKeyError: .*was sealed to backup key/);
 
-    expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: '../kept', restore: false }))).toContain('BackupNotFoundError');
-    expect(await causeOf(ask('deleteBackup', { cluster: 'other', id: backup.id }))).toContain('BackupNotFoundError');
-    await ask('deleteBackup', { cluster: 'kept', id: backup.id });
-    expect((await list('kept')).backups.map(({ id }) => id)).toEqual([second.backup.id]);
-  });
+  expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: '../kept', restore: false }))).toContain('BackupNotFoundError');
+  expect(await causeOf(ask('deleteBackup', { cluster: 'other', id: backup.id }))).toContain('BackupNotFoundError');
+  await ask('deleteBackup', { cluster: 'kept', id: backup.id });
+  expect((await list('kept')).backups.map(({ id }) => id)).toEqual([second.backup.id]);
 });
 
 test('the snapshot comes neither from the leader nor from an unreachable Machine, and leaves no file on a Machine', async () => {
-  const world = await createSimulatedWorld(env());
-  await world.withWorkers(async () => {
-    await world.apply(simulatedDesired('members', 3, 0));
-    const { identity, machines } = await untilState(env(), 'members', operationEnded);
-    const [first] = machines.map(({ name }) => name).toSorted();
-    await partition(world, identity.uid, first ?? '', true);
-    const held = z.object({
-      etcd: z.object({ leader: z.string().optional(), members: z.array(z.object({ id: z.string(), name: z.string() })) }),
-      machines: z.array(z.object({ snapshots: z.record(z.string(), z.unknown()).optional() })),
-    });
-    await expect.poll(async () => held.parse(await world.read(identity.uid)).etcd.leader).toBeDefined();
-    const { backup } = await back('members');
-    const { etcd, machines: after } = held.parse(await world.read(identity.uid));
-    expect([first, etcd.members.find(({ id }) => id === etcd.leader)?.name]).not.toContain(backup.etcd.machine);
-    expect(after.flatMap(({ snapshots = {} }) => Object.keys(snapshots))).toEqual([]);
+  await using world = await startSimulation();
+  const { identity, machines } = await world.create(simulatedDesired('members', 3, 0));
+  const [first] = machines.map(({ name }) => name).toSorted();
+  await partition(world, identity.uid, first ?? '', true);
+  const held = z.object({
+    etcd: z.object({ leader: z.string().optional(), members: z.array(z.object({ id: z.string(), name: z.string() })) }),
+    machines: z.array(z.object({ snapshots: z.record(z.string(), z.unknown()).optional() })),
   });
+  await expect.poll(async () => held.parse(await world.read(identity.uid)).etcd.leader).toBeDefined();
+  const { backup } = await back('members');
+  const { etcd, machines: after } = held.parse(await world.read(identity.uid));
+  expect([first, etcd.members.find(({ id }) => id === etcd.leader)?.name]).not.toContain(backup.etcd.machine);
+  expect(after.flatMap(({ snapshots = {} }) => Object.keys(snapshots))).toEqual([]);
 });
 
 test('a backup without a healthy member fails, is not listed, and does not affect the next one', async () => {
-  const world = await createSimulatedWorld(env());
-  await world.withWorkers(async () => {
-    await world.apply(simulatedDesired('vanish', 1, 0));
-    const { identity } = await untilState(env(), 'vanish', operationEnded);
-    const { backup } = await back('vanish');
-    await partition(world, identity.uid, backup.etcd.machine, true);
-    expect(await causeOf(back('vanish'))).toMatch(/vanish/);
-    await partition(world, identity.uid, backup.etcd.machine, false);
-    const facts = await ask('observeBackups', { cluster: 'vanish', uid: identity.uid });
-    expect(facts).toMatchObject({ count: 1, newest: { id: backup.id }, failure: { message: expect.stringContaining('vanish') } });
-    expect(await causeOf(back('nobody'))).toContain('ClusterNotFoundError');
-    expect((await list('vanish')).backups).toHaveLength(1);
-    await rm(join(world.folder, 'backups', 'vanish'), { recursive: true });
-    await back('vanish');
-    expect((await list('vanish')).backups).toHaveLength(1);
-    await expect.poll(() => ask('observeBackups', { cluster: 'vanish', uid: identity.uid })).not.toHaveProperty('failure');
-  });
+  await using world = await startSimulation();
+  const { identity } = await world.create(simulatedDesired('vanish', 1, 0));
+  const { backup } = await back('vanish');
+  await partition(world, identity.uid, backup.etcd.machine, true);
+  expect(await causeOf(back('vanish'))).toMatch(/vanish/);
+  await partition(world, identity.uid, backup.etcd.machine, false);
+  const facts = await ask('observeBackups', { cluster: 'vanish', uid: identity.uid });
+  expect(facts).toMatchObject({ count: 1, newest: { id: backup.id }, failure: { message: expect.stringContaining('vanish') } });
+  expect(await causeOf(back('nobody'))).toContain('ClusterNotFoundError');
+  expect((await list('vanish')).backups).toHaveLength(1);
+  await rm(join(world.folder, 'backups', 'vanish'), { recursive: true });
+  await back('vanish');
+  expect((await list('vanish')).backups).toHaveLength(1);
+  await expect.poll(() => ask('observeBackups', { cluster: 'vanish', uid: identity.uid })).not.toHaveProperty('failure');
 });
 
 test("Temporal runs the manifest's schedule, which can be changed and removed, and removes old backups", async () => {
-  const world = await createSimulatedWorld(env());
+  await using world = await startSimulation();
   const handle = () => env().client.schedule.getHandle(backupScheduleId('timed'));
-  await world.withWorkers(async () => {
-    const desired = simulatedDesired('timed', 1, 0);
-    const backupSchedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *', keep: { last: 2, hourly: 0, daily: 0 } };
-    await world.apply({ ...desired, backupSchedule });
-    await untilState(env(), 'timed', operationEnded);
-    const found = await handle().describe();
-    expect(found.policies).toMatchObject({ overlap: 'SKIP', catchupWindow: 600_000, pauseOnFailure: false });
-    expect(found.state.note).toContain('keeps the newest 2');
+  const desired = simulatedDesired('timed', 1, 0);
+  const backupSchedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *', keep: { last: 2, hourly: 0, daily: 0 } };
+  await world.apply({ ...desired, backupSchedule });
+  await untilEnded('timed');
+  const found = await handle().describe();
+  expect(found.policies).toMatchObject({ overlap: 'SKIP', catchupWindow: 600_000, pauseOnFailure: false });
+  expect(found.state.note).toContain('keeps the newest 2');
 
-    const manual = await back('timed');
-    for (let time = 1; time <= 4; time += 1) {
-      const before = new Set((await scheduled('timed')).map(({ id }) => id));
-      await change('timed', { kind: 'trigger' });
-      await expect.poll(async () => (await scheduled('timed')).some(({ id }) => !before.has(id))).toBe(true);
-      await expect.poll(async () => (await handle().describe()).info.runningActions.length).toBe(0);
-    }
-    expect(await scheduled('timed')).toHaveLength(2);
-    expect((await list('timed')).backups.map(({ id }) => id)).toContain(manual.backup.id);
+  const manual = await back('timed');
+  for (let time = 1; time <= 4; time += 1) {
+    const before = new Set((await scheduled('timed')).map(({ id }) => id));
+    await change('timed', { kind: 'trigger' });
+    await expect.poll(async () => (await scheduled('timed')).some(({ id }) => !before.has(id))).toBe(true);
+    await expect.poll(async () => (await handle().describe()).info.runningActions.length).toBe(0);
+  }
+  expect(await scheduled('timed')).toHaveLength(2);
+  expect((await list('timed')).backups.map(({ id }) => id)).toContain(manual.backup.id);
 
-    expect(await causeOf(keep('timed', { kind: 'remove' }))).toMatch(/Conflict: .*from its manifest \(BackupSchedule often\)/);
-    expect(await causeOf(change('timed', { kind: 'remove' }))).toContain('AdmissionRefusedError');
-    expect(await change('timed', { kind: 'pause', paused: true })).toMatchObject({
-      pausedNow: true,
-      source: 'manifest',
-      note: 'paused by tester',
-    });
-
-    const { operationId } = await world.apply({ ...desired, backupSchedule: { ...backupSchedule, cron: '5 * * * *' } });
-    await untilState(env(), 'timed', (state) => operationOf(state).id === operationId && operationEnded(state));
-    await expect
-      .poll(() => change('timed', { kind: 'show' }))
-      .toMatchObject({ cron: '5 * * * *', pausedNow: true, note: 'paused by tester' });
-    await world.apply({ ...desired, backupSchedule: { ...backupSchedule, cron: '6 * * * *', paused: true } });
-    await expect.poll(() => change('timed', { kind: 'show' })).toMatchObject({ cron: '6 * * * *', pausedNow: true });
-    await world.apply({ ...desired, backupSchedule });
-    await expect.poll(() => change('timed', { kind: 'show' })).toMatchObject({ cron: '0 0 1 1 *', pausedNow: false });
-
-    await world.apply(desired);
-    await expect.poll(() => change('timed', { kind: 'show' })).toBeFalsy();
-    expect(await keep('timed', { kind: 'set', schedule: { ...backupSchedule, name: 'command' } })).toMatchObject({
-      source: 'command',
-      name: 'command',
-      note: expect.stringContaining('set by tester'),
-    });
-    await clusterHandle(env(), 'timed').executeUpdate(commandUpdate('delete'), { args: [{ actor: 'tester' }] });
-    await clusterHandle(env(), 'timed').result();
-    await expect(handle().describe()).rejects.toMatchObject({ name: 'ScheduleNotFoundError' });
-    expect((await list('timed')).backups).toHaveLength(3);
+  expect(await causeOf(keep('timed', { kind: 'remove' }))).toMatch(/Conflict: .*from its manifest \(BackupSchedule often\)/);
+  expect(await causeOf(change('timed', { kind: 'remove' }))).toContain('AdmissionRefusedError');
+  expect(await change('timed', { kind: 'pause', paused: true })).toMatchObject({
+    pausedNow: true,
+    source: 'manifest',
+    note: 'paused by tester',
   });
+
+  const { operationId } = await world.apply({ ...desired, backupSchedule: { ...backupSchedule, cron: '5 * * * *' } });
+  await untilEnded('timed', operationId);
+  await expect
+    .poll(() => change('timed', { kind: 'show' }))
+    .toMatchObject({ cron: '5 * * * *', pausedNow: true, note: 'paused by tester' });
+  await world.apply({ ...desired, backupSchedule: { ...backupSchedule, cron: '6 * * * *', paused: true } });
+  await expect.poll(() => change('timed', { kind: 'show' })).toMatchObject({ cron: '6 * * * *', pausedNow: true });
+  await world.apply({ ...desired, backupSchedule });
+  await expect.poll(() => change('timed', { kind: 'show' })).toMatchObject({ cron: '0 0 1 1 *', pausedNow: false });
+
+  await world.apply(desired);
+  await expect.poll(() => change('timed', { kind: 'show' })).toBeFalsy();
+  expect(await keep('timed', { kind: 'set', schedule: { ...backupSchedule, name: 'command' } })).toMatchObject({
+    source: 'command',
+    name: 'command',
+    note: expect.stringContaining('set by tester'),
+  });
+  await send('timed', 'delete', {});
+  await handleOf('timed').result();
+  await expect(handle().describe()).rejects.toMatchObject({ name: 'ScheduleNotFoundError' });
+  expect((await list('timed')).backups).toHaveLength(3);
 });
 
 test('a schedule set by a command returns with an adopted cluster, and a manifest cannot replace it unnoticed', async () => {
-  const world = await createSimulatedWorld(env());
+  await using world = await startSimulation();
   const handle = () => env().client.schedule.getHandle(backupScheduleId('said'));
   const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
-  await world.withWorkers(async () => {
-    const desired = simulatedDesired('said', 1, 0);
-    await world.apply(desired);
-    await untilState(env(), 'said', operationEnded);
-    expect(await causeOf(change('said', { kind: 'remove' }))).toContain('AdmissionRefusedError');
-    expect(await keep('said', { kind: 'set', schedule })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: false });
-    expect(await keep('said', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
+  const desired = simulatedDesired('said', 1, 0);
+  await world.apply(desired);
+  await untilEnded('said');
+  expect(await causeOf(change('said', { kind: 'remove' }))).toContain('AdmissionRefusedError');
+  expect(await keep('said', { kind: 'set', schedule })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: false });
+  expect(await keep('said', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
 
-    await clusterHandle(env(), 'said').terminate('its database is lost');
-    await handle().delete();
-    await ask('adoptCluster', { name: 'said', actor: 'tester' });
-    await untilState(env(), 'said', operationEnded);
-    expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: true });
-    expect(await keep('said', { kind: 'pause', paused: false })).toMatchObject({ pausedNow: false });
+  await handleOf('said').terminate('its database is lost');
+  await handle().delete();
+  await ask('adoptCluster', { name: 'said', actor: 'tester' });
+  await untilEnded('said');
+  expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: true });
+  expect(await keep('said', { kind: 'pause', paused: false })).toMatchObject({ pausedNow: false });
 
-    const backupSchedule = { ...schedule, name: 'often', cron: '5 * * * *' };
-    expect(await causeOf(world.apply({ ...desired, backupSchedule }))).toMatch(
-      /Conflict: .*tester set another schedule of backups since the last apply/,
-    );
-    await world.apply({ ...desired, backupSchedule: { ...schedule, name: 'often' } });
-    expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'manifest', name: 'often' });
-    await untilState(env(), 'said', operationEnded);
-    await world.apply(desired);
-    await untilState(env(), 'said', operationEnded);
-    expect(await change('said', { kind: 'show', settled: true })).toBeFalsy();
-    expect(await keep('said', { kind: 'set', schedule })).toMatchObject({ source: 'command' });
-    expect(await keep('said', { kind: 'remove' })).toBeFalsy();
-  });
+  const backupSchedule = { ...schedule, name: 'often', cron: '5 * * * *' };
+  expect(await causeOf(world.apply({ ...desired, backupSchedule }))).toMatch(
+    /Conflict: .*tester set another schedule of backups since the last apply/,
+  );
+  await world.apply({ ...desired, backupSchedule: { ...schedule, name: 'often' } });
+  expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'manifest', name: 'often' });
+  await untilEnded('said');
+  await world.apply(desired);
+  await untilEnded('said');
+  expect(await change('said', { kind: 'show', settled: true })).toBeFalsy();
+  expect(await keep('said', { kind: 'set', schedule })).toMatchObject({ source: 'command' });
+  expect(await keep('said', { kind: 'remove' })).toBeFalsy();
 });
 
 test("changes that a person makes to Temporal's schedule stay when the cluster's workflow continues as new", async () => {
-  const world = await createSimulatedWorld(env());
-  await world.withWorkers(async () => {
-    const desired = { ...simulatedDesired('anew', 1, 0), backupSchedule: { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *' } };
-    await applyDesired(env(), desired, { continueAsNewEveryPass: true });
-    await untilState(env(), 'anew', operationEnded);
-    expect(await change('anew', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
-    // A run that has ended has completed everything that it does at its beginning.
-    const runs = new Set<string>();
-    let paused = false;
-    await expect
-      .poll(async () => {
-        const handle = clusterHandle(env(), 'anew');
-        paused = !paused;
-        await handle.executeUpdate(commandUpdate('pause'), { args: [{ paused, actor: 'tester' }] });
-        return runs.add((await handle.describe()).runId).size;
-      })
-      .toBeGreaterThan(3);
-    expect(await change('anew', { kind: 'show' })).toMatchObject({ pausedNow: true, note: 'paused by tester' });
-  });
+  await using _workers = await startSimulation();
+  const desired = { ...simulatedDesired('anew', 1, 0), backupSchedule: { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *' } };
+  await applyDesired(env(), desired, { continueAsNewEveryPass: true });
+  await untilEnded('anew');
+  expect(await change('anew', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
+  // A run that has ended has completed everything that it does at its beginning.
+  const runs = new Set<string>();
+  let paused = false;
+  await expect
+    .poll(async () => {
+      const handle = handleOf('anew');
+      paused = !paused;
+      await handle.executeUpdate(commandUpdate('pause'), { args: [{ paused, actor: 'tester' }] });
+      return runs.add((await handle.describe()).runId).size;
+    })
+    .toBeGreaterThan(3);
+  expect(await change('anew', { kind: 'show' })).toMatchObject({ pausedNow: true, note: 'paused by tester' });
 });

@@ -1,22 +1,10 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
-import { commandUpdate } from '../../workflows/contracts/messages.ts';
-import {
-  applyCluster,
-  clusterHandle,
-  countCalls,
-  desiredCluster,
-  everyPassToo,
-  isBlocked,
-  operationEnded,
-  operationOf,
-  untilState,
-  withWorkers,
-} from './cluster-fixture.ts';
+import { countCalls, desiredCluster, everyPassToo, isBlocked, operationEnded, operationOf } from './cluster-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
+const { startWorld, apply, create, send, until, untilEnded, handleOf } = useClusters();
 
 const findBackupSource = (): never => {
   throw ApplicationFailure.nonRetryable('there are no backups here');
@@ -27,87 +15,77 @@ describe.each(everyPassToo)('a failure that stays, continued as new at every pas
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
   test('blocks the operation with its evidence, and another apply resumes it', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
-    await withWorkers(env(), world, async () => {
-      const name = `blocked${suffix}`;
-      await applyCluster(env(), desiredCluster(name, 1, 1), { continueAsNewEveryPass });
-      const blocked = await untilState(env(), name, isBlocked);
-      expect(operationOf(blocked).evidence).toMatchObject({
-        at: expect.stringMatching(/\/init: kubeadm init \(attempt 3 of 3\)$/),
-        error: 'KubeadmFailedError',
-        message: 'kubeadm exited with 1',
-      });
-      expect(countCalls(world, 'runKubeadm')).toBe(3);
-      world.failing.clear();
-      const accepted = await applyCluster(env(), desiredCluster(name, 1, 1), { continueAsNewEveryPass });
-      expect(accepted).toMatchObject({ result: 'resumed', operationId: `${name}-create-2` });
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state).phase).toBe('Succeeded');
+    const name = `blocked${suffix}`;
+    await apply(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
+    const blocked = await until(name, isBlocked);
+    expect(operationOf(blocked).evidence).toMatchObject({
+      at: expect.stringMatching(/\/init: kubeadm init \(attempt 3 of 3\)$/),
+      error: 'KubeadmFailedError',
+      message: 'kubeadm exited with 1',
     });
+    expect(countCalls(world, 'runKubeadm')).toBe(3);
+    await expect.poll(() => world.recorded.journal.find(({ action }) => action === 'InitControlPlane')?.attempts).toBe(3);
+    world.failing.clear();
+    const accepted = await apply(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
+    expect(accepted).toMatchObject({ result: 'resumed', operationId: `${name}-create-2` });
+    const state = await untilEnded(name);
+    expect(operationOf(state).phase).toBe('Succeeded');
   });
 
   test('with on-failure undo, removes the cluster and closes its workflow', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
-    await withWorkers(env(), world, async () => {
-      const name = `undone${suffix}`;
-      await applyCluster(env(), desiredCluster(name, 1, 1), { onFailure: 'undo', continueAsNewEveryPass });
-      expect(await clusterHandle(env(), name).result()).toEqual({ outcome: 'undone' });
-      expect(countCalls(world, 'deleteInfrastructure')).toBe(1);
-      expect(world.recorded.journal.find(({ id }) => id === `${name}-create-1/ended`)).toMatchObject({
-        outcome: 'failed',
-        evidence: 'kubeadm exited with 1',
-      });
+    const name = `undone${suffix}`;
+    await apply(desiredCluster(name, 1, 1), { onFailure: 'undo', continueAsNewEveryPass });
+    expect(await handleOf(name).result()).toEqual({ outcome: 'undone' });
+    expect(countCalls(world, 'deleteInfrastructure')).toBe(1);
+    expect(world.recorded.journal.find(({ id }) => id === `${name}-create-1/ended`)).toMatchObject({
+      outcome: 'failed',
+      evidence: 'kubeadm exited with 1',
     });
   });
 
   test('with on-failure retain, leaves the cluster as it is, and another apply resumes the create', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
-    await withWorkers(env(), world, async () => {
-      const name = `retained${suffix}`;
-      await applyCluster(env(), desiredCluster(name, 1, 0), { onFailure: 'retain', continueAsNewEveryPass });
-      const failed = await untilState(env(), name, operationEnded);
-      expect(failed.phase).toBe('Failed');
-      expect(operationOf(failed)).toMatchObject({ phase: 'Failed', evidence: { error: 'KubeadmFailedError' } });
-      expect(countCalls(world, 'deleteInfrastructure')).toBe(0);
-      world.failing.clear();
-      await applyCluster(env(), desiredCluster(name, 1, 0), { continueAsNewEveryPass });
-      expect(operationOf(await untilState(env(), name, operationEnded)).phase).toBe('Succeeded');
-    });
+    const name = `retained${suffix}`;
+    const failed = await create(desiredCluster(name, 1, 0), { onFailure: 'retain', continueAsNewEveryPass });
+    expect(failed.phase).toBe('Failed');
+    expect(operationOf(failed)).toMatchObject({ phase: 'Failed', evidence: { error: 'KubeadmFailedError' } });
+    expect(countCalls(world, 'deleteInfrastructure')).toBe(0);
+    world.failing.clear();
+    await apply(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    expect(operationOf(await untilEnded(name)).phase).toBe('Succeeded');
   });
 
   test('does not prevent a delete of the cluster', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('ensureNetwork', kubeadmFailure);
-    await withWorkers(env(), world, async () => {
-      const name = `given-up${suffix}`;
-      await applyCluster(env(), desiredCluster(name, 1, 1), { continueAsNewEveryPass });
-      await untilState(env(), name, isBlocked);
-      await clusterHandle(env(), name).executeUpdate(commandUpdate('delete'), { args: [{ actor: 'tester' }] });
-      expect(await clusterHandle(env(), name).result()).toEqual({ outcome: 'deleted' });
-    });
+    const name = `given-up${suffix}`;
+    await apply(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
+    await until(name, isBlocked);
+    await send(name, 'delete', {});
+    expect(await handleOf(name).result()).toEqual({ outcome: 'deleted' });
   });
 
   test('can be ended by cancelling the Blocked operation', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('ensureNetwork', kubeadmFailure);
-    await withWorkers(env(), world, async () => {
-      const name = `abandoned${suffix}`;
-      const { operationId } = await applyCluster(env(), desiredCluster(name, 1, 0), { continueAsNewEveryPass });
-      await untilState(env(), name, isBlocked);
-      await clusterHandle(env(), name).executeUpdate(commandUpdate('cancel'), { args: [{ actor: 'tester', operationId }] });
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state).phase).toBe('Cancelled');
-      expect(operationOf(state).evidence?.error).toBe('KubeadmFailedError');
-    });
+    const name = `abandoned${suffix}`;
+    const { operationId } = await apply(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    await until(name, isBlocked);
+    await send(name, 'cancel', { operationId });
+    const state = await untilEnded(name);
+    expect(operationOf(state).phase).toBe('Cancelled');
+    expect(operationOf(state).evidence?.error).toBe('KubeadmFailedError');
   });
 });
 
 describe('failures that pass by themselves', () => {
   test('an API server or a Docker engine that is unavailable for a while does not block a create', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     const failures = { waitForNode: 6, ensureNetwork: 9 };
     for (const [activity, times] of Object.entries(failures)) {
       const type = activity === 'waitForNode' ? 'ApiUnreachableError' : 'DockerUnreachableError';
@@ -115,142 +93,122 @@ describe('failures that pass by themselves', () => {
         countCalls(world, activity) <= times ? ApplicationFailure.create({ type, message: 'it did not answer: ECONNREFUSED' }) : undefined,
       );
     }
-    await withWorkers(env(), world, async () => {
-      await applyCluster(env(), desiredCluster('patient', 1, 0));
-      const seen = new Set<string>();
-      const state = await untilState(env(), 'patient', (now) => {
-        seen.add(operationOf(now).phase);
-        return operationEnded(now);
-      });
-      expect([...seen]).toEqual(['Running', 'Succeeded']);
-      expect(operationOf(state)).not.toHaveProperty('evidence');
+    await apply(desiredCluster('patient', 1, 0));
+    const seen = new Set<string>();
+    const state = await until('patient', (now) => {
+      seen.add(operationOf(now).phase);
+      return operationEnded(now);
     });
+    expect([...seen]).toEqual(['Running', 'Succeeded']);
+    expect(operationOf(state)).not.toHaveProperty('evidence');
   });
 
   test('a store that is unavailable while addresses are claimed does not block a create', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('allocateCluster', () =>
       countCalls(world, 'allocateCluster') <= 9
         ? ApplicationFailure.create({ type: 'StoreUnavailableError', message: 'cannot create claims in the store: EIO' })
         : undefined,
     );
-    await withWorkers(env(), world, async () => {
-      await applyCluster(env(), desiredCluster('storeless', 1, 0));
-      const told = await untilState(env(), 'storeless', ({ failures }) => failures !== undefined);
-      expect([operationOf(told).phase, told.steps]).toEqual(['Running', []]);
-      expect(told.failures).toMatchObject([{ chore: 'plan', evidence: { error: 'StoreUnavailableError' } }]);
-      const ended = await untilState(env(), 'storeless', operationEnded);
-      expect([operationOf(ended).phase, ended.failures]).toEqual(['Succeeded', undefined]);
-    });
+    await apply(desiredCluster('storeless', 1, 0));
+    const told = await until('storeless', ({ failures }) => failures !== undefined);
+    expect([operationOf(told).phase, told.steps]).toEqual(['Running', []]);
+    expect(told.failures).toMatchObject([{ chore: 'plan', evidence: { error: 'StoreUnavailableError' } }]);
+    const ended = await untilEnded('storeless');
+    expect([operationOf(ended).phase, ended.failures]).toEqual(['Succeeded', undefined]);
   });
 
   test('a Machine that is gone is found after the first SSH failure, and created again', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld(createFakeWorld({ host: { lookAtMachine: async () => ({ state: 'absent' }) } }));
     world.failing.set('runKubeadm', () =>
       countCalls(world, 'runKubeadm') === 1
         ? ApplicationFailure.create({ type: 'SshUnreachableError', message: 'ECONNREFUSED' })
         : undefined,
     );
-    const host = { ...world.host, lookAtMachine: async () => ({ state: 'absent' as const }) };
-    await withWorkers(env(), { ...world, host }, async () => {
-      await applyCluster(env(), desiredCluster('vanished', 1, 0));
-      expect(operationOf(await untilState(env(), 'vanished', operationEnded)).phase).toBe('Succeeded');
-      expect([countCalls(world, 'runKubeadm'), countCalls(world, 'ensureMachine')]).toEqual([2, 2]);
-    });
+    await apply(desiredCluster('vanished', 1, 0));
+    expect(operationOf(await untilEnded('vanished')).phase).toBe('Succeeded');
+    expect([countCalls(world, 'runKubeadm'), countCalls(world, 'ensureMachine')]).toEqual([2, 2]);
   });
 });
 
 describe('evidence of a Blocked operation', () => {
   test('a failed allocation of addresses blocks the create before anything exists', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     world.failing.set('allocateCluster', () =>
       ApplicationFailure.create({ type: 'OwnedByAnotherError', message: 'no subnet is free', details: [{ attempt: 4 }] }),
     );
-    await withWorkers(env(), world, async () => {
-      await applyCluster(env(), desiredCluster('nowhere', 1, 0));
-      const state = await untilState(env(), 'nowhere', isBlocked);
-      expect(operationOf(state).evidence).toEqual({
-        at: 'cluster/nowhere: allocating addresses and ports',
-        error: 'OwnedByAnotherError',
-        message: 'no subnet is free',
-        attempts: 4,
-      });
-      expect(state.steps).toEqual([]);
+    await apply(desiredCluster('nowhere', 1, 0));
+    const state = await until('nowhere', isBlocked);
+    expect(operationOf(state).evidence).toEqual({
+      at: 'cluster/nowhere: allocating addresses and ports',
+      error: 'OwnedByAnotherError',
+      message: 'no subnet is free',
+      attempts: 4,
     });
+    expect(state.steps).toEqual([]);
   });
 
   test('a Machine without a host gives the reason, and continues when a host is free', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      world.failing.set('claimPlaces', lack('of 2 hosts 2 are in use'));
-      await applyCluster(env(), desiredCluster('hostless', 1, 1));
-      await untilState(env(), 'hostless', isBlocked);
-      world.failing.set('claimPlaces', lack('of 2 hosts 1 is in quarantine'));
-      const told = await untilState(env(), 'hostless', (state) => operationOf(state).evidence?.message.includes('quarantine') === true);
-      expect([operationOf(told).phase, told.machines]).toEqual(['Blocked', []]);
-      world.failing.clear();
-      const created = operationOf(await untilState(env(), 'hostless', operationEnded));
-      expect(created).toMatchObject({ id: 'hostless-create-1', phase: 'Succeeded', decisions: [{ actor: 'slipway', how: 'retry' }] });
+    await using world = await startWorld();
+    world.failing.set('claimPlaces', lack('of 2 hosts 2 are in use'));
+    await apply(desiredCluster('hostless', 1, 1));
+    await until('hostless', isBlocked);
+    world.failing.set('claimPlaces', lack('of 2 hosts 1 is in quarantine'));
+    const told = await until('hostless', (state) => operationOf(state).evidence?.message.includes('quarantine') === true);
+    expect([operationOf(told).phase, told.machines]).toEqual(['Blocked', []]);
+    world.failing.clear();
+    const created = operationOf(await untilEnded('hostless'));
+    expect(created).toMatchObject({ id: 'hostless-create-1', phase: 'Succeeded', decisions: [{ actor: 'slipway', how: 'retry' }] });
 
-      world.failing.set('claimPlaces', lack('of 2 hosts 2 are in use'));
-      await applyCluster(env(), desiredCluster('hostless', 1, 2));
-      await untilState(env(), 'hostless', isBlocked);
-      const asked = countCalls(world, 'claimPlaces');
-      await untilState(env(), 'hostless', () => countCalls(world, 'claimPlaces') > asked + 1);
-      world.failing.clear();
-      const grown = await untilState(env(), 'hostless', operationEnded);
-      expect([operationOf(grown).phase, grown.machines.length]).toEqual(['Succeeded', 3]);
-    });
+    world.failing.set('claimPlaces', lack('of 2 hosts 2 are in use'));
+    await apply(desiredCluster('hostless', 1, 2));
+    await until('hostless', isBlocked);
+    const asked = countCalls(world, 'claimPlaces');
+    await until('hostless', () => countCalls(world, 'claimPlaces') > asked + 1);
+    world.failing.clear();
+    const grown = await untilEnded('hostless');
+    expect([operationOf(grown).phase, grown.machines.length]).toEqual(['Succeeded', 3]);
   });
 
   test('a rollout waits for a host that a running removal frees, and keeps its surge', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), { ...world, control: Object.assign(world.control, { findBackupSource }) }, async () => {
-      const name = 'one-spare';
-      await applyCluster(env(), desiredCluster(name, 3, 0));
-      const { revision, machines } = await untilState(env(), name, operationEnded);
-      let refused = 0;
-      world.hanging.add('drainNode');
-      world.failing.set('claimPlaces', () => {
-        if (countCalls(world, 'cordonNode') === countCalls(world, 'deleteNode')) return undefined;
-        refused += 1;
-        return lack('of 4 hosts 4 are in use')();
-      });
-      const owner = { role: 'control-plane', name: `${name}-control-plane` } as const;
-      await clusterHandle(env(), name).executeUpdate(commandUpdate('restart'), {
-        args: [{ owner, actor: 'tester', reason: 'a new base image', seenRevision: revision }],
-      });
-      await untilState(env(), name, isBlocked);
-      await clusterHandle(env(), name).executeUpdate(commandUpdate('resume'), {
-        args: [{ how: 'skip', actor: 'tester', reason: 'it is a test' }],
-      });
-      const waiting = await untilState(env(), name, () => refused > 0);
-      // One new Machine has joined and an old one is being removed, so the next has no host yet.
-      expect(waiting.machines).toHaveLength(4);
-      expect(waiting.machines.filter(({ phase }) => phase === 'Deleting')).toHaveLength(1);
-      world.hanging.clear();
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state)).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
-      // Each new Machine came before an old one was removed, as with a spare host.
-      expect(operationOf(state).withoutSpareHost).toBeUndefined();
-      expect(state.machines.filter(({ name: kept }) => machines.some((old) => old.name === kept))).toEqual([]);
+    await using world = await startWorld(createFakeWorld({ control: { findBackupSource } }));
+    const name = 'one-spare';
+    const { revision, machines } = await create(desiredCluster(name, 3, 0));
+    let refused = 0;
+    world.hanging.add('drainNode');
+    world.failing.set('claimPlaces', () => {
+      if (countCalls(world, 'cordonNode') === countCalls(world, 'deleteNode')) return undefined;
+      refused += 1;
+      return lack('of 4 hosts 4 are in use')();
     });
+    const owner = { role: 'control-plane', name: `${name}-control-plane` } as const;
+    await send(name, 'restart', { owner, reason: 'a new base image', seenRevision: revision });
+    await until(name, isBlocked);
+    await send(name, 'resume', { how: 'skip', reason: 'it is a test' });
+    const waiting = await until(name, () => refused > 0);
+    // One new Machine has joined and an old one is being removed, so the next has no host yet.
+    expect(waiting.machines).toHaveLength(4);
+    expect(waiting.machines.filter(({ phase }) => phase === 'Deleting')).toHaveLength(1);
+    world.hanging.clear();
+    const state = await untilEnded(name);
+    expect(operationOf(state)).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
+    // Each new Machine came before an old one was removed, as with a spare host.
+    expect(operationOf(state).withoutSpareHost).toBeUndefined();
+    expect(state.machines.filter(({ name: kept }) => machines.some((old) => old.name === kept))).toEqual([]);
   });
 
   test('an activity whose worker stopped answering is named with its timeout', async () => {
-    const world = createFakeWorld();
+    await using world = await startWorld();
     // Only the last attempt stops heartbeating, because each of them costs a whole heartbeat timeout.
     world.failing.set('waitForApiServer', ({ attempt }) => (attempt < 4 ? new Error('connection refused') : undefined));
     world.silent.add('waitForApiServer');
-    await withWorkers(env(), world, async () => {
-      await applyCluster(env(), desiredCluster('silent', 1, 0));
-      const state = await untilState(env(), 'silent', isBlocked);
-      expect(operationOf(state).evidence).toMatchObject({
-        at: expect.stringMatching(/\/init: API server$/),
-        error: 'TimeoutFailure',
-        message: expect.stringMatching(/^timed out \(HEARTBEAT\)/),
-        attempts: expect.any(Number),
-      });
+    await apply(desiredCluster('silent', 1, 0));
+    const state = await until('silent', isBlocked);
+    expect(operationOf(state).evidence).toMatchObject({
+      at: expect.stringMatching(/\/init: API server$/),
+      error: 'TimeoutFailure',
+      message: expect.stringMatching(/^timed out \(HEARTBEAT\)/),
+      attempts: expect.any(Number),
     });
   });
 });

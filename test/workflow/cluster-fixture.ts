@@ -7,7 +7,9 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { generateManifest } from '../../api/generate/manifest.ts';
 import { parseManifest } from '../../api/read/parse-manifest.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
+import type { MachineRole } from '../../domain/state/machine.ts';
 import { isOpen, type OnFailure, type Operation } from '../../domain/state/operation.ts';
+import type { Owner } from '../../domain/state/owner.ts';
 import type { clusterWorkflow } from '../../workflows/cluster/cluster.ts';
 import { createHostWorkers } from '../../workers/host-workers.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
@@ -127,6 +129,18 @@ function ignoreLate(error: unknown): undefined {
 export function operationEnded(state: ClusterState): boolean {
   const operation = currentOperation(state);
   return operation !== undefined && !isOpen(operation);
+}
+
+export function hasEnded(operationId: string): (state: ClusterState) => boolean {
+  return ({ operations }) => operations.some((operation) => operation.id === operationId && !isOpen(operation));
+}
+
+/** The MachineDeployment of a generated cluster. */
+export const poolOf = (cluster: string): Owner => ({ role: 'worker', name: `${cluster}-md-0` });
+
+/** Returns the names of a role's Machines. */
+export function namesOf({ machines }: ClusterState, role: MachineRole): readonly string[] {
+  return machines.filter((machine) => machine.role === role).map(({ name }) => name);
 }
 
 /** Returns the current operation, and throws an error if there is none. */

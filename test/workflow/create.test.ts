@@ -1,78 +1,60 @@
 import { describe, expect, test } from 'vitest';
-import {
-  applyCluster,
-  countCalls,
-  desiredCluster,
-  everyPassToo,
-  isBlocked,
-  operationEnded,
-  operationOf,
-  positions,
-  untilState,
-  withWorkers,
-} from './cluster-fixture.ts';
-import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
-import { useTemporal } from './temporal.ts';
+import { countCalls, desiredCluster, everyPassToo, isBlocked, operationOf, positions } from './cluster-fixture.ts';
+import { kubeadmFailure } from './fake-activities.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
+const { startWorld, apply, create, until, untilEnded } = useClusters();
 
 describe.each(everyPassToo)('create, continued as new at every pass: %s', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
   test('three control planes join one after the other, and workers join beside them', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const name = `ha${suffix}`;
-      const accepted = await applyCluster(env(), desiredCluster(name, 3, 2), { continueAsNewEveryPass });
-      expect(accepted).toMatchObject({ operationId: `${name}-create-1`, result: 'started', revision: 1 });
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state).phase).toBe('Succeeded');
-      expect(state.phase).toBe('Provisioned');
-      expect(state.machines.map((machine) => machine.phase)).toEqual(Array(5).fill('Running'));
-      expect(new Set(state.machines.map((machine) => machine.address)).size).toBe(5);
+    await using world = await startWorld();
+    const name = `ha${suffix}`;
+    const accepted = await apply(desiredCluster(name, 3, 2), { continueAsNewEveryPass });
+    expect(accepted).toMatchObject({ operationId: `${name}-create-1`, result: 'started', revision: 1 });
+    const state = await untilEnded(name);
+    expect(operationOf(state).phase).toBe('Succeeded');
+    expect(state.phase).toBe('Provisioned');
+    expect(state.machines.map((machine) => machine.phase)).toEqual(Array(5).fill('Running'));
+    expect(new Set(state.machines.map((machine) => machine.address)).size).toBe(5);
 
-      // The next control plane joins after the one before has its etcd member and load balancer backend.
-      const stages = world.calls.flatMap(({ stage }) => stage ?? []);
-      expect(stages.toSorted()).toEqual(['etcd', 'etcd', 'init', 'join', 'join', 'prepare', 'prepare', 'serve', 'serve']);
-      const turns = positions(world, 'waitForHealthyMembers');
-      expect(turns).toHaveLength(2);
-      expect(positions(world, 'setBackends').filter((index) => index < (turns[1] ?? 0))).toHaveLength(2);
-      const members = world.calls.flatMap(({ stage }, index) => (stage === 'etcd' ? [index] : []));
-      expect(members.filter((index) => index < (turns[1] ?? 0))).toHaveLength(1);
-    });
+    // The next control plane joins after the one before has its etcd member and load balancer backend.
+    const stages = world.calls.flatMap(({ stage }) => stage ?? []);
+    expect(stages.toSorted()).toEqual(['etcd', 'etcd', 'init', 'join', 'join', 'prepare', 'prepare', 'serve', 'serve']);
+    const turns = positions(world, 'waitForHealthyMembers');
+    expect(turns).toHaveLength(2);
+    expect(positions(world, 'setBackends').filter((index) => index < (turns[1] ?? 0))).toHaveLength(2);
+    const members = world.calls.flatMap(({ stage }, index) => (stage === 'etcd' ? [index] : []));
+    expect(members.filter((index) => index < (turns[1] ?? 0))).toHaveLength(1);
   });
 
   test('the store has a record before anything is created, and one entry for each command and step', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const name = `recorded${suffix}`;
-      await applyCluster(env(), desiredCluster(name, 1, 1), { continueAsNewEveryPass });
-      await untilState(env(), name, operationEnded);
-      await expect.poll(() => world.recorded.journal.some(({ id }) => id === `${name}-create-1/ended`)).toBe(true);
-      expect(world.calls[0]?.activity).toBe('recordCluster');
-      const steps = world.recorded.journal.filter(({ kind }) => kind === 'step').map(({ action }) => action);
-      // A new run may offer entries that the last one has written, but the store keeps each ID only once.
-      expect(new Set(steps)).toEqual(
-        new Set(['EnsureInfrastructure', 'ProvisionMachine', 'InitControlPlane', 'JoinWorker', 'InstallAddons']),
-      );
-      expect(world.recorded.state?.phase).toBe('Provisioned');
-    });
+    await using world = await startWorld();
+    const name = `recorded${suffix}`;
+    await create(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
+    await expect.poll(() => world.recorded.journal.some(({ id }) => id === `${name}-create-1/ended`)).toBe(true);
+    expect(world.calls[0]?.activity).toBe('recordCluster');
+    const steps = world.recorded.journal.filter(({ kind }) => kind === 'step').map(({ action }) => action);
+    // A new run may offer entries that the last one has written, but the store keeps each ID only once.
+    expect(new Set(steps)).toEqual(
+      new Set(['EnsureInfrastructure', 'ProvisionMachine', 'InitControlPlane', 'JoinWorker', 'InstallAddons']),
+    );
+    expect(world.recorded.state?.phase).toBe('Provisioned');
   });
 
   test("a slow API server does not delay the next control plane's etcd member", async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const name = `slow${suffix}`;
-      world.hanging.add('runKubeadm serve');
-      await applyCluster(env(), desiredCluster(name, 3, 0), { continueAsNewEveryPass });
-      const serving = () => world.calls.filter(({ stage }) => stage === 'serve').length;
-      const state = await untilState(env(), name, () => serving() === 2);
-      expect(operationOf(state).phase).toBe('Running');
-      // Each call contains the backends before it, so that none is removed again.
-      expect(positions(world, 'setBackends')).toHaveLength(3);
-      world.hanging.clear();
-      await untilState(env(), name, operationEnded);
-    });
+    await using world = await startWorld();
+    const name = `slow${suffix}`;
+    world.hanging.add('runKubeadm serve');
+    await apply(desiredCluster(name, 3, 0), { continueAsNewEveryPass });
+    const serving = () => world.calls.filter(({ stage }) => stage === 'serve').length;
+    const state = await until(name, () => serving() === 2);
+    expect(operationOf(state).phase).toBe('Running');
+    // Each call contains the backends before it, so that none is removed again.
+    expect(positions(world, 'setBackends')).toHaveLength(3);
+    world.hanging.clear();
+    await untilEnded(name);
   });
 
   test.each([
@@ -96,62 +78,50 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
     // The Node may already exist and be Ready, and kubeadm would refuse to join with its name.
     { stage: 'join', repaired: ['join', 'resetMachine', 'deleteNode', 'writeBootstrapData', 'join'] },
   ])('a failure of kubeadm in stage $stage of a join is repaired, and the stage runs again', async ({ stage, repaired }) => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const name = `flaky-${stage}${suffix}`;
-      const tries = () => world.calls.filter((call) => call.stage === stage);
-      world.failing.set('runKubeadm', (call) => (call.stage === stage && tries().length === 1 ? kubeadmFailure() : undefined));
-      await applyCluster(env(), desiredCluster(name, 3, 1), { continueAsNewEveryPass });
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state).phase).toBe('Succeeded');
-      const failed = tries()[0]?.machine;
-      const calls = world.calls.filter((call) => call.machine === failed).map((call) => call.stage ?? call.activity);
-      expect(calls.slice(calls.indexOf(stage), calls.indexOf('waitForNode'))).toEqual(repaired);
-    });
+    await using world = await startWorld();
+    const name = `flaky-${stage}${suffix}`;
+    const tries = () => world.calls.filter((call) => call.stage === stage);
+    world.failing.set('runKubeadm', (call) => (call.stage === stage && tries().length === 1 ? kubeadmFailure() : undefined));
+    const state = await create(desiredCluster(name, 3, 1), { continueAsNewEveryPass });
+    expect(operationOf(state).phase).toBe('Succeeded');
+    const failed = tries()[0]?.machine;
+    const calls = world.calls.filter((call) => call.machine === failed).map((call) => call.stage ?? call.activity);
+    expect(calls.slice(calls.indexOf(stage), calls.indexOf('waitForNode'))).toEqual(repaired);
   });
 
   test('a control plane whose API server did not start is completed in place and keeps its etcd member', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const name = `member${suffix}`;
-      world.failing.set('runKubeadm', (call) => (call.stage === 'serve' ? kubeadmFailure() : undefined));
-      await applyCluster(env(), desiredCluster(name, 3, 0), { continueAsNewEveryPass });
-      // Two API servers start side by side. The second must have failed too, or it would block the resumed operation.
-      const blocked = await untilState(env(), name, (state) => isBlocked(state) && state.steps.every((step) => step.state !== 'Running'));
-      expect(operationOf(blocked).evidence?.at).toContain('/join: kubeadm join: API server (attempt 3 of 3)');
-      world.failing.clear();
-      await applyCluster(env(), desiredCluster(name, 3, 0), { continueAsNewEveryPass });
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state).phase).toBe('Succeeded');
-      for (const activity of ['removeStaleEtcdMember', 'resetMachine']) expect(countCalls(world, activity)).toBe(0);
-      expect(countCalls(world, 'renewKubeletCredential')).toBeGreaterThan(0);
-      expect(world.calls.filter((call) => call.stage === 'etcd')).toHaveLength(2);
-    });
+    await using world = await startWorld();
+    const name = `member${suffix}`;
+    world.failing.set('runKubeadm', (call) => (call.stage === 'serve' ? kubeadmFailure() : undefined));
+    await apply(desiredCluster(name, 3, 0), { continueAsNewEveryPass });
+    // Two API servers start side by side. The second must have failed too, or it would block the resumed operation.
+    const blocked = await until(name, (state) => isBlocked(state) && state.steps.every((step) => step.state !== 'Running'));
+    expect(operationOf(blocked).evidence?.at).toContain('/join: kubeadm join: API server (attempt 3 of 3)');
+    world.failing.clear();
+    const state = await create(desiredCluster(name, 3, 0), { continueAsNewEveryPass });
+    expect(operationOf(state).phase).toBe('Succeeded');
+    for (const activity of ['removeStaleEtcdMember', 'resetMachine']) expect(countCalls(world, activity)).toBe(0);
+    expect(countCalls(world, 'renewKubeletCredential')).toBeGreaterThan(0);
+    expect(world.calls.filter((call) => call.stage === 'etcd')).toHaveLength(2);
   });
 
   test('resuming a create only waits for a Machine that has already joined, without running kubeadm again', async () => {
-    const world = createFakeWorld();
-    await withWorkers(env(), world, async () => {
-      const name = `unready${suffix}`;
-      world.failing.set('waitForNode', kubeadmFailure);
-      await applyCluster(env(), desiredCluster(name, 1, 0), { continueAsNewEveryPass });
-      const blocked = await untilState(env(), name, isBlocked);
-      expect(operationOf(blocked).evidence?.at).toContain('/init: Node ready');
-      world.failing.clear();
-      await applyCluster(env(), desiredCluster(name, 1, 0), { continueAsNewEveryPass });
-      const state = await untilState(env(), name, operationEnded);
-      expect(operationOf(state).phase).toBe('Succeeded');
-      expect(countCalls(world, 'runKubeadm')).toBe(1);
-    });
+    await using world = await startWorld();
+    const name = `unready${suffix}`;
+    world.failing.set('waitForNode', kubeadmFailure);
+    await apply(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    const blocked = await until(name, isBlocked);
+    expect(operationOf(blocked).evidence?.at).toContain('/init: Node ready');
+    world.failing.clear();
+    const state = await create(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    expect(operationOf(state).phase).toBe('Succeeded');
+    expect(countCalls(world, 'runKubeadm')).toBe(1);
   });
 });
 
 test('all of 60 workers join although only some begin at a time, and the store records each of them', async () => {
-  const world = createFakeWorld();
-  await withWorkers(env(), world, async () => {
-    await applyCluster(env(), desiredCluster('many', 1, 60));
-    const state = await untilState(env(), 'many', operationEnded);
-    expect(state.machines.filter(({ phase }) => phase === 'Running')).toHaveLength(61);
-    await expect.poll(() => world.recorded.journal.filter(({ action }) => action === 'JoinWorker')).toHaveLength(60);
-  });
+  await using world = await startWorld();
+  const state = await create(desiredCluster('many', 1, 60));
+  expect(state.machines.filter(({ phase }) => phase === 'Running')).toHaveLength(61);
+  await expect.poll(() => world.recorded.journal.filter(({ action }) => action === 'JoinWorker')).toHaveLength(60);
 });

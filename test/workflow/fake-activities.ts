@@ -1,4 +1,5 @@
 import { ApplicationFailure, Context } from '@temporalio/activity';
+import { z } from 'zod';
 import type { createAdoptActivities } from '../../activities/adopt-activities.ts';
 import type { createAdoptKubeadmActivities } from '../../activities/adopt-kubeadm-activities.ts';
 import type { createHistoryActivities } from '../../activities/history-activities.ts';
@@ -62,8 +63,8 @@ export type FakeWorld = {
   facts?: (machines: readonly Machine[]) => PlanFacts;
 };
 
-/** Creates activities that only record their calls, for tests of what workflows do with the results. */
-export function createFakeWorld(): FakeWorld {
+/** Creates activities that only record their calls, for tests of what workflows do with the results. `own` adds or replaces some. */
+export function createFakeWorld(own: { readonly control?: object; readonly host?: object } = {}): FakeWorld {
   const recorded: FakeWorld['recorded'] = { journal: [] };
   const world: Omit<FakeWorld, 'control' | 'host'> = {
     calls: [],
@@ -91,13 +92,24 @@ export function createFakeWorld(): FakeWorld {
       await context.sleep(50);
     }
   };
-  return Object.assign(world, { control: controlActivities(world, act), host: hostActivities(act) });
+  return Object.assign(world, {
+    control: { ...controlActivities(world, act), ...own.control },
+    host: { ...hostActivities(act), ...own.host },
+  });
 }
 
 type Act = (activity: string, machine?: string, stage?: KubeadmStage) => Promise<void>;
 
+const machineOf = z.object({ machine: z.object({ name: z.string() }) });
+
 function hostActivities(act: Act): HostActivities {
-  const onMachine = (activity: string) => (task: { readonly machine: { readonly name: string } }) => act(activity, task.machine.name);
+  const answering =
+    <const Answer>(activity: string, answer: Answer) =>
+    async (task: object) => {
+      await act(activity, machineOf.safeParse(task).data?.machine.name);
+      return answer;
+    };
+  const onMachine = (activity: string) => answering(activity, undefined);
   const allocateCluster = async () => {
     await act('allocateCluster');
     const addresses = { subnet: '172.30.7.0/24', gateway: '172.30.7.1', loadBalancerAddress: '172.30.7.2' };
@@ -123,55 +135,25 @@ function hostActivities(act: Act): HostActivities {
     installSoftware: onMachine('installSoftware'),
     loadImages: onMachine('loadImages'),
     setBackends: () => act('setBackends'),
-    deleteInfrastructure: async () => {
-      await act('deleteInfrastructure');
-      return { removed: [] };
-    },
+    deleteInfrastructure: answering('deleteInfrastructure', { removed: [] }),
     renewKubeletCredential: onMachine('renewKubeletCredential'),
     runKubeadm: async ({ machine, stage, data }) => {
       if (data !== undefined && Context.current().info.attempt === 1) await act('writeBootstrapData', machine.name);
       await act('runKubeadm', machine.name, stage);
     },
-    resetMachine: async (task) => {
-      await act('resetMachine', task.machine.name);
-      return undefined;
-    },
+    resetMachine: answering('resetMachine', undefined),
     waitForHealthyMembers: onMachine('waitForHealthyMembers'),
-    removeStaleEtcdMember: async (task) => {
-      await act('removeStaleEtcdMember', task.machine.name);
-      return { removed: [] };
-    },
+    removeStaleEtcdMember: answering('removeStaleEtcdMember', { removed: [] }),
     checkMemberLists: onMachine('checkMemberLists'),
-    moveEtcdLeader: async (task) => {
-      await act('moveEtcdLeader', task.machine.name);
-      return {};
-    },
-    removeEtcdMember: async (task) => {
-      await act('removeEtcdMember', task.machine.name);
-      return { removed: [] };
-    },
+    moveEtcdLeader: answering('moveEtcdLeader', {}),
+    removeEtcdMember: answering('removeEtcdMember', { removed: [] }),
     removeStrayMember: (task) => act('removeStrayMember', task.memberId),
-    cordonNode: async (task) => {
-      await act('cordonNode', task.machine.name);
-      return { exists: true };
-    },
+    cordonNode: answering('cordonNode', { exists: true }),
     uncordonNode: onMachine('uncordonNode'),
-    drainNode: async (task) => {
-      await act('drainNode', task.machine.name);
-      return { outcome: 'drained', left: [] };
-    },
-    waitForVolumesDetached: async (task) => {
-      await act('waitForVolumesDetached', task.machine.name);
-      return { left: [] };
-    },
-    stopApiServer: async (task) => {
-      await act('stopApiServer', task.machine.name);
-      return { stopped: true };
-    },
-    markOutOfService: async (task) => {
-      await act('markOutOfService', task.machine.name);
-      return { left: [] };
-    },
+    drainNode: answering('drainNode', { outcome: 'drained', left: [] }),
+    waitForVolumesDetached: answering('waitForVolumesDetached', { left: [] }),
+    stopApiServer: answering('stopApiServer', { stopped: true }),
+    markOutOfService: answering('markOutOfService', { left: [] }),
     taintBreakfix: onMachine('taintBreakfix'),
     configureDetector: async () => ({ left: [] }),
     decideAutoscaling: async () => ({ changes: [] }),
@@ -198,31 +180,16 @@ function hostActivities(act: Act): HostActivities {
     installNetworkAddon: () => act('installNetworkAddon'),
     applyResourceSet: () => act('applyResourceSet'),
     waitForNode: onMachine('waitForNode'),
-    updateNodes: async () => {
-      await act('updateNodes');
-      return { missing: [] };
-    },
-    carryAddonImages: async () => {
-      await act('carryAddonImages');
-      return { carried: [] };
-    },
+    updateNodes: answering('updateNodes', { missing: [] }),
+    carryAddonImages: answering('carryAddonImages', { carried: [] }),
     uploadConfig: onMachine('uploadConfig'),
     upgradeAddons: onMachine('upgradeAddons'),
     waitForAddons: () => act('waitForAddons'),
-    stopControlPlane: async ({ machine }) => {
-      await act('stopControlPlane', machine.name);
-      return { stopped: true };
-    },
+    stopControlPlane: answering('stopControlPlane', { stopped: true }),
     deliverSnapshot: onMachine('deliverSnapshot'),
     moveEndpoint: () => act('moveEndpoint'),
-    isSourceServing: async () => {
-      await act('isSourceServing');
-      return false;
-    },
-    deleteLostNodes: async () => {
-      await act('deleteLostNodes');
-      return { deleted: [] };
-    },
+    isSourceServing: answering('isSourceServing', false),
+    deleteLostNodes: answering('deleteLostNodes', { deleted: [] }),
   };
 }
 

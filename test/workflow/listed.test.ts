@@ -5,14 +5,14 @@ import { findClusters, findOwnerCluster } from '../../cli/temporal/clusters.ts';
 import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { applyCluster, clusterHandle, desiredCluster, operationEnded, untilState, withWorkers } from './cluster-fixture.ts';
+import { desiredCluster, poolOf, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
-import { useTemporal, sessionOf } from './temporal.ts';
+import { sessionOf } from './temporal.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
+const { env, startWorld, apply, untilEnded, handleOf } = useClusters();
 
-const pool = (cluster: string) => ({ role: 'worker', name: `${cluster}-md-0` }) as const;
-const written = async (name: string) => readClusterSummary((await clusterHandle(env(), name).describe()).memo);
+const written = async (name: string) => readClusterSummary((await handleOf(name).describe()).memo);
 
 async function listed(name: string) {
   const summaries = [];
@@ -23,7 +23,7 @@ async function listed(name: string) {
 
 /** Waits until the workflow has written its summary and Temporal's list has it. */
 async function untilResting(name: string): Promise<void> {
-  await untilState(env(), name, operationEnded);
+  await untilEnded(name);
   await expect.poll(() => written(name)).toBeDefined();
   const summary = await written(name);
   await expect.poll(() => listed(name)).toEqual(summary);
@@ -31,11 +31,11 @@ async function untilResting(name: string): Promise<void> {
 
 test('a cluster at rest is listed without a query to its workflow, and never with its state from before a command', async () => {
   await withWorkers(env(), createFakeWorld(), async () => {
-    for (const name of ['quiet', 'other']) await applyCluster(env(), desiredCluster(name, 1, 1));
+    for (const name of ['quiet', 'other']) await apply(desiredCluster(name, 1, 1));
     for (const name of ['quiet', 'other']) await untilResting(name);
-    expect(await listed('quiet')).toEqual(summarizeCluster(await clusterHandle(env(), 'quiet').query(clusterQuery)));
+    expect(await listed('quiet')).toEqual(summarizeCluster(await handleOf('quiet').query(clusterQuery)));
 
-    const owner = pool('quiet');
+    const owner = poolOf('quiet');
     for (const replicas of [2, 3, 1, 2]) {
       await sendCommand(sessionOf(env()), { cluster: 'quiet', command: 'scale', request: { owner, replicas, actor: 'tester' } });
       const found = await findViews(sessionOf(env()), { kind: 'cluster', names: [], cluster: undefined });
@@ -52,20 +52,19 @@ test('a cluster at rest is listed without a query to its workflow, and never wit
   // No worker runs now, so no query could be answered.
   expect((await findClusters(sessionOf(env()), () => true)).map(({ cluster }) => cluster.name)).toEqual(['other', 'quiet']);
   expect(await findViews(sessionOf(env()), { kind: 'machine', names: [], cluster: undefined })).toHaveLength(5);
-  expect(await findOwnerCluster(sessionOf(env()), pool('quiet'), undefined)).toBe('quiet');
+  expect(await findOwnerCluster(sessionOf(env()), poolOf('quiet'), undefined)).toBe('quiet');
 });
 
 test("an operation adds two events for the list to the workflow's history, however many steps it has", async () => {
-  await withWorkers(env(), createFakeWorld(), async () => {
-    await applyCluster(env(), desiredCluster('counted', 1, 1));
-    await untilResting('counted');
-    await sendCommand(sessionOf(env()), {
-      cluster: 'counted',
-      command: 'scale',
-      request: { owner: pool('counted'), replicas: 6, actor: 'tester' },
-    });
-    await untilResting('counted');
-    const { events } = await clusterHandle(env(), 'counted').fetchHistory();
-    expect(events?.filter(({ workflowPropertiesModifiedEventAttributes: modified }) => modified != null)).toHaveLength(3);
+  await using _workers = await startWorld();
+  await apply(desiredCluster('counted', 1, 1));
+  await untilResting('counted');
+  await sendCommand(sessionOf(env()), {
+    cluster: 'counted',
+    command: 'scale',
+    request: { owner: poolOf('counted'), replicas: 6, actor: 'tester' },
   });
+  await untilResting('counted');
+  const { events } = await handleOf('counted').fetchHistory();
+  expect(events?.filter(({ workflowPropertiesModifiedEventAttributes: modified }) => modified != null)).toHaveLength(3);
 });

@@ -2,12 +2,13 @@ import { expect, test, onTestFinished } from 'vitest';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { countCalls, desiredCluster, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
-import { useTemporal, sessionOf } from './temporal.ts';
+import { sessionOf } from './temporal.ts';
 import { type WorkflowType, runWorkflow } from '../../cli/temporal/run-workflow.ts';
 import { withRequests } from '../e2e/harness/histories.ts';
 import { requestsDivision } from '../../workflows/contracts/search-attributes.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
+const { env, startWorld } = useClusters();
 
 const cluster = {
   identity: { installation: 'test', name: 'asked', uid: 'uid-asked' },
@@ -71,24 +72,20 @@ const requests: readonly Request[] = [
 ];
 
 test.each(requests)('$type returns the answer of its activity', async ({ type, input, answer, activity = type, calls = 1 }) => {
-  const world = createFakeWorld();
-  await withWorkers(env(), world, async () => {
-    const options = { workflowId: `request/${type}/${activity}`, taskQueue: controlTaskQueue, args: [input] };
-    expect((await env().client.workflow.execute(type, options)) ?? {}).toMatchObject(answer);
-    expect(countCalls(world, activity)).toBe(calls);
-  });
+  await using world = await startWorld();
+  const options = { workflowId: `request/${type}/${activity}`, taskQueue: controlTaskQueue, args: [input] };
+  expect((await env().client.workflow.execute(type, options)) ?? {}).toMatchObject(answer);
+  expect(countCalls(world, activity)).toBe(calls);
 });
 
 test('a request from a terminal fails quickly instead of retrying for long', async () => {
-  const world = createFakeWorld();
+  await using world = await startWorld();
   world.failing.set('observeCluster', () => new Error('the engine does not answer'));
-  await withWorkers(env(), world, async () => {
-    const options = { workflowId: 'request/patience', taskQueue: controlTaskQueue, args: [{ cluster }] };
-    await expect(env().client.workflow.execute('observeCluster', options)).rejects.toMatchObject({
-      cause: { cause: { message: 'the engine does not answer' } },
-    });
-    expect(countCalls(world, 'observeCluster')).toBe(2);
+  const options = { workflowId: 'request/patience', taskQueue: controlTaskQueue, args: [{ cluster }] };
+  await expect(env().client.workflow.execute('observeCluster', options)).rejects.toMatchObject({
+    cause: { cause: { message: 'the engine does not answer' } },
   });
+  expect(countCalls(world, 'observeCluster')).toBe(2);
 });
 
 test('a request that changes something is in the list, and one that only reads is found by its division', async () => {

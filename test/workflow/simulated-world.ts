@@ -12,18 +12,20 @@ import { z } from 'zod';
 import type { AlertTaker } from '../../activities/alerts/take-alerts.ts';
 import type { ControlPlaneWatch } from '../../activities/watch/watch-control-planes.ts';
 import { createSimulatorClient, type SimulatorClient } from '../../activities/simulator/client.ts';
+import { defined } from '../../api/defined.ts';
 import { parseManifest } from '../../api/read/parse-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { Operation, RequestOf } from '../../simulator/protocol.ts';
 import { ActivityGuard } from '../../workers/activity-interceptor.ts';
 import { directoryAddress } from '../../api/store-address.ts';
 import { composeActivities } from '../../workers/dependencies.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
-import { runWorkers, untilState, workerOptions } from './cluster-fixture.ts';
+import { hasEnded, runWorkers, untilState, workerOptions } from './cluster-fixture.ts';
 import { startSimulator } from './simulator-process.ts';
-import { unlessItHangs } from './simulator-calls.ts';
+import { anyAnswer, unlessItHangs } from './simulator-calls.ts';
 import { runRequest } from './temporal.ts';
 
 const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.meta.url));
@@ -41,6 +43,17 @@ export type SimulatedWorld = {
   readonly withWorkers: <T>(work: () => Promise<T>) => Promise<T>;
   /** Admits and applies a manifest as the CLI does. */
   readonly apply: (desired: DesiredCluster) => Promise<CommandAccepted>;
+  /** Applies a manifest, and returns the state after its operation. */
+  readonly create: (desired: DesiredCluster) => Promise<ClusterState>;
+  /** Calls the simulator, for calls whose answer needs no type. */
+  readonly call: <O extends Operation>(operation: O, request: RequestOf<O>) => Promise<unknown>;
+  /** Makes an operation of the simulator fail or hang until `heal`. A second fault of one operation replaces the first. */
+  readonly fail: (uid: string, operation: string, message: string, machine?: string) => Promise<unknown>;
+  readonly hang: (uid: string, operation: string) => Promise<unknown>;
+  readonly heal: (uid: string) => Promise<unknown>;
+  readonly power: (uid: string, machine: string, on: boolean) => Promise<unknown>;
+  /** Writes a key to etcd, with itself as its value. */
+  readonly write: (uid: string, key: string) => Promise<unknown>;
   /** Returns the simulator's state of the cluster with this UID; undefined if it has none. */
   readonly read: (uid: string) => Promise<z.output<typeof simulatedCluster>>;
 };
@@ -84,6 +97,9 @@ export async function createSimulatedWorld(
     client.close();
     await rm(folder, { recursive: true, force: true });
   });
+  const call: SimulatedWorld['call'] = (operation, request) => client.call(operation, request, anyAnswer());
+  const addFault = (cluster: string, operation: string, fault: Pick<RequestOf<'control/addFault'>, 'effect' | 'machine'>) =>
+    call('control/addFault', { cluster, id: operation, operation, times: 'always', ...fault });
   return {
     folder,
     client,
@@ -103,6 +119,13 @@ export async function createSimulatedWorld(
       return runWorkers(common, activities, work);
     },
     apply: (desired) => applyDesired(env, desired),
+    create: async (desired) => untilState(env, desired.name, hasEnded((await applyDesired(env, desired)).operationId)),
+    call,
+    fail: (uid, operation, message, machine) => addFault(uid, operation, { effect: { kind: 'fail', message }, ...defined({ machine }) }),
+    hang: (uid, operation) => addFault(uid, operation, { effect: { kind: 'hang' } }),
+    heal: (cluster) => call('control/clearFaults', { cluster }),
+    power: (cluster, machine, on) => call('control/setPower', { cluster, machine, on }),
+    write: (cluster, key) => call('control/write', { cluster, key, value: key }),
     read: (uid) => client.call('control/read', { cluster: uid }, { signal: unlessItHangs(), answer: simulatedCluster }),
   };
 }
@@ -135,4 +158,22 @@ export async function applyDesired(
     startWorkflowOperation,
     args: [{ ...admitted, actor: 'tester', onFailure: 'block' }],
   });
+}
+
+/** Changes the Machine template of these pools, or of all. */
+export function withChangedPools(desired: DesiredCluster, names = desired.machineDeployments.map(({ name }) => name)): DesiredCluster {
+  const machineDeployments = desired.machineDeployments.map((pool) =>
+    names.includes(pool.name) ? { ...pool, nodeRegistration: { ...pool.nodeRegistration, kubeletExtraArgs: { 'max-pods': '99' } } } : pool,
+  );
+  return { ...desired, machineDeployments };
+}
+
+/** A simulated cluster with the pools "one" of one worker, and "other". */
+export function twoPools(name: string, controlPlanes = 1, others = 1): DesiredCluster {
+  const desired = simulatedDesired(name, controlPlanes, 1);
+  const machineDeployments = desired.machineDeployments.flatMap((pool) => [
+    { ...pool, name: 'one' },
+    { ...pool, name: 'other', replicas: others },
+  ]);
+  return { ...desired, machineDeployments };
 }

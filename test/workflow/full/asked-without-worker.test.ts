@@ -5,25 +5,16 @@ import { runningSteps } from '../../../domain/state/plan-parts.ts';
 import type { Step, StepKind } from '../../../domain/state/step.ts';
 import { controlTaskQueue } from '../../../workflows/contracts/contracts.ts';
 import { clusterQuery, stepReportSignal } from '../../../workflows/contracts/messages.ts';
-import {
-  applyCluster,
-  clusterHandle,
-  countCalls,
-  desiredCluster,
-  operationEnded,
-  untilState,
-  withWorkers,
-  workerOptions,
-} from '../cluster-fixture.ts';
+import { countCalls, desiredCluster, withWorkers, workerOptions } from '../cluster-fixture.ts';
 import { createHostWorkers } from '../../../workers/host-workers.ts';
 import { createFakeWorld, type FakeWorld } from '../fake-activities.ts';
 import { replay } from '../replay-histories.ts';
-import { useTemporal } from '../temporal.ts';
+import { useClusters } from '../use-clusters.ts';
 import { workflowBundle } from '../workflow-bundle.ts';
 
 /** Only chance decides whether a worker gets the events in two parts, so the test uses eight clusters. */
 const clusters = Array.from({ length: 8 }, (_, index) => `asked-${index}`);
-const { env } = useTemporal();
+const { env, apply, until, untilEnded, handleOf } = useClusters();
 
 /**
  * Queries a cluster while no worker runs and one of its steps ends. The next worker sees this end with the query,
@@ -32,18 +23,18 @@ const { env } = useTemporal();
 test('a cluster that was queried while no worker ran can be replayed', async () => {
   const world = createFakeWorld();
   const running = await withWorkers(env(), world, async () => {
-    await Promise.all(clusters.map((name) => applyCluster(env(), desiredCluster(name, 1, 0))));
-    await Promise.all(clusters.map((name) => untilState(env(), name, operationEnded)));
+    await Promise.all(clusters.map((name) => apply(desiredCluster(name, 1, 0))));
+    await Promise.all(clusters.map((name) => untilEnded(name)));
     world.hanging.add('ensureMachine');
     const before = countCalls(world, 'ensureMachine');
-    await Promise.all(clusters.map((name) => applyCluster(env(), desiredCluster(name, 1, 2))));
+    await Promise.all(clusters.map((name) => apply(desiredCluster(name, 1, 2))));
     await expect.poll(() => countCalls(world, 'ensureMachine') - before).toBe(2 * clusters.length);
-    return Promise.all(clusters.map(async (name) => runningSteps(await clusterHandle(env(), name).query(clusterQuery))));
+    return Promise.all(clusters.map(async (name) => runningSteps(await handleOf(name).query(clusterQuery))));
   });
   const tell = (index: number, step: Step | undefined): Promise<void> => {
     if (step === undefined) throw new Error('two Machines are being made');
     const { id: stepId, generation } = step;
-    return clusterHandle(env(), clusters[index] ?? '').signal(stepReportSignal, {
+    return handleOf(clusters[index] ?? '').signal(stepReportSignal, {
       stepId,
       generation,
       outcome: { kind: 'done' },
@@ -58,15 +49,13 @@ test('a cluster that was queried while no worker ran can be replayed', async () 
     taskQueue: controlTaskQueue,
     activities: world.control,
   });
-  const answers = clusters.map((name) => clusterHandle(env(), name).query(clusterQuery));
+  const answers = clusters.map((name) => handleOf(name).query(clusterQuery));
   await new Promise((resolve) => setTimeout(resolve, 300));
   await Promise.all(running.map(([first], index) => tell(index, first)));
   const histories = await control.runUntil(async () => {
     await Promise.all(answers.map(async (answer, index) => tell(index, (await answer, running[index]?.[1]))));
-    await Promise.all(
-      clusters.map((name) => untilState(env(), name, ({ steps }) => steps.filter(({ kind }) => kind === 'JoinWorker').length === 2)),
-    );
-    return Promise.all(clusters.map(async (name) => ({ workflowId: name, history: await clusterHandle(env(), name).fetchHistory() })));
+    await Promise.all(clusters.map((name) => until(name, ({ steps }) => steps.filter(({ kind }) => kind === 'JoinWorker').length === 2)));
+    return Promise.all(clusters.map(async (name) => ({ workflowId: name, history: await handleOf(name).fetchHistory() })));
   });
   expect(await replay(histories)).toEqual([]);
 }, 180_000);
@@ -87,14 +76,14 @@ test.each([
       await (
         await startControl()
       ).runUntil(async () => {
-        await Promise.all(names.map((name) => applyCluster(env(), desiredCluster(name, 1, 0))));
-        await Promise.all(names.map((name) => untilState(env(), name, operationEnded)));
+        await Promise.all(names.map((name) => apply(desiredCluster(name, 1, 0))));
+        await Promise.all(names.map((name) => untilEnded(name)));
         world.hanging.add('runKubeadm prepare');
-        await Promise.all(names.map((name) => applyCluster(env(), desiredCluster(name, 3, 0))));
-        await Promise.all(names.map((name) => untilState(env(), name, isRunning('PrepareControlPlane', 2))));
+        await Promise.all(names.map((name) => apply(desiredCluster(name, 3, 0))));
+        await Promise.all(names.map((name) => until(name, isRunning('PrepareControlPlane', 2))));
         world.hanging.add('ensureMachine');
-        await Promise.all(names.map((name) => applyCluster(env(), desiredCluster(name, 3, 1))));
-        await Promise.all(names.map((name) => untilState(env(), name, isRunning('ProvisionMachine', 1))));
+        await Promise.all(names.map((name) => apply(desiredCluster(name, 3, 1))));
+        await Promise.all(names.map((name) => until(name, isRunning('ProvisionMachine', 1))));
       });
       for (const activity of [first, second]) {
         const before = await Promise.all(names.map(countEnds));
@@ -103,7 +92,7 @@ test.each([
           .poll(async () => (await Promise.all(names.map(countEnds))).every((count, index) => count > (before[index] ?? 0)))
           .toBe(true);
       }
-      await (await startControl()).runUntil(() => Promise.all(names.map((name) => untilState(env(), name, operationEnded))));
+      await (await startControl()).runUntil(() => Promise.all(names.map((name) => untilEnded(name))));
       const expected = first === 'ensureMachine' ? ['worker', 'control plane'] : ['control plane', 'worker'];
       expect(await Promise.all(names.map(joinsInOrder))).toEqual(names.map(() => expected));
     });
@@ -115,7 +104,7 @@ const isRunning = (kind: StepKind, count: number) => (state: ClusterState) =>
   runningSteps(state).filter((step) => step.kind === kind).length === count;
 
 async function eventsOf(name: string) {
-  return (await clusterHandle(env(), name).fetchHistory()).events ?? [];
+  return (await handleOf(name).fetchHistory()).events ?? [];
 }
 
 /** Returns the number of steps that have ended, as activities or as child workflows. */

@@ -8,12 +8,10 @@ import { followViews } from '../../../cli/get/watch-views.ts';
 import { sendCommand } from '../../../cli/change/send-command.ts';
 import { openSession, type TemporalSession } from '../../../cli/temporal/session.ts';
 import { currentOperation } from '../../../domain/state/cluster-state.ts';
-import { commandUpdate } from '../../../workflows/contracts/messages.ts';
-import { applyCluster, clusterHandle, desiredCluster, isBlocked, operationEnded, untilState, withWorkers } from '../cluster-fixture.ts';
-import { createFakeWorld } from '../fake-activities.ts';
-import { useTemporal } from '../temporal.ts';
+import { desiredCluster, isBlocked } from '../cluster-fixture.ts';
+import { useClusters } from '../use-clusters.ts';
 
-const { env } = useTemporal();
+const { env, startWorld, create, send, until } = useClusters();
 const callers = 20;
 const name = 'crowd';
 
@@ -54,51 +52,46 @@ function follow(session: TemporalSession, operationId: string, signal: AbortSign
 }
 
 test('an abort is accepted while twenty callers wait for the Blocked operation', async () => {
-  const world = createFakeWorld();
-  await withWorkers(env(), world, async () => {
-    await applyCluster(env(), desiredCluster(name, 1, 2));
-    await untilState(env(), name, operationEnded);
-    world.failing.set('drainNode', () => new DrainImpossibleError('w-1', ['two PodDisruptionBudgets match']));
-    const owner = { role: 'worker', name: `${name}-md-0` } as const;
-    const { operationId } = await clusterHandle(env(), name).executeUpdate(commandUpdate('scale'), {
-      args: [{ owner, replicas: 1, actor: 'tester' }],
-    });
-    const sessions = await Promise.all(Array.from({ length: callers }, open));
-    const stop = new AbortController();
-    try {
-      const followers = sessions.map((session) => follow(session, operationId, stop.signal));
-      const watchers = sessions.map((session) => watch(session, operationId, stop.signal));
-      expect((await Promise.all(followers)).map((followed) => followed.kind === 'rested' && followed.operation.phase)).toEqual(
-        Array.from({ length: callers }, () => 'Blocked'),
-      );
-      await expect.poll(() => watchers.every(({ phases }) => phases.has('Blocked'))).toBe(true);
+  await using world = await startWorld();
+  await create(desiredCluster(name, 1, 2));
+  world.failing.set('drainNode', () => new DrainImpossibleError('w-1', ['two PodDisruptionBudgets match']));
+  const owner = { role: 'worker', name: `${name}-md-0` } as const;
+  const { operationId } = await send(name, 'scale', { owner, replicas: 1 });
+  const sessions = await Promise.all(Array.from({ length: callers }, open));
+  const stop = new AbortController();
+  try {
+    const followers = sessions.map((session) => follow(session, operationId, stop.signal));
+    const watchers = sessions.map((session) => watch(session, operationId, stop.signal));
+    expect((await Promise.all(followers)).map((followed) => followed.kind === 'rested' && followed.operation.phase)).toEqual(
+      Array.from({ length: callers }, () => 'Blocked'),
+    );
+    await expect.poll(() => watchers.every(({ phases }) => phases.has('Blocked'))).toBe(true);
 
-      world.failing.clear();
-      // More callers than Temporal keeps waiting for one workflow. Those that it refuses try again.
-      const abort = (session: TemporalSession) =>
-        sendCommand(session, {
-          cluster: name,
-          command: 'resume',
-          request: { how: 'abort', actor: 'tester', reason: 'not now' },
-        });
-      const aborts = await Promise.allSettled(sessions.map(abort));
-      const accepted = aborts.flatMap((result) => (result.status === 'fulfilled' ? [result.value.operationId] : []));
-      expect(accepted).toHaveLength(1);
-      const refused = aborts.flatMap((result) =>
-        result.status === 'rejected' ? [[result.reason instanceof ConflictError, String(result.reason)]] : [],
-      );
-      expect(refused).toEqual(Array.from({ length: callers - 1 }, () => [true, expect.stringContaining('is not Blocked')]));
+    world.failing.clear();
+    // More callers than Temporal keeps waiting for one workflow. Those that it refuses try again.
+    const abort = (session: TemporalSession) =>
+      sendCommand(session, {
+        cluster: name,
+        command: 'resume',
+        request: { how: 'abort', actor: 'tester', reason: 'not now' },
+      });
+    const aborts = await Promise.allSettled(sessions.map(abort));
+    const accepted = aborts.flatMap((result) => (result.status === 'fulfilled' ? [result.value.operationId] : []));
+    expect(accepted).toHaveLength(1);
+    const refused = aborts.flatMap((result) =>
+      result.status === 'rejected' ? [[result.reason instanceof ConflictError, String(result.reason)]] : [],
+    );
+    expect(refused).toEqual(Array.from({ length: callers - 1 }, () => [true, expect.stringContaining('is not Blocked')]));
 
-      const ends = await Promise.all(sessions.map((session) => follow(session, accepted[0] ?? '', stop.signal)));
-      expect(ends.every((followed) => followed.kind === 'rested' && followed.operation.phase === 'Succeeded')).toBe(true);
-      await expect.poll(() => watchers.every(({ phases }) => phases.has('Superseded'))).toBe(true);
-      const state = await untilState(env(), name, (seen) => !isBlocked(seen) && currentOperation(seen)?.phase === 'Succeeded');
-      expect(state.machines.filter(({ role }) => role === 'worker')).toHaveLength(2);
-      stop.abort();
-      await Promise.all(watchers.map(({ ended }) => ended));
-    } finally {
-      stop.abort();
-      await Promise.all(sessions.map(({ connection }) => connection.close()));
-    }
-  });
+    const ends = await Promise.all(sessions.map((session) => follow(session, accepted[0] ?? '', stop.signal)));
+    expect(ends.every((followed) => followed.kind === 'rested' && followed.operation.phase === 'Succeeded')).toBe(true);
+    await expect.poll(() => watchers.every(({ phases }) => phases.has('Superseded'))).toBe(true);
+    const state = await until(name, (seen) => !isBlocked(seen) && currentOperation(seen)?.phase === 'Succeeded');
+    expect(state.machines.filter(({ role }) => role === 'worker')).toHaveLength(2);
+    stop.abort();
+    await Promise.all(watchers.map(({ ended }) => ended));
+  } finally {
+    stop.abort();
+    await Promise.all(sessions.map(({ connection }) => connection.close()));
+  }
 });

@@ -1,103 +1,91 @@
 import { expect, test } from 'vitest';
-import { commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { applyAgreed, ofVersion, planOf } from '../agreed-plan.ts';
-import { clusterHandle, operationEnded, operationOf, untilState } from '../cluster-fixture.ts';
-import { createSimulatedWorld, simulatedDesired } from '../simulated-world.ts';
-import { useTemporal } from '../temporal.ts';
-import { anyAnswer } from '../simulator-calls.ts';
+import { operationOf } from '../cluster-fixture.ts';
+import { simulatedDesired } from '../simulated-world.ts';
+import { useClusters } from '../use-clusters.ts';
 
-const { env } = useTemporal();
+const { env, startSimulation, send, until, untilEnded } = useClusters();
 
 test('an agreed plan still applies after a Machine was replaced, and a step that would differ from it waits for a person', async () => {
   const name = 'sim-held';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    const before = ofVersion(simulatedDesired(name, 3, 1), 'v1.33.13');
-    await world.apply(before);
-    const created = await untilState(env(), name, operationEnded);
-    const wanted = ofVersion(before, 'v1.34.4');
-    const { order } = await planOf(env(), wanted);
-    // Alters the worker's removal in the agreed plan, so that the plan fits at first and differs at its end.
-    const lanes = Object.fromEntries(
-      Object.entries(order?.lanes ?? {}).map(([lane, steps]) => [
-        lane,
-        lane.startsWith('machinedeployment/')
-          ? steps.map((step) => (step.kind === 'RemoveMachine' ? { ...step, change: 'another → none' } : step))
-          : steps,
-      ]),
-    );
-    await applyAgreed(env(), wanted, { order: { hash: order?.hash ?? '', lanes } });
-    await untilState(env(), name, (seen) => operationOf(seen).plan?.checked === true);
-    const victim = created.machines.find(({ role }) => role === 'control-plane')?.name ?? '';
-    const handle = clusterHandle(env(), name);
-    await handle.executeUpdate(commandUpdate('replace'), { args: [{ machine: victim, actor: 'tester', reason: 'its disk is old' }] });
-    const held = await untilState(env(), name, (seen) => operationOf(seen).phase !== 'Running');
-    expect(operationOf(held)).toMatchObject({ verb: 'apply', phase: 'Blocked', evidence: { error: 'PlanChangedError' } });
-    expect(operationOf(held).evidence?.message).toMatch(/agreed was RemoveMachine .*; now it would be /);
-    expect(held.machines.map((machine) => machine.name)).not.toContain(victim);
-    expect(held.machines.find(({ role }) => role === 'worker')).toMatchObject({ version: 'v1.33.13' });
+  await using world = await startSimulation(50);
+  const before = ofVersion(simulatedDesired(name, 3, 1), 'v1.33.13');
+  const created = await world.create(before);
+  const wanted = ofVersion(before, 'v1.34.4');
+  const { order } = await planOf(env(), wanted);
+  // Alters the worker's removal in the agreed plan, so that the plan fits at first and differs at its end.
+  const lanes = Object.fromEntries(
+    Object.entries(order?.lanes ?? {}).map(([lane, steps]) => [
+      lane,
+      lane.startsWith('machinedeployment/')
+        ? steps.map((step) => (step.kind === 'RemoveMachine' ? { ...step, change: 'another → none' } : step))
+        : steps,
+    ]),
+  );
+  await applyAgreed(env(), wanted, { order: { hash: order?.hash ?? '', lanes } });
+  await until(name, (seen) => operationOf(seen).plan?.checked === true);
+  const victim = created.machines.find(({ role }) => role === 'control-plane')?.name ?? '';
+  await send(name, 'replace', { machine: victim, reason: 'its disk is old' });
+  const held = await until(name, (seen) => operationOf(seen).phase !== 'Running');
+  expect(operationOf(held)).toMatchObject({ verb: 'apply', phase: 'Blocked', evidence: { error: 'PlanChangedError' } });
+  expect(operationOf(held).evidence?.message).toMatch(/agreed was RemoveMachine .*; now it would be /);
+  expect(held.machines.map((machine) => machine.name)).not.toContain(victim);
+  expect(held.machines.find(({ role }) => role === 'worker')).toMatchObject({ version: 'v1.33.13' });
 
-    await handle.executeUpdate(commandUpdate('resume'), { args: [{ how: 'retry', actor: 'tester' }] });
-    const state = await untilState(env(), name, operationEnded);
-    expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
-    expect(state.machines.map(({ version }) => version)).toEqual(Array(4).fill('v1.34.4'));
-  });
+  await send(name, 'resume', { how: 'retry' });
+  const state = await untilEnded(name);
+  expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
+  expect(state.machines.map(({ version }) => version)).toEqual(Array(4).fill('v1.34.4'));
 });
 
 test('an upgrade over several minor versions takes them one after the other', async () => {
-  const world = await createSimulatedWorld(env(), 100);
-  await world.withWorkers(async () => {
-    const before = ofVersion(simulatedDesired('sim-chain', 1, 1), 'v1.32.2');
-    await world.apply(before);
-    await untilState(env(), 'sim-chain', operationEnded);
-    const wanted = ofVersion(before, 'v1.34.4');
-    const plan = await planOf(env(), wanted);
-    expect(plan.changes.join('\n')).toContain('v1.32.2 → v1.33.13 → v1.34.4');
-    expect(plan).toMatchObject({ action: 'change', waiting: [] });
-    const { operationId } = await applyAgreed(env(), wanted, plan);
-    const state = await untilState(env(), 'sim-chain', (seen) => operationOf(seen).id === operationId && operationEnded(seen));
-    expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
-    expect(state.machines.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.34.4']);
-  });
+  await using world = await startSimulation(100);
+  const before = ofVersion(simulatedDesired('sim-chain', 1, 1), 'v1.32.2');
+  await world.create(before);
+  const wanted = ofVersion(before, 'v1.34.4');
+  const plan = await planOf(env(), wanted);
+  expect(plan.changes.join('\n')).toContain('v1.32.2 → v1.33.13 → v1.34.4');
+  expect(plan).toMatchObject({ action: 'change', waiting: [] });
+  const { operationId } = await applyAgreed(env(), wanted, plan);
+  const state = await untilEnded('sim-chain', operationId);
+  expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
+  expect(state.machines.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.34.4']);
 });
 
 test('etcd members that are too old for the next version are first replaced by a newer 3.5', async () => {
   const name = 'sim-etcd';
-  const world = await createSimulatedWorld(env(), 100);
-  await world.withWorkers(async () => {
-    const before = ofVersion(simulatedDesired(name, 1, 1), 'v1.33.13');
-    await world.apply(before);
-    const created = await untilState(env(), name, operationEnded);
-    const { uid } = created.identity;
-    for (const { name: machine } of created.machines.filter(({ role }) => role === 'control-plane')) {
-      await world.client.call('control/setEtcdVersion', { cluster: uid, machine, version: '3.5.21' }, anyAnswer());
-    }
-    const wanted = ofVersion(before, 'v1.34.4');
-    const ofOwnImage = {
-      ...wanted,
-      controlPlane: { ...wanted.controlPlane, infrastructure: { ...wanted.controlPlane.infrastructure, customImage: 'mine:1' } },
-    };
-    expect(await planOf(env(), ofOwnImage)).toMatchObject({
-      action: 'refuse',
-      refusal: 'ChangeNotSupported',
-      reasons: [expect.stringContaining('apply an etcd.local.imageTag of 3.5.26 or a later 3.5 with v1.33.13')],
-    });
-
-    const plan = await planOf(env(), wanted);
-    expect(plan).toMatchObject({ action: 'change', waiting: [] });
-    const joins = plan.steps.filter(({ kind }) => kind === 'JoinControlPlane').map(({ to }) => to?.split('/')[0]);
-    expect(joins).toEqual(['v1.33.13', 'v1.34.4']);
-    expect(plan.steps.find(({ kind }) => kind === 'UploadConfig')?.reasons.join()).toContain('(3.5.21) is older than 3.5.26');
-
-    const { operationId } = await applyAgreed(env(), wanted, plan);
-    const state = await untilState(env(), name, (seen) => operationOf(seen).id === operationId && operationEnded(seen));
-    expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
-    expect(state.machines.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.34.4']);
-    const uploads = state.steps.filter(({ kind }) => kind === 'UploadConfig');
-    expect(uploads.map(({ state: ended }) => ended)).toEqual(['Done']);
-    const { etcd } = await world.read(uid);
-    expect(etcd.members).toHaveLength(1);
-    // Each temporary member is gone with its Machine: three Machines have been the control plane, one after the other.
-    expect(etcd.membersEver).toBe(3);
+  await using world = await startSimulation(100);
+  const before = ofVersion(simulatedDesired(name, 1, 1), 'v1.33.13');
+  const created = await world.create(before);
+  const { uid } = created.identity;
+  for (const { name: machine } of created.machines.filter(({ role }) => role === 'control-plane')) {
+    await world.call('control/setEtcdVersion', { cluster: uid, machine, version: '3.5.21' });
+  }
+  const wanted = ofVersion(before, 'v1.34.4');
+  const ofOwnImage = {
+    ...wanted,
+    controlPlane: { ...wanted.controlPlane, infrastructure: { ...wanted.controlPlane.infrastructure, customImage: 'mine:1' } },
+  };
+  expect(await planOf(env(), ofOwnImage)).toMatchObject({
+    action: 'refuse',
+    refusal: 'ChangeNotSupported',
+    reasons: [expect.stringContaining('apply an etcd.local.imageTag of 3.5.26 or a later 3.5 with v1.33.13')],
   });
+
+  const plan = await planOf(env(), wanted);
+  expect(plan).toMatchObject({ action: 'change', waiting: [] });
+  const joins = plan.steps.filter(({ kind }) => kind === 'JoinControlPlane').map(({ to }) => to?.split('/')[0]);
+  expect(joins).toEqual(['v1.33.13', 'v1.34.4']);
+  expect(plan.steps.find(({ kind }) => kind === 'UploadConfig')?.reasons.join()).toContain('(3.5.21) is older than 3.5.26');
+
+  const { operationId } = await applyAgreed(env(), wanted, plan);
+  const state = await untilEnded(name, operationId);
+  expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
+  expect(state.machines.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.34.4']);
+  const uploads = state.steps.filter(({ kind }) => kind === 'UploadConfig');
+  expect(uploads.map(({ state: ended }) => ended)).toEqual(['Done']);
+  const { etcd } = await world.read(uid);
+  expect(etcd.members).toHaveLength(1);
+  // Each temporary member is gone with its Machine: three Machines have been the control plane, one after the other.
+  expect(etcd.membersEver).toBe(3);
 });

@@ -3,14 +3,15 @@ import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { currentActor } from '../../../cli/actor.ts';
 import { useBrowser } from '../browser/use-browser.ts';
 import { webUi, type WebUi } from '../browser/web-ui.ts';
-import { applyCluster, countCalls, desiredCluster, isBlocked, operationEnded, untilState, withWorkers } from '../cluster-fixture.ts';
+import { countCalls, desiredCluster, isBlocked, withWorkers } from '../cluster-fixture.ts';
 import { createFakeWorld } from '../fake-activities.ts';
-import { useTemporal, sessionOf } from '../temporal.ts';
+import { sessionOf } from '../temporal.ts';
 import { runWorkflow } from '../../../cli/temporal/run-workflow.ts';
+import { useClusters } from '../use-clusters.ts';
 
 /** Reads from a real browser's page what a person sees of clusters in Temporal's Web UI. */
 
-const { env } = useTemporal({ isShared: true });
+const { env, apply, until, untilEnded } = useClusters({ isShared: true });
 const page = useBrowser();
 const world = createFakeWorld();
 const over = Promise.withResolvers<undefined>();
@@ -27,14 +28,14 @@ beforeAll(async () => {
       ? ApplicationFailure.create({ type: 'KubeadmFailedError', message: complaint, details: [{ attempt: 1 }] })
       : undefined,
   );
-  await applyCluster(env(), desiredCluster('demo', 1, 1));
-  await applyCluster(env(), desiredCluster('stuck', 1, 1));
-  await untilState(env(), 'demo', operationEnded);
-  await untilState(env(), 'stuck', isBlocked);
+  await apply(desiredCluster('demo', 1, 1));
+  await apply(desiredCluster('stuck', 1, 1));
+  await untilEnded('demo');
+  await until('stuck', isBlocked);
   world.hanging.add('waitForSsh');
   const before = countCalls(world, 'waitForSsh');
-  await applyCluster(env(), desiredCluster('busy', 1, 1));
-  await untilState(env(), 'busy', () => countCalls(world, 'waitForSsh') === before + 2);
+  await apply(desiredCluster('busy', 1, 1));
+  await until('busy', () => countCalls(world, 'waitForSsh') === before + 2);
   await runWorkflow(sessionOf(env()), { type: 'readHistory', idPrefix: 'cluster/demo/history', input: { name: 'demo', limit: 1 } });
 });
 afterAll(async () => {
@@ -82,7 +83,7 @@ test("a cluster's page shows its operation, who started it, and each Machine", a
   await details.getByRole('heading', { name: 'demo: Provisioned' }).waitFor();
   expect(await details.getByText('demo-create-1').innerText()).toContain('Succeeded');
   expect(await details.locator('body').innerText()).toContain('Asked for by tester');
-  const { machines } = await untilState(env(), 'demo', () => true);
+  const { machines } = await until('demo', () => true);
   const rows = await details.getByRole('row').allInnerTexts();
   for (const { name, role, address: ip } of machines) {
     const row = rows.find((text) => text.startsWith(name)) ?? '';

@@ -1,28 +1,130 @@
-import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { z } from 'zod';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
-import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
-import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { createSealingKeyPair, seal, unseal } from '../../../api/secrets/sealed-box.ts';
 import { DEFAULT_BACKUP_SCHEDULE } from '../../../api/backup-schedule.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
-import type { ClusterState } from '../../../domain/state/cluster-state.ts';
-import type { RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
+import { backupScheduleId, type RecoverLostInput, type RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
-import { commandUpdate } from '../../../workflows/contracts/messages.ts';
-import { clusterHandle, operationEnded, operationOf, untilState } from '../cluster-fixture.ts';
+import { operationOf } from '../cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
-import { useTemporal } from '../temporal.ts';
-import { anyAnswer, unlessItHangs } from '../simulator-calls.ts';
+import { unlessItHangs } from '../simulator-calls.ts';
 import type { InputOf, ResultOf } from '../../../cli/temporal/run-workflow.ts';
+import { randomUUID } from 'node:crypto';
+import { z } from 'zod';
+import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
+import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
+import { createSecretBox } from '../../../activities/store/secret-box.ts';
+import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import type { ClusterState } from '../../../domain/state/cluster-state.ts';
+import { useClusters } from '../use-clusters.ts';
 
-const { env, ask } = useTemporal();
+const { env, ask, send, untilEnded, handleOf } = useClusters();
+
+const sealingKey = async (): Promise<string> => (await ask('describeInstallation')).sealingKey;
+
+/** Adds a file to all Machines. The store holds its text as a secret, and the templates depend on the reference to it. */
+async function withFile(desired: DesiredCluster): Promise<DesiredCluster> {
+  const content = { sealed: sealText(await sealingKey(), 'kind: EncryptionConfiguration', 'manifest') };
+  const file = { path: '/etc/kubernetes/encryption.yaml', owner: 'root:root', permissions: '0600', append: false, content };
+  const add = <T extends { readonly bootstrap: DesiredCluster['controlPlane']['bootstrap'] }>(owner: T): T => ({
+    ...owner,
+    bootstrap: { ...owner.bootstrap, files: [file] },
+  });
+  return { ...desired, controlPlane: add(desired.controlPlane), machineDeployments: desired.machineDeployments.map(add) };
+}
+
+async function exportKeys(): Promise<string> {
+  const { publicKey, privateKey } = createSealingKeyPair();
+  const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
+  return Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
+}
+
+const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
+const settled: InputOf<'changeBackupSchedule'> = { cluster: 'sim-lost', change: { kind: 'show', settled: true }, actor: 'tester' };
+
+/** Waits until the store has the cluster's final state, which the backup will contain. */
+async function untilRecorded(world: SimulatedWorld, uid: string): Promise<void> {
+  const records = await openRecords(world);
+  await expect
+    .poll(async () => (await records.load(uid))?.standing)
+    .toMatchObject({ paused: { actor: 'tester' }, backupSchedule: { actor: 'tester' } });
+}
+
+test('a cluster that Temporal and the store have lost is recovered from its backup and the exported key alone', async () => {
+  const before = await createSimulatedWorld(env(), 50);
+  const lost = await before.withWorkers(async () => {
+    await before.apply(await withFile(simulatedDesired('sim-lost', 3, 2)));
+    const { identity, machines, desired } = await untilEnded('sim-lost');
+    await before.write(identity.uid, 'before');
+    await send('sim-lost', 'schedule', { change: { kind: 'set', schedule } });
+    await ask('changeBackupSchedule', settled);
+    await send('sim-lost', 'pause', { paused: true, reason: 'the audit' });
+    await untilRecorded(before, identity.uid);
+    const { backup } = await ask(workflowTypes.backup, {
+      cluster: 'sim-lost',
+      origin: 'manual',
+      actor: 'tester',
+    });
+    await before.write(identity.uid, 'after');
+    const keys = await exportKeys();
+    await handleOf('sim-lost').terminate('its database is lost');
+    await env().client.schedule.getHandle(backupScheduleId('sim-lost')).delete();
+    return { uid: identity.uid, installation: identity.installation, machines, desired, backup, keys };
+  });
+  const { uid, machines, backup } = lost;
+  const controlPlanes = machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
+  const [worker, goneWorker] = machines.filter(({ role }) => role === 'worker');
+  for (const name of controlPlanes.slice(1)) await before.power(uid, name, false);
+  await before.call('deleteMachine', { cluster: uid, machine: goneWorker?.name ?? '', uid: goneWorker?.uid ?? '' });
+
+  const after = await createSimulatedWorld(env(), 50, before);
+  await after.withWorkers(async () => {
+    const asked: InputOf<'checkBackup'> = { cluster: 'sim-lost' };
+    await expect(ask('checkBackup', asked)).rejects.toMatchObject({ cause: { cause: { type: 'BackupKeyError' } } });
+    const checked = await ask('checkBackup', {
+      ...asked,
+      key: seal(await sealingKey(), lost.keys, 'backup-key'),
+      actor: 'tester',
+    });
+    expect(checked).toMatchObject({ id: backup.id, cluster: { uid } });
+    const { etcdRevision: _revision, bytes: _bytes, ...restorable } = checked;
+    const input: RecoverLostInput = { name: 'sim-lost', uid, backup: restorable, changes: [], actor: 'tester' };
+    const { operationId } = await ask(workflowTypes.recoverLost, input);
+    await expect(ask(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { type: 'Conflict' } });
+
+    const state = await untilEnded('sim-lost', operationId);
+    expect(operationOf(state)).toMatchObject({ phase: 'Succeeded', verb: 'recover' });
+    // The recovery ran during the pause, which still applies to later operations.
+    expect(state.paused).toMatchObject({ actor: 'tester', reason: 'the audit' });
+    expect(await ask('changeBackupSchedule', settled)).toMatchObject({
+      ...schedule,
+      source: 'command',
+      note: expect.stringContaining('set by tester'),
+    });
+    expect(state.identity).toEqual({ installation: lost.installation, name: 'sim-lost', uid });
+    const [held, names] = [await after.read(uid), state.machines.map(({ name }) => name)];
+    expect(held.etcd.values).toMatchObject({ before: 'before' });
+    expect(held.etcd.values).not.toHaveProperty('after');
+    expect(held.etcd.members.map(({ learner }) => learner)).toEqual([false, false, false]);
+    expect(held.machines.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
+    expect(held.nodes.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
+    expect(names).toContain(worker?.name);
+    for (const gone of [...controlPlanes, goneWorker?.name]) expect(names).not.toContain(gone);
+
+    // The new store has other references to the same texts, and the Machines still count as up to date.
+    expect(state.desired.controlPlane.bootstrap.files).not.toEqual(lost.desired.controlPlane.bootstrap.files);
+    const records = await openRecords(after);
+    expect(await records.findByName('sim-lost')).toMatchObject({ identity: { uid }, desired: state.desired });
+    expect((await records.listRevisions(uid)).map(({ revision }) => revision)).toEqual([1, 2]);
+    await ask(workflowTypes.backup, { cluster: 'sim-lost', origin: 'manual', actor: 'tester' });
+    await send('sim-lost', 'delete', {});
+    await handleOf('sim-lost').result();
+    await expect(ask(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { cause: { type: 'ClusterDeletedError' } } });
+  });
+});
 
 const back = async (cluster: string): Promise<string> =>
   (await ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' })).backup.id;
@@ -30,12 +132,9 @@ const check = (input: InputOf<'checkSource'>): Promise<ResultOf<'checkSource'>> 
 const recover = async (name: string, { checked }: ResultOf<'checkSource'>, allowClone = false): Promise<ClusterState> => {
   const input: RecoverOntoInput = { name, checked, allowClone, changes: ['told'], actor: 'tester' };
   const { operationId } = await ask(workflowTypes.recoverOnto, input);
-  return untilState(env(), name, (seen) => operationOf(seen).id === operationId && operationEnded(seen));
+  return untilEnded(name, operationId);
 };
-const sealingKey = async (): Promise<string> => (await ask('describeInstallation')).sealingKey;
 
-const write = (world: SimulatedWorld, cluster: string, key: string) =>
-  world.client.call('control/write', { cluster, key, value: key }, anyAnswer());
 const deployment = {
   kind: 'Deployment',
   namespace: 'default',
@@ -74,24 +173,10 @@ async function leaveSeeds(world: SimulatedWorld): Promise<readonly [string, stri
     await secrets.internSecret(uid, 'a text of the backup');
     return uid;
   };
-  const { workflowId, runId } = await clusterHandle(env(), 'sim-old').describe();
+  const { workflowId, runId } = await handleOf('sim-old').describe();
   return [await leave({ workflowId: `test/${randomUUID()}`, runId: randomUUID() }), await leave({ workflowId, runId })];
 }
 
-/** Adds a file to the control planes, whose text the store holds as a secret. */
-async function withFile(desired: DesiredCluster): Promise<DesiredCluster> {
-  const content = { sealed: sealText(await sealingKey(), 'kind: EncryptionConfiguration', 'manifest') };
-  const files = [{ path: '/etc/kubernetes/encryption.yaml', owner: 'root:root', permissions: '0600', append: false, content }];
-  return { ...desired, controlPlane: { ...desired.controlPlane, bootstrap: { ...desired.controlPlane.bootstrap, files } } };
-}
-
-async function exportKeys(): Promise<string> {
-  const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await ask('exportBackupKeys', { recipient: publicKey });
-  return Buffer.from(unseal(privateKey, sealed, 'backup-keys')).toString('utf8');
-}
-
-const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
 const scheduleOf = (cluster: string) =>
   ask('changeBackupSchedule', {
     cluster,
@@ -123,16 +208,14 @@ test('a new cluster starts from the backup of a lost cluster, or beside a runnin
   const before = await createSimulatedWorld(env(), 50);
   const old = await before.withWorkers(async () => {
     await before.apply(await withFile(simulatedDesired('sim-old', 3, 2)));
-    const state = await untilState(env(), 'sim-old', operationEnded);
+    const state = await untilEnded('sim-old');
     const { uid } = state.identity;
-    await before.client.call('apply', { cluster: uid, objects: [deployment] }, { signal: unlessItHangs(), answer: z.null() });
-    await write(before, uid, 'before');
-    await clusterHandle(env(), 'sim-old').executeUpdate(commandUpdate('schedule'), {
-      args: [{ change: { kind: 'set', schedule }, actor: 'tester' }],
-    });
+    await before.call('apply', { cluster: uid, objects: [deployment] });
+    await before.write(uid, 'before');
+    await send('sim-old', 'schedule', { change: { kind: 'set', schedule } });
     await expect.poll(() => scheduleOf('sim-old')).toMatchObject(schedule);
     const id = await back('sim-old');
-    await write(before, uid, 'after');
+    await before.write(uid, 'after');
 
     await expect(check({ name: 'sim-copy', id: '20200101-000000-abcdef' })).rejects.toMatchObject({
       cause: { cause: { type: 'BackupNotFoundError' } },
@@ -166,8 +249,8 @@ test('a new cluster starts from the backup of a lost cluster, or beside a runnin
 
     const keys = await exportKeys();
     for (const name of ['sim-copy', 'sim-old']) {
-      await clusterHandle(env(), name).executeUpdate(commandUpdate('delete'), { args: [{ actor: 'tester' }] });
-      await clusterHandle(env(), name).result();
+      await send(name, 'delete', {});
+      await handleOf(name).result();
     }
     return { uid, id, keys, pki, installation: state.identity.installation, files: state.desired.controlPlane.bootstrap.files };
   });
