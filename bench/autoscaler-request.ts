@@ -5,63 +5,55 @@
  *
  *   npm run bench:autoscaler-request -- [--rounds 5] [--port 19410]
  */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import type { Client } from '@temporalio/client';
-import { z } from 'zod';
 import { createLedger } from '../activities/autoscaler/ledger.ts';
 import { openFileStore } from '../activities/store/file-store.ts';
-import { renderTable } from '../cli/render/table.ts';
 import type { ClusterState } from '../domain/state/cluster-state.ts';
 import { isOpen } from '../domain/state/operation.ts';
 import { hostTaskQueue, workflowTypes, type AutoscaleInput } from '../workflows/contracts/contracts.ts';
-import { clusterQuery, clusterWorkflowId } from '../workflows/contracts/messages.ts';
+import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { busyCluster } from './autoscaler-inputs.ts';
+import { readState } from './by-slipway.ts';
 import { createClusters } from './create-clusters.ts';
 import { startFleetInstallation } from './fleet-installation.ts';
 import { readSpans } from './read-spans.ts';
+import { printTable, readFlags } from './run-bench.ts';
 import { median } from './statistics.ts';
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '5' }, port: { type: 'string', default: '19410' } } });
-const whole = z.coerce.number().int().min(1);
-const { rounds, port } = z.object({ rounds: whole, port: whole }).parse(values);
+const { rounds, port } = readFlags({ rounds: 5, port: 19_410 });
 const name = 'grown';
 
-const folder = await mkdtemp(join(tmpdir(), 'slipway-ledger-'));
-const fleet = await startFleetInstallation({ port, speed: '100' });
-try {
-  const ledger = createLedger(await openFileStore(folder));
-  const input = busyCluster();
-  await createClusters(fleet.client, { names: [name], parallel: 1, workers: 1 });
-  const measured: (readonly [what: string, ms: number])[] = [];
-  for (let round = 0; round < rounds; round += 1) {
-    const before = await settled(fleet.client);
-    const decidedAt = Date.now();
-    const id = await ledger.add(before.identity.uid, { ...input, now: decidedAt });
-    const storedAt = Date.now();
-    await tell(fleet.client, before, id);
-    const asked = await findRequest(fleet.client, storedAt);
-    measured.push(['its input is stored', storedAt - decidedAt], ...asked, [
-      'decision → first Machine asked for',
-      storedAt - decidedAt + (asked.at(-1)?.[1] ?? 0),
-    ]);
-  }
-  const rows = [...Map.groupBy(measured, ([what]) => what)].map(([what, all]) => [
-    what,
-    ...[all[0]?.[1] ?? 0, Math.min(...all.map(([, ms]) => ms)), median(all.map(([, ms]) => ms))].map((ms) => ms.toFixed(0)),
+await using folder = await mkdtempDisposable(join(tmpdir(), 'slipway-ledger-'));
+await using fleet = await startFleetInstallation({ port, speed: '100' });
+const ledger = createLedger(await openFileStore(folder.path));
+const input = busyCluster();
+await createClusters(fleet.client, { names: [name], parallel: 1, workers: 1 });
+const measured: (readonly [what: string, ms: number])[] = [];
+for (let round = 0; round < rounds; round += 1) {
+  const before = await settled(fleet.client);
+  const decidedAt = Date.now();
+  const id = await ledger.add(before.identity.uid, { ...input, now: decidedAt });
+  const storedAt = Date.now();
+  await tell(fleet.client, before, id);
+  const asked = await findRequest(fleet.client, storedAt);
+  measured.push(['its input is stored', storedAt - decidedAt], ...asked, [
+    'decision → first Machine asked for',
+    storedAt - decidedAt + (asked.at(-1)?.[1] ?? 0),
   ]);
-  process.stdout.write(`${renderTable({ header: ['MS UNTIL', 'FIRST', 'BEST', 'MEDIAN'], rows })}\n`);
-} finally {
-  await fleet.remove();
-  await rm(folder, { recursive: true });
 }
+const rows = [...Map.groupBy(measured, ([what]) => what)].map(([what, all]) => [
+  what,
+  ...[all[0]?.[1] ?? 0, Math.min(...all.map(([, ms]) => ms)), median(all.map(([, ms]) => ms))].map((ms) => ms.toFixed(0)),
+]);
+printTable(['MS UNTIL', 'FIRST', 'BEST', 'MEDIAN'], rows);
 
 async function settled(client: Client): Promise<ClusterState> {
   for (;;) {
-    const state = await client.workflow.getHandle(clusterWorkflowId(name)).query(clusterQuery);
+    const state = await readState(client, name);
     if (!state.operations.some(isOpen)) return state;
     await delay(200);
   }

@@ -4,10 +4,7 @@
  *
  *   npm run bench:autoscaler -- [--rounds 15]
  */
-import { parseArgs } from 'node:util';
-import { z } from 'zod';
 import { PAGE_ITEMS } from '../activities/kubernetes/list-all.ts';
-import { renderTable } from '../cli/render/table.ts';
 import { decideAutoscaling } from '../domain/autoscaler/decide/decide-autoscaling.ts';
 import { estimateNodes } from '../domain/autoscaler/decide/estimate-nodes.ts';
 import { viewGroups } from '../domain/autoscaler/decide/group-views.ts';
@@ -16,11 +13,10 @@ import { placedPods } from '../domain/autoscaler/place/placed-pods.ts';
 import { PodTable } from '../domain/autoscaler/read/pod-table.ts';
 import { Snapshot } from '../domain/autoscaler/place/snapshot.ts';
 import { busyCluster, publishedCase, publishedPods } from './autoscaler-inputs.ts';
+import { print, printTable, readFlags, writeResults } from './run-bench.ts';
 import { median } from './statistics.ts';
-import { writeResults } from './write-results.ts';
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '15' } } });
-const rounds = z.coerce.number().int().min(2).parse(values.rounds);
+const { rounds } = readFlags({ rounds: 15 });
 
 type Cost = { readonly cpuMs: number; readonly wallMs: number };
 /** Runs work that a measurement needs but must not count. */
@@ -101,9 +97,10 @@ function classify(apart: Apart): void {
 const results = cases.map(({ name, includes, run }) => ({ name, includes, ...measure(run) }));
 const write = ({ cpuMs, wallMs }: Cost) => `${cpuMs.toFixed(1)} / ${wallMs.toFixed(1)}`;
 const header = ['CASE', 'FIRST CPU / WALL MS', 'BEST', 'MEDIAN'];
-process.stdout.write(
-  `${renderTable({ header, rows: results.map((each) => [each.name, write(each.first), write(each.best), write(each.median)]) })}\n`,
+printTable(
+  header,
+  results.map((each) => [each.name, write(each.first), write(each.best), write(each.median)]),
 );
 const peakMiB = Math.round(process.resourceUsage().maxRSS / 1024);
-const report = { date: new Date().toISOString(), rounds, peakMiB, results };
-process.stdout.write(`the whole process took ${peakMiB} MiB at most\n${await writeResults(report, 'autoscaler')}\n`);
+print(`the whole process took ${peakMiB} MiB at most`);
+await writeResults({ date: new Date().toISOString(), rounds, peakMiB, results }, 'autoscaler');

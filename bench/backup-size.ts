@@ -1,80 +1,48 @@
-import { parseArgs } from 'node:util';
-import { z } from 'zod';
-import { renderTable } from '../cli/render/table.ts';
-import { versions } from '../node-image/versions.mjs';
-import { createBySlipway, deleteBySlipway } from './by-slipway.ts';
-import { describeMachine } from './describe-machine.ts';
-import { fillEtcd } from './fill-etcd.ts';
-import { startInstallation, type Installation } from './installation.ts';
-import { removeOnSignals, say } from './progress.ts';
-import { readMachines } from './read-machines.ts';
+import { applyGenerated, deleteAtEnd, readState } from './by-slipway.ts';
+import { type Installation, startInstallation } from './installation.ts';
+import { describeRun, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { runCommand } from './run-command.ts';
-import { watchMemory, type Memory } from './watch-memory.ts';
-import { writeResults } from './write-results.ts';
+import { setTimeout as delay } from 'node:timers/promises';
 
 /**
  * Measures the worker's memory while a large etcd is backed up, verified and recovered. etcd's default quota is 2 GiB.
  *
  *   npm run bench:backup-size -- --megabytes 1000 --port 19340 --ui-port 19341
  */
-const { values } = parseArgs({
-  options: {
-    megabytes: { type: 'string', default: '1000' },
-    port: { type: 'string', default: '19340' },
-    'ui-port': { type: 'string', default: '19341' },
-  },
-});
-const whole = z.coerce.number().int().min(1);
-const { megabytes, port, 'ui-port': uiPort } = z.object({ megabytes: whole.max(1900), port: whole, 'ui-port': whole }).parse(values);
+const flags = readFlags({ megabytes: 1000, port: 19_340, 'ui-port': 19_341 });
 
 const cluster = 'bench-backup-size';
 /** Permitted growth in MiB. Data that is streamed must not be held in memory. */
 const aim = 150;
 
+/** Milliseconds between two samples, much shorter than any measured work. */
+const everyMs = 50;
+const pki = '/etc/kubernetes/pki/etcd';
+const etcdctl = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
+
 type Measured = { readonly what: string; readonly seconds: number; readonly memory: Memory };
 
-async function measure(installation: Installation): Promise<{ readonly databaseBytes: number; readonly measured: readonly Measured[] }> {
-  const { slipway } = installation;
-  await createBySlipway(installation, cluster, { controlPlanes: 1, workers: 0 });
-  try {
-    const [machine] = await readMachines(installation, cluster);
-    if (machine === undefined) throw new Error(`${cluster} has no Machine`);
-    const measured: Measured[] = [];
-    const command = async (what: string, ...args: readonly string[]): Promise<void> => {
-      const { result, memory } = await watchMemory(installation, () => slipway(...args));
-      measured.push({ what, seconds: result.seconds, memory });
-      say(`${what}: ${result.seconds.toFixed(1)} s, worker ${memory.before.toFixed(0)} → at most ${memory.most.toFixed(0)} MiB`);
-    };
-    await command('backup, empty', 'backup', 'create', cluster);
-    const databaseBytes = await fillEtcd(machine.name, megabytes);
-    say(`etcd's database has ${databaseBytes} bytes`);
-    await command('backup', 'backup', 'create', cluster);
-    await command('verify', 'backup', 'verify', cluster);
-    await runCommand('docker', ['rm', '--force', '--volumes', machine.name]);
-    await command('recover', 'recover', `cluster/${cluster}`, '--yes');
-    return { databaseBytes, measured };
-  } finally {
-    await deleteBySlipway(installation, cluster);
-  }
-}
-
-async function run() {
-  const installation = await startInstallation({ port, uiPort });
-  try {
-    return {
-      date: new Date().toISOString(),
-      machine: await describeMachine(),
-      kubernetes: versions.kubernetes,
-      ...(await measure(installation)),
-    };
-  } finally {
-    await installation.remove();
-  }
-}
-
 removeOnSignals();
-const results = await run();
-const rows = results.measured.map(({ what, seconds, memory }) => [
+await using installation = await startInstallation(flags);
+await using _cluster = deleteAtEnd(installation, cluster);
+await applyGenerated(installation, cluster, { controlPlanes: 1, workers: 0 });
+const [machine] = (await readState(installation.client, cluster)).machines;
+if (machine === undefined) throw new Error(`${cluster} has no Machine`);
+const measured: Measured[] = [];
+const command = async (what: string, ...args: readonly string[]): Promise<void> => {
+  const { result, memory } = await watchMemory(installation, () => installation.slipway(...args));
+  measured.push({ what, seconds: result.seconds, memory });
+  say(`${what}: ${result.seconds.toFixed(1)} s, worker ${memory.before.toFixed(0)} → at most ${memory.most.toFixed(0)} MiB`);
+};
+await command('backup, empty', 'backup', 'create', cluster);
+const databaseBytes = await fillEtcd(machine.name, flags.megabytes);
+say(`etcd's database has ${databaseBytes} bytes`);
+await command('backup', 'backup', 'create', cluster);
+await command('verify', 'backup', 'verify', cluster);
+await runCommand('docker', ['rm', '--force', '--volumes', machine.name]);
+await command('recover', 'recover', `cluster/${cluster}`, '--yes');
+
+const rows = measured.map(({ what, seconds, memory }) => [
   what,
   seconds.toFixed(1),
   memory.before.toFixed(0),
@@ -82,5 +50,44 @@ const rows = results.measured.map(({ what, seconds, memory }) => [
   memory.growth.toFixed(0),
   memory.growth <= aim ? 'yes' : 'no',
 ]);
-process.stdout.write(`${renderTable({ header: ['WHAT', 'SECONDS', 'MIB BEFORE', 'AT MOST', 'GROWTH', `<= ${aim}`], rows })}\n`);
-say(`written: ${await writeResults(results, 'backup-size')}`);
+printTable(['WHAT', 'SECONDS', 'MIB BEFORE', 'AT MOST', 'GROWTH', `<= ${aim}`], rows);
+await writeResults({ ...(await describeRun()), databaseBytes, measured }, 'backup-size');
+
+/** Resident memory of the worker in MiB. */
+type Memory = { readonly before: number; readonly most: number; readonly growth: number };
+
+/** Measures the worker's memory continuously while `work` runs. */
+async function watchMemory<T>(
+  installation: Pick<Installation, 'workerMemory'>,
+  work: () => Promise<T>,
+): Promise<{ readonly result: T; readonly memory: Memory }> {
+  const before = await installation.workerMemory();
+  let most = before;
+  const ended = new AbortController();
+  const watching = (async () => {
+    while (!ended.signal.aborted) {
+      most = Math.max(most, await installation.workerMemory());
+      await delay(everyMs);
+    }
+  })();
+  try {
+    const result = await work();
+    return { result, memory: { before, most, growth: most - before } };
+  } finally {
+    ended.abort();
+    await watching;
+  }
+}
+
+/**
+ * Adds keys of a million random bytes each to etcd, outside of the API server's data, so that no compression makes
+ * them smaller and no watch cache stores them.
+ * @returns the size of etcd's database afterwards, in bytes
+ */
+async function fillEtcd(machine: string, megabytes: number): Promise<number> {
+  const inside = (script: string) => runCommand('docker', ['exec', machine, 'sh', '-ec', script]);
+  await inside(
+    `i=0; while [ "$i" -lt ${megabytes} ]; do head -c 1000000 /dev/urandom | ${etcdctl} put "/slipway-bench/$i" >/dev/null; i=$((i + 1)); done`,
+  );
+  return Number((await inside('stat -c %s /var/lib/etcd/member/snap/db')).output);
+}

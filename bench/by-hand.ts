@@ -12,11 +12,10 @@ import type { Size } from './size.ts';
 
 const script = (name: string): string => fileURLToPath(new URL(`by-hand/${name}`, import.meta.url));
 
-export type ByHand = {
+export type ByHand = AsyncDisposable & {
   /** Creates a cluster, and returns the seconds until all Nodes are Ready. */
   readonly create: (name: string, size: Size) => Promise<number>;
   readonly delete: (name: string) => Promise<void>;
-  readonly close: () => Promise<void>;
 };
 
 /** Prepares clusters made by hand with kubeadm, using the images and container rights of Slipway's machines. */
@@ -44,7 +43,7 @@ export async function prepareByHand(): Promise<ByHand> {
     async delete(name) {
       await runCommand(script('delete.sh'), [name], env);
     },
-    close: () => rm(folder, { recursive: true }),
+    [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   };
 }
 

@@ -1,34 +1,55 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Client } from '@temporalio/client';
+import { type ClusterState, currentOperation } from '../domain/state/cluster-state.ts';
 import { versions } from '../node-image/versions.mjs';
-import { currentOperation } from '../domain/state/cluster-state.ts';
-import type { clusterWorkflow } from '../workflows/cluster/cluster.ts';
 import { clusterQuery, clusterWorkflowId } from '../workflows/contracts/messages.ts';
-import { criticalPath, summarizePath, type PathSummary } from './critical-path.ts';
 import type { Installation } from './installation.ts';
-import { readSpans } from './read-spans.ts';
+import type { Interval } from './intervals.ts';
 import type { Size } from './size.ts';
 
-export type SlipwayCreate = {
-  /** Seconds from the start of `slipway apply` to its end, when all Nodes are Ready. */
-  readonly seconds: number;
-  readonly path: PathSummary;
-};
-
-export async function createBySlipway(installation: Installation, name: string, size: Size): Promise<SlipwayCreate> {
-  const { slipway, client, root } = installation;
+/** Applies a generated manifest of Machines in Docker, and returns the seconds until they match it. */
+export async function applyGenerated(
+  installation: Installation,
+  name: string,
+  size: Size,
+  version: string = versions.kubernetes,
+): Promise<number> {
   const counts = ['--control-plane-machine-count', String(size.controlPlanes), '--worker-machine-count', String(size.workers)];
-  const { output: manifest } = await slipway('generate', 'cluster', name, '--kubernetes-version', versions.kubernetes, ...counts);
+  const { output } = await installation.slipway('generate', 'cluster', name, '--kubernetes-version', version, ...counts);
+  return applyManifest(installation, name, output);
+}
+
+/** Applies a manifest, and returns the seconds until the cluster matches it. */
+export async function applyManifest({ slipway, root }: Installation, name: string, manifest: string): Promise<number> {
   const file = join(root, `${name}.yaml`);
   await writeFile(file, manifest);
-  const { seconds } = await slipway('apply', '-f', file, '--yes', '--on-failure', 'block');
-  const state = await client.workflow.getHandle<typeof clusterWorkflow>(clusterWorkflowId(name)).query(clusterQuery);
-  const operation = currentOperation(state);
-  if (operation?.phase !== 'Succeeded') throw new Error(`${name}: its create is ${operation?.phase}`);
-  return { seconds, path: summarizePath(criticalPath(await readSpans(client, state), operation)) };
+  return (await slipway('apply', '-f', file, '--yes', '--on-failure', 'block')).seconds;
+}
+
+/** Returns the seconds that `slipway scale` takes. */
+export async function scaleBySlipway({ slipway }: Installation, owner: string, replicas: number): Promise<number> {
+  return (await slipway('scale', owner, '--replicas', String(replicas), '--yes')).seconds;
 }
 
 /** Returns the seconds that `slipway delete` takes. */
 export async function deleteBySlipway({ slipway }: Installation, name: string): Promise<number> {
   return (await slipway('delete', 'cluster', name, '--yes')).seconds;
+}
+
+/** Deletes the cluster at the end of an `await using`, also after an error. */
+export function deleteAtEnd(installation: Installation, name: string): AsyncDisposable {
+  return { [Symbol.asyncDispose]: async () => void (await deleteBySlipway(installation, name)) };
+}
+
+export function readState(client: Client, name: string): Promise<ClusterState> {
+  return client.workflow.getHandle(clusterWorkflowId(name)).query(clusterQuery);
+}
+
+/** Returns start and end of the cluster's last operation. @throws unless it has succeeded */
+export function lastOperation(state: ClusterState): Interval {
+  const { phase, startedAt, endedAt } = currentOperation(state) ?? {};
+  if (phase !== 'Succeeded' || startedAt === undefined || endedAt === undefined)
+    throw new Error(`${state.identity.name}: its operation is ${phase}`);
+  return { startedAt, endedAt };
 }

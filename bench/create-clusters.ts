@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ServiceError, WithStartWorkflowOperation, type Client } from '@temporalio/client';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
@@ -6,11 +5,7 @@ import { parseManifest } from '../api/read/parse-manifest.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId, commandUpdate } from '../workflows/contracts/messages.ts';
 import type { ResultOf } from '../cli/temporal/run-workflow.ts';
-
-const manifest = readFileSync(new URL('../examples/in-memory.yaml', import.meta.url), 'utf8')
-  .replace(/replicas: 3\n {2}version/, 'replicas: 1\n  version')
-  // Removes simulated startup times, so that only Slipway's own time is measured.
-  .replace(/inMemory:\n(?: {10}.*\n)+/, 'inMemory: {}\n');
+import { simulatedManifest } from './simulated-manifest.ts';
 
 /** Clusters that are being created, by workflow ID, oldest first. */
 const underWay = new Map<string, { readonly since: Date; readonly isProvisioned: () => void }>();
@@ -31,7 +26,7 @@ export async function createClusters(client: Client, { names, parallel, workers 
 }
 
 function describe(name: string, workers: number): DesiredCluster {
-  const parsed = parseManifest(manifest.replaceAll('in-memory', name));
+  const parsed = parseManifest(simulatedManifest(name, { controlPlanes: 1, workers: 1 }));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const { machineDeployments, network, ...rest } = parsed.cluster;
   return {

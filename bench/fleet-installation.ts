@@ -16,13 +16,12 @@ import { runCommand, type Timed } from './run-command.ts';
 const bin = fileURLToPath(new URL('../cli/bin.mjs', import.meta.url));
 
 /** Temporal's dev server in memory, a worker and the simulator, for a benchmark with many clusters. */
-export type FleetInstallation = {
+export type FleetInstallation = AsyncDisposable & {
   readonly client: Client;
   /** Process IDs by role. */
   readonly processes: Readonly<Record<'temporal' | 'worker' | 'simulator' | 'client', number>>;
   /** Runs a command to its end. */
   readonly slipway: (...args: readonly string[]) => Promise<Timed>;
-  readonly remove: () => Promise<void>;
 };
 
 /**
@@ -52,7 +51,7 @@ export async function startFleetInstallation(options: { readonly port: number; r
   const remove = (): Promise<void> => running.disposeAsync();
   // Worker and simulator would continue after this process has ended.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void remove().finally(() => process.exit(1)));
-  return { client: new Client({ connection, dataConverter: compactPayloads }), processes, slipway, remove };
+  return { client: new Client({ connection, dataConverter: compactPayloads }), processes, slipway, [Symbol.asyncDispose]: remove };
 }
 
 async function endServer(server: ChildProcess): Promise<void> {

@@ -5,63 +5,46 @@
  *   npm run bench:fleet -- --clusters 20 [--parallel 20] [--speed 100] [--idle MINUTES] [--port 19370]
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import type { Client } from '@temporalio/client';
-import { z } from 'zod';
 import { countHistories } from './count-histories.ts';
 import { createClusters } from './create-clusters.ts';
 import { startFleetInstallation, type FleetInstallation } from './fleet-installation.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';
+import { print, readFlags } from './run-bench.ts';
 
-const { values } = parseArgs({
-  options: {
-    clusters: { type: 'string', default: '20' },
-    parallel: { type: 'string', default: '20' },
-    speed: { type: 'string', default: '100' },
-    idle: { type: 'string', default: '0' },
-    port: { type: 'string', default: '19370' },
-  },
-});
-const count = z.coerce.number();
-const options = z
-  .object({ clusters: count.int().min(1), parallel: count.int().min(1), speed: z.string(), idle: count.min(0), port: count.int() })
-  .parse(values);
+const options = readFlags({ clusters: 20, parallel: 20, speed: '100', idle: 0, port: 19_370 });
 
 const restMs = 60_000;
-const fleet = await startFleetInstallation({ port: options.port, speed: options.speed });
-try {
-  const before = await readCosts(fleet);
-  const startedAt = performance.now();
-  await createClusters(fleet.client, {
-    names: Array.from({ length: options.clusters }, (_, index) => `fleet-${index + 1}`),
-    parallel: options.parallel,
-  });
-  const seconds = (performance.now() - startedAt) / 1000;
-  const after = await readCosts(fleet);
+await using fleet = await startFleetInstallation(options);
+const before = await readCosts(fleet);
+const startedAt = performance.now();
+await createClusters(fleet.client, {
+  names: Array.from({ length: options.clusters }, (_, index) => `fleet-${index + 1}`),
+  parallel: options.parallel,
+});
+const seconds = (performance.now() - startedAt) / 1000;
+const after = await readCosts(fleet);
+print(
+  `${options.clusters} clusters of 1 + 3, ${options.parallel} at a time: ${seconds.toFixed(1)} s, ${(options.clusters / seconds).toFixed(2)} a second`,
+);
+report(before, after, options.clusters);
+print(`largest history: ${await largestHistory(fleet.client)} events`);
+const { workflows, events, workflowTasks, activities, signals, bytes } = await countHistories(fleet.client, 'fleet-1');
+print(
+  `fleet-1: ${workflows} workflows, ${events} events, ${workflowTasks} workflow tasks, ${activities} activities, ${signals} signals, ${(bytes / 1024).toFixed(0)} KiB`,
+);
+if (options.idle > 0) {
+  // This pause keeps the queries above and the cleanup after the creates out of the measurement.
+  await delay(restMs);
+  const rested = await readCosts(fleet);
+  await delay(options.idle * 60_000);
+  const watched = await readCosts(fleet);
+  print(`${options.idle} idle minutes:`);
+  report(rested, watched, 1);
+  const cores = (['worker', 'temporal'] as const).reduce((sum, name) => sum + spentBy(name, rested, watched), 0) / (options.idle * 60);
   print(
-    `${options.clusters} clusters of 1 + 3, ${options.parallel} at a time: ${seconds.toFixed(1)} s, ${(options.clusters / seconds).toFixed(2)} a second`,
+    `watching them takes ${cores.toFixed(3)} of a core: the worker and Temporal's server. The simulator stands for machines and API servers, the client is this bench`,
   );
-  report(before, after, options.clusters);
-  print(`largest history: ${await largestHistory(fleet.client)} events`);
-  const { workflows, events, workflowTasks, activities, signals, bytes } = await countHistories(fleet.client, 'fleet-1');
-  print(
-    `fleet-1: ${workflows} workflows, ${events} events, ${workflowTasks} workflow tasks, ${activities} activities, ${signals} signals, ${(bytes / 1024).toFixed(0)} KiB`,
-  );
-  if (options.idle > 0) {
-    // This pause keeps the queries above and the cleanup after the creates out of the measurement.
-    await delay(restMs);
-    const rested = await readCosts(fleet);
-    await delay(options.idle * 60_000);
-    const watched = await readCosts(fleet);
-    print(`${options.idle} idle minutes:`);
-    report(rested, watched, 1);
-    const cores = (['worker', 'temporal'] as const).reduce((sum, name) => sum + spentBy(name, rested, watched), 0) / (options.idle * 60);
-    print(
-      `watching them takes ${cores.toFixed(3)} of a core: the worker and Temporal's server. The simulator stands for machines and API servers, the client is this bench`,
-    );
-  }
-} finally {
-  await fleet.remove();
 }
 
 type Costs = Readonly<Record<string, ProcessCost>>;
@@ -100,8 +83,4 @@ async function largestHistory(client: Client): Promise<number> {
     largest = Math.max(largest, now);
   }
   return largest;
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
 }

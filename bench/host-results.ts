@@ -1,14 +1,4 @@
-import type { BenchMachine } from './describe-machine.ts';
 import { median } from './statistics.ts';
-
-/** Results of `npm run bench:hosts`, stored as bench/results/DATE-hosts.json. */
-export type HostResults = {
-  /** Date and time in ISO 8601. */
-  readonly date: string;
-  readonly machine: BenchMachine;
-  readonly kubernetes: string;
-  readonly rounds: readonly HostRound[];
-};
 
 /** A measurement in which `count` hosts join at the same time. */
 export type HostRound = {

@@ -12,25 +12,24 @@ import { runCommand, type Timed } from './run-command.ts';
 const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
 
 /** An installation of Slipway with a home, a Temporal server and a worker of its own, for one benchmark. */
-export type Installation = {
+export type Installation = AsyncDisposable & {
   readonly root: string;
   readonly slipway: (...args: string[]) => Promise<Timed>;
   readonly client: Client;
   /** Returns the resident memory of the worker process in MiB. */
   readonly workerMemory: () => Promise<number>;
   readonly workerCost: () => Promise<ProcessCost>;
-  readonly remove: () => Promise<void>;
 };
 
 export async function startInstallation(
-  ports: { readonly port: number; readonly uiPort: number },
+  ports: { readonly port: number; readonly 'ui-port': number },
   checkout = thisCheckout,
 ): Promise<Installation> {
   const bin = join(checkout, 'cli/bin.mjs');
   const root = await mkdtemp(join(tmpdir(), 'slipway-bench-'));
   const env = { ...process.env, SLIPWAY_HOME: root, NO_COLOR: '1' };
   const slipway = (...args: string[]): Promise<Timed> => runCommand(process.execPath, [bin, ...args], env);
-  await slipway('up', '--port', String(ports.port), '--ui-port', String(ports.uiPort));
+  await slipway('up', '--port', String(ports.port), '--ui-port', String(ports['ui-port']));
   // A page of the history of a hundred Machines exceeds gRPC's default limit of 4 MiB.
   const channelArgs = { 'grpc.max_receive_message_length': 64 * 2 ** 20 };
   const connection = await Connection.connect({ address: `127.0.0.1:${ports.port}`, channelArgs });
@@ -48,7 +47,7 @@ export async function startInstallation(
       if (worker === undefined) throw new Error('no worker runs');
       return readProcessCost(worker.pid);
     },
-    async remove() {
+    async [Symbol.asyncDispose]() {
       await connection.close();
       await slipway('down');
       await rm(root, { recursive: true });

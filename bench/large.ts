@@ -4,23 +4,15 @@
  *
  *   npm run bench:large -- [--workers 100,200,400,997] [--port 19380]
  */
-import { parseArgs } from 'node:util';
 import type { Client } from '@temporalio/client';
-import { z } from 'zod';
-import { renderTable } from '../cli/render/table.ts';
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { countHistories } from './count-histories.ts';
 import { createClusters } from './create-clusters.ts';
 import { startFleetInstallation } from './fleet-installation.ts';
 import { readProcessCost } from './process-cost.ts';
+import { parseWhole, printTable, readFlags } from './run-bench.ts';
 
-const { values } = parseArgs({
-  options: { workers: { type: 'string', default: '100,200,400,997' }, port: { type: 'string', default: '19380' } },
-});
-const whole = z.coerce.number().int().min(1);
-const options = z
-  .object({ workers: z.string().transform((text) => text.split(',').map((each) => whole.parse(each))), port: whole })
-  .parse(values);
+const options = readFlags({ workers: '100,200,400,997', port: 19_380 });
 
 const header = [
   'WORKERS',
@@ -35,38 +27,34 @@ const header = [
   'HISTORY MIB',
 ];
 const rows: string[][] = [];
-for (const workers of options.workers) {
-  rows.push(await measure(workers));
-  process.stdout.write(`${renderTable({ header, rows })}\n`);
+for (const workers of options.workers.split(',')) {
+  rows.push(await measure(parseWhole('workers', workers)));
+  printTable(header, rows);
 }
 
 async function measure(workers: number): Promise<string[]> {
-  const fleet = await startFleetInstallation({ port: options.port, speed: '100' });
-  try {
-    const cpu = async () => Promise.all([fleet.processes.temporal, fleet.processes.worker, fleet.processes.simulator].map(readProcessCost));
-    const before = await cpu();
-    const startedAt = performance.now();
-    await createClusters(fleet.client, { names: ['large'], parallel: 1, workers });
-    const ms = performance.now() - startedAt;
-    const after = await cpu();
-    const spent = after.map(({ cpuSeconds }, index) => (cpuSeconds - (before[index]?.cpuSeconds ?? 0)) * 1000);
-    const { events, bytes } = await countHistories(fleet.client, 'large');
-    const { largestPayload, lostTasks } = await readEntity(fleet.client);
-    return [
-      String(workers),
-      (ms / 1000).toFixed(1),
-      (ms / workers).toFixed(0),
-      (spent.reduce((sum, each) => sum + each, 0) / workers).toFixed(0),
-      ((spent[0] ?? 0) / workers).toFixed(0),
-      (after[1]?.peakMiB ?? 0).toFixed(0),
-      String(events),
-      String(lostTasks),
-      (largestPayload / 1024).toFixed(0),
-      (bytes / 1024 / 1024).toFixed(1),
-    ];
-  } finally {
-    await fleet.remove();
-  }
+  await using fleet = await startFleetInstallation({ port: options.port, speed: '100' });
+  const cpu = async () => Promise.all([fleet.processes.temporal, fleet.processes.worker, fleet.processes.simulator].map(readProcessCost));
+  const before = await cpu();
+  const startedAt = performance.now();
+  await createClusters(fleet.client, { names: ['large'], parallel: 1, workers });
+  const ms = performance.now() - startedAt;
+  const after = await cpu();
+  const spent = after.map(({ cpuSeconds }, index) => (cpuSeconds - (before[index]?.cpuSeconds ?? 0)) * 1000);
+  const { events, bytes } = await countHistories(fleet.client, 'large');
+  const { largestPayload, lostTasks } = await readEntity(fleet.client);
+  return [
+    String(workers),
+    (ms / 1000).toFixed(1),
+    (ms / workers).toFixed(0),
+    (spent.reduce((sum, each) => sum + each, 0) / workers).toFixed(0),
+    ((spent[0] ?? 0) / workers).toFixed(0),
+    (after[1]?.peakMiB ?? 0).toFixed(0),
+    String(events),
+    String(lostTasks),
+    (largestPayload / 1024).toFixed(0),
+    (bytes / 1024 / 1024).toFixed(1),
+  ];
 }
 
 /**

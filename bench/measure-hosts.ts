@@ -22,17 +22,8 @@ export async function createOnHosts({ slipway, root }: Installation, { hosts, us
     `address,user,name,key file,pool\n${hosts.map((host, index) => `${host.address},${user},${host.name},${keyFile},${index === 0 ? 'control-plane' : 'workers'}\n`).join('')}`,
   );
   await slipway('host', 'import', '-f', list, '--trust-on-first-use');
-  const { output } = await slipway(
-    'generate',
-    'cluster',
-    name,
-    '--infrastructure',
-    'ssh',
-    '--kubernetes-version',
-    versions.kubernetes,
-    '--worker-machine-count',
-    '0',
-  );
+  const flags = ['--infrastructure', 'ssh', '--kubernetes-version', versions.kubernetes, '--worker-machine-count', '0'];
+  const { output } = await slipway('generate', 'cluster', name, ...flags);
   const documents = parseAllDocuments(output);
   if (!Array.isArray(documents)) throw new Error('nothing was generated');
   for (const document of documents) {

@@ -1,14 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
-import { join } from 'node:path';
-import { parseAllDocuments } from 'yaml';
 import { releaseBefore } from '../api/kubernetes-releases.mjs';
 import { versions } from '../node-image/versions.mjs';
+import { applyGenerated, applyManifest, deleteAtEnd, lastOperation, readState } from './by-slipway.ts';
 import type { Installation } from './installation.ts';
-import { readRollout } from './read-rollout.ts';
 import type { Replaced, RolloutRound, SimulatedRollout } from './rollout-results.ts';
+import { simulatedManifest } from './simulated-manifest.ts';
 import type { Size } from './size.ts';
+import type { Client } from '@temporalio/client';
+import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
+import { coveredMs, type Interval } from './intervals.ts';
+import { activitiesOf, timersOf } from './read-spans.ts';
 
 /** Replaces all Machines of an owner with equal ones, without a new version or image. */
 async function restart({ slipway, client }: Installation, cluster: string, owner: string, machines: number): Promise<Replaced> {
@@ -25,24 +26,13 @@ async function restartAll(
   return { controlPlane, workers: await restart(installation, name, `machinedeployment/${name}-md-0`, workers) };
 }
 
-/** Applies a generated manifest of Machines in Docker, and returns the seconds until they match it. */
-async function applyGenerated({ slipway, root }: Installation, name: string, size: Size, version: string): Promise<number> {
-  const manifest = join(root, `${name}.yaml`);
-  const counts = ['--control-plane-machine-count', String(size.controlPlanes), '--worker-machine-count', String(size.workers)];
-  await writeFile(manifest, (await slipway('generate', 'cluster', name, '--kubernetes-version', version, ...counts)).output);
-  return (await slipway('apply', '-f', manifest, '--yes', '--on-failure', 'block')).seconds;
-}
-
 /** Creates a cluster on this Docker engine, replaces its control plane and then its workers, and deletes it. */
 export async function measureRollout(installation: Installation, size: Size): Promise<RolloutRound> {
   const [load = Number.NaN] = loadavg();
   const name = 'bench-rollout';
-  try {
-    await applyGenerated(installation, name, size, versions.kubernetes);
-    return { ...(await restartAll(installation, name, size)), load };
-  } finally {
-    await installation.slipway('delete', 'cluster', name, '--yes');
-  }
+  await using _cluster = deleteAtEnd(installation, name);
+  await applyGenerated(installation, name, size, versions.kubernetes);
+  return { ...(await restartAll(installation, name, size)), load };
 }
 
 /**
@@ -55,63 +45,18 @@ export async function measureUpgrade(
   { from, to }: { readonly from: string; readonly to: string },
 ): Promise<number> {
   const name = 'bench-upgrade';
-  try {
-    await applyGenerated(installation, name, size, from);
-    return await applyGenerated(installation, name, size, to);
-  } finally {
-    await installation.slipway('delete', 'cluster', name, '--yes');
-  }
-}
-
-const example = readFileSync(new URL('../examples/in-memory.yaml', import.meta.url), 'utf8');
-
-type Simulated = {
-  readonly name: string;
-  readonly size: Size;
-  readonly version: string;
-  /** Seconds of simulated time until each part of a Machine has started. A part that is left out takes no time. */
-  readonly startup?: Readonly<Partial<Record<'vm' | 'node' | 'apiServer' | 'etcd', number>>>;
-  /** maxSurge of the workers. */
-  readonly maxSurge?: string;
-};
-
-/** Applies a manifest of simulated Machines, and waits until they match it. */
-async function applySimulated({ slipway, root }: Installation, cluster: Simulated): Promise<void> {
-  const { name, size, version, startup = {}, maxSurge = 1 } = cluster;
-  const documents = parseAllDocuments(example.replaceAll('in-memory', name));
-  if (!Array.isArray(documents)) throw new Error('the example is empty');
-  const parts = Object.entries(startup).map(([part, seconds]) => [part, { provisioning: { startupDuration: `${seconds}s` } }]);
-  for (const document of documents) {
-    const kind = document.get('kind');
-    if (kind === 'KubeadmControlPlane') {
-      document.setIn(['spec', 'replicas'], size.controlPlanes);
-      document.setIn(['spec', 'version'], version);
-    }
-    if (kind === 'MachineDeployment') {
-      document.setIn(['spec', 'replicas'], size.workers);
-      document.setIn(['spec', 'template', 'spec', 'version'], version);
-      document.setIn(
-        ['spec', 'rollout'],
-        document.createNode({ strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge, maxUnavailable: 0 } } }),
-      );
-    }
-    if (kind === 'DevMachineTemplate') {
-      document.setIn(['spec', 'template', 'spec', 'backend', 'inMemory'], document.createNode(Object.fromEntries(parts)));
-    }
-  }
-  const manifest = join(root, `${name}.yaml`);
-  await writeFile(manifest, documents.map(String).join('---\n'));
-  await slipway('apply', '-f', manifest, '--yes', '--on-failure', 'block');
+  await using _cluster = deleteAtEnd(installation, name);
+  await applyGenerated(installation, name, size, from);
+  return await applyGenerated(installation, name, size, to);
 }
 
 /** Replaces a hundred simulated Machines without startup times, so that only Slipway's own time is measured. */
 export async function measureSimulatedRollout(installation: Installation): Promise<SimulatedRollout> {
   const [name, maxSurge] = ['bench-hundred', '10%'];
   const size: Size = { controlPlanes: 3, workers: 97 };
-  await applySimulated(installation, { name, size, maxSurge, version: versions.kubernetes });
-  const replaced = await restartAll(installation, name, size);
-  await installation.slipway('delete', 'cluster', name, '--yes');
-  return { ...replaced, maxSurge };
+  await using _cluster = deleteAtEnd(installation, name);
+  await applyManifest(installation, name, simulatedManifest(name, size, { maxSurge }));
+  return { ...(await restartAll(installation, name, size)), maxSurge };
 }
 
 /** Startup times of containers on two idle cores, multiplied by ten because the simulator's clock runs ten times as fast. */
@@ -122,10 +67,37 @@ const asContainers = { vm: 30, etcd: 40, apiServer: 80, node: 40 };
  * result shows how long steps wait for each other, even on a busy host.
  */
 export async function measureSimulatedUpgrade(installation: Installation, size: Size): Promise<Replaced> {
-  const cluster = { name: 'bench-upgrade', size, startup: asContainers };
-  await applySimulated(installation, { ...cluster, version: releaseBefore });
-  await applySimulated(installation, { ...cluster, version: versions.kubernetes });
-  const replaced = await readRollout(installation.client, cluster.name, size.controlPlanes + size.workers);
-  await installation.slipway('delete', 'cluster', cluster.name, '--yes');
-  return replaced;
+  const name = 'bench-upgrade';
+  await using _cluster = deleteAtEnd(installation, name);
+  for (const version of [releaseBefore, versions.kubernetes]) {
+    await applyManifest(installation, name, simulatedManifest(name, size, { version, startup: asContainers }));
+  }
+  return await readRollout(installation.client, name, size.controlPlanes + size.workers);
+}
+
+/** Returns the duration of the cluster's last operation, from the histories of all its workflows. */
+async function readRollout(client: Client, cluster: string, machines: number): Promise<Replaced> {
+  const entity = clusterWorkflowId(cluster);
+  const { startedAt, endedAt } = lastOperation(await readState(client, cluster));
+  const activities: Interval[] = [];
+  const steps: Interval[] = [];
+  const timers: Interval[] = [];
+  for await (const { workflowId, runId, startTime, closeTime } of client.workflow.list()) {
+    const isEntity = workflowId === entity;
+    if (!isEntity && !workflowId.startsWith(`${entity}/`)) continue;
+    if (closeTime !== undefined && closeTime.getTime() < startedAt) continue;
+    const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
+    activities.push(...activitiesOf(events ?? []));
+    if (isEntity) timers.push(...timersOf(events ?? []));
+    else steps.push({ startedAt: startTime.getTime(), endedAt: closeTime?.getTime() ?? endedAt });
+  }
+  const window = { startedAt, endedAt };
+  const ms = endedAt - startedAt;
+  const underWay = coveredMs([...activities, ...steps], window);
+  return {
+    machines,
+    ms,
+    outsideMs: ms - coveredMs(activities, window),
+    heldMs: coveredMs([...activities, ...steps, ...timers], window) - underWay,
+  };
 }

@@ -1,9 +1,8 @@
-import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { versions } from '../node-image/versions.mjs';
 import { writeSequence } from '../test/e2e/harness/write-sequence.ts';
+import { applyGenerated, deleteAtEnd, scaleBySlipway } from './by-slipway.ts';
 import type { Installation } from './installation.ts';
 import type { ScaleRound } from './scale-results.ts';
 
@@ -11,30 +10,24 @@ import type { ScaleRound } from './scale-results.ts';
 const restMs = 15_000;
 
 /** Creates a cluster of 1 + 1, scales its control plane up and down, adds a worker, and deletes it. */
-export async function measureScale({ slipway, root }: Installation): Promise<ScaleRound> {
+export async function measureScale(installation: Installation): Promise<ScaleRound> {
   const [load = Number.NaN] = loadavg();
   const name = 'bench-scale';
-  const manifest = join(root, `${name}.yaml`);
-  const kubeconfig = join(root, `${name}.kubeconfig`);
+  const kubeconfig = join(installation.root, `${name}.kubeconfig`);
   const scale = async (owner: string, replicas: number): Promise<number> => {
     await delay(restMs);
-    return (await slipway('scale', owner, '--replicas', String(replicas), '--yes')).seconds;
+    return scaleBySlipway(installation, owner, replicas);
   };
-  const { output } = await slipway('generate', 'cluster', name, '--kubernetes-version', versions.kubernetes, '--worker-machine-count', '1');
-  await writeFile(manifest, output);
-  try {
-    await slipway('apply', '-f', manifest, '--yes', '--on-failure', 'block');
-    await slipway('get', 'kubeconfig', name, '-f', kubeconfig);
-    const controlPlane = `kubeadmcontrolplane/${name}-control-plane`;
-    const oneToThree = await scale(controlPlane, 3);
-    const threeToFive = await scale(controlPlane, 5);
-    const fiveToThree = await scale(controlPlane, 3);
-    const { threeToOne, writeGap } = await shrinkUnderWrites(kubeconfig, () => scale(controlPlane, 1));
-    const workerJoin = await scale(`machinedeployment/${name}-md-0`, 2);
-    return { oneToThree, threeToFive, fiveToThree, threeToOne, workerJoin, writeGap, load };
-  } finally {
-    await slipway('delete', 'cluster', name, '--yes');
-  }
+  await using _cluster = deleteAtEnd(installation, name);
+  await applyGenerated(installation, name, { controlPlanes: 1, workers: 1 });
+  await installation.slipway('get', 'kubeconfig', name, '-f', kubeconfig);
+  const controlPlane = `kubeadmcontrolplane/${name}-control-plane`;
+  const oneToThree = await scale(controlPlane, 3);
+  const threeToFive = await scale(controlPlane, 5);
+  const fiveToThree = await scale(controlPlane, 3);
+  const { threeToOne, writeGap } = await shrinkUnderWrites(kubeconfig, () => scale(controlPlane, 1));
+  const workerJoin = await scale(`machinedeployment/${name}-md-0`, 2);
+  return { oneToThree, threeToFive, fiveToThree, threeToOne, workerJoin, writeGap, load };
 }
 
 /** @throws if an acknowledged write is lost, because then no measured time counts */

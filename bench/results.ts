@@ -1,12 +1,8 @@
 import type { PathSummary } from './critical-path.ts';
-import type { BenchMachine } from './describe-machine.ts';
+import type { BenchRun } from './run-bench.ts';
 
 /** Results of `npm run bench:create`, stored as bench/results/DATE-create.json. */
-export type CreateResults = {
-  /** Date and time in ISO 8601. */
-  readonly date: string;
-  readonly machine: BenchMachine;
-  readonly kubernetes: string;
+export type CreateResults = BenchRun & {
   readonly sizes: readonly SizeResults[];
   /** Memory of the worker process in MiB: before the first cluster, and the maximum with one. */
   readonly workerMemory: { readonly empty: number; readonly most: number };

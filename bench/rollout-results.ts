@@ -1,12 +1,8 @@
-import type { BenchMachine } from './describe-machine.ts';
+import type { BenchRun } from './run-bench.ts';
 import { median } from './statistics.ts';
 
 /** Results of `npm run bench:rollout`, stored as bench/results/DATE-rollout.json. */
-export type RolloutResults = {
-  /** Date and time in ISO 8601. */
-  readonly date: string;
-  readonly machine: BenchMachine;
-  readonly kubernetes: string;
+export type RolloutResults = BenchRun & {
   /** Rounds with Docker containers, in the order of their measurement. */
   readonly rounds: readonly RolloutRound[];
   /** An upgrade by one minor version of simulated Machines that start as slowly as containers. */

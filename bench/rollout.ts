@@ -1,16 +1,11 @@
-import { parseArgs } from 'node:util';
-import { z } from 'zod';
 import { releaseBefore } from '../api/kubernetes-releases.mjs';
-import { renderTable } from '../cli/render/table.ts';
 import { versions } from '../node-image/versions.mjs';
-import { describeMachine } from './describe-machine.ts';
 import { startInstallation } from './installation.ts';
 import { measureRollout, measureSimulatedRollout, measureSimulatedUpgrade, measureUpgrade } from './measure-rollout.ts';
-import { removeOnSignals, say } from './progress.ts';
-import { summarizeRollouts, type Replaced, type RolloutResults, type RolloutRound } from './rollout-results.ts';
+import { summarizeRollouts } from './rollout-results.ts';
+import { describeRun, inRounds, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { runCommand } from './run-command.ts';
 import { parseSize } from './size.ts';
-import { writeResults } from './write-results.ts';
 
 /**
  * Measures how long it takes to replace Machines on this machine, and how much of that is Slipway's own time. With
@@ -22,92 +17,36 @@ import { writeResults } from './write-results.ts';
  *
  *   npm run bench:rollout -- --against ../older-checkout --from vX.Y.Z --to vX.Y.Z
  */
-const { values } = parseArgs({
-  options: {
-    rounds: { type: 'string', default: '3' },
-    size: { type: 'string', default: '3+2' },
-    against: { type: 'string' },
-    from: { type: 'string', default: releaseBefore },
-    to: { type: 'string', default: versions.kubernetes },
-    port: { type: 'string', default: '19350' },
-    'ui-port': { type: 'string', default: '19351' },
-  },
-});
-const whole = z.coerce.number().int();
-const { rounds, port, 'ui-port': uiPort } = z.object({ rounds: whole.min(0), port: whole.min(1), 'ui-port': whole.min(1) }).parse(values);
-const size = parseSize(values.size);
-if (size.workers === 0) throw new RangeError(`--size takes at least one worker, not ${values.size}: there would be none to replace`);
+const versionFlags: Record<'from' | 'to', string> = { from: releaseBefore, to: versions.kubernetes };
+const flags = readFlags({ rounds: 3, size: '3+2', against: '', ...versionFlags, port: 19_350, 'ui-port': 19_351 });
+const size = parseSize(flags.size);
+if (size.workers === 0) throw new RangeError(`--size takes at least one worker, not ${flags.size}: there would be none to replace`);
 
-async function run(): Promise<RolloutResults> {
-  const installation = await startInstallation({ port, uiPort });
-  try {
-    const measured: RolloutRound[] = [];
-    for (let round = 1; round <= rounds; round += 1) {
-      const result = await measureRollout(installation, size);
-      measured.push(result);
-      say(
-        `round ${round}: control plane ${describe(result.controlPlane)}; workers ${describe(result.workers)} (load ${result.load.toFixed(1)})`,
-      );
-    }
-    const upgrade = await measureSimulatedUpgrade(installation, size);
-    say(`simulated upgrade: ${describe(upgrade)}`);
-    const simulated = await measureSimulatedRollout(installation);
-    say(`simulated: control plane ${describe(simulated.controlPlane)}; workers ${describe(simulated.workers)}`);
-    return {
-      date: new Date().toISOString(),
-      machine: await describeMachine(),
-      kubernetes: versions.kubernetes,
-      rounds: measured,
-      upgrade,
-      simulated,
-    };
-  } finally {
-    await installation.remove();
-  }
+async function measureRollouts(): Promise<void> {
+  await using installation = await startInstallation(flags);
+  const rounds = await inRounds(flags.rounds, () => measureRollout(installation, size));
+  const upgrade = await measureSimulatedUpgrade(installation, size);
+  say(`simulated upgrade: ${JSON.stringify(upgrade)}`);
+  const results = { ...(await describeRun()), rounds, upgrade, simulated: await measureSimulatedRollout(installation) };
+  const rows = summarizeRollouts(results).map(({ what, aim, value, met }) => [what, aim, value, met]);
+  printTable(['MEDIANS', 'AIM', 'MEASURED', 'MET'], rows);
+  await writeResults(results, 'rollout');
 }
 
 async function upgradeWith(checkout?: string): Promise<number> {
-  const installation = await startInstallation({ port, uiPort }, checkout);
-  try {
-    return await measureUpgrade(installation, size, values);
-  } finally {
-    await installation.remove();
-  }
+  await using installation = await startInstallation(flags, checkout);
+  return await measureUpgrade(installation, size, flags);
 }
 
-async function compareUpgrades(checkout: string) {
+async function compareUpgrades(checkout: string): Promise<void> {
   const against = (await runCommand('git', ['-C', checkout, 'rev-parse', '--short', 'HEAD'])).output.trim();
-  const measured = [];
-  for (let round = 1; round <= rounds; round += 1) {
+  const rounds = await inRounds(flags.rounds, async () => {
     const [theirs, ours] = [await upgradeWith(checkout), await upgradeWith()];
-    measured.push({ seconds: { ours, theirs }, ratio: ours / theirs });
-    say(`round ${round}: this checkout ${ours.toFixed(1)} s, ${against} ${theirs.toFixed(1)} s, ratio ${(ours / theirs).toFixed(2)}`);
-  }
-  return {
-    date: new Date().toISOString(),
-    machine: await describeMachine(),
-    size,
-    from: values.from,
-    to: values.to,
-    against,
-    rounds: measured,
-  };
-}
-
-function describe({ machines, ms, outsideMs, heldMs }: Replaced): string {
-  return `${machines} in ${seconds(ms)} s, ${seconds(outsideMs)} s outside activities, ${seconds(heldMs)} s of it until the next look`;
-}
-
-function seconds(ms: number): string {
-  return (ms / 1000).toFixed(1);
+    return { seconds: { ours, theirs }, ratio: ours / theirs };
+  });
+  const { date, machine } = await describeRun();
+  await writeResults({ date, machine, size, from: flags.from, to: flags.to, against, rounds }, 'upgrade');
 }
 
 removeOnSignals();
-if (values.against === undefined) {
-  const results = await run();
-  const rows = summarizeRollouts(results).map(({ what, aim, value, met }) => [what, aim, value, met]);
-  process.stdout.write(`${renderTable({ header: ['MEDIANS', 'AIM', 'MEASURED', 'MET'], rows })}\n`);
-  say(`written: ${await writeResults(results, 'rollout')}`);
-} else {
-  say(`written: ${await writeResults(await compareUpgrades(values.against), 'upgrade')}`);
-}
+await (flags.against === '' ? measureRollouts() : compareUpgrades(flags.against));

@@ -1,12 +1,8 @@
-import type { BenchMachine } from './describe-machine.ts';
+import type { BenchRun } from './run-bench.ts';
 import { median } from './statistics.ts';
 
 /** Results of `npm run bench:scale`, stored as bench/results/DATE-scale.json. */
-export type ScaleResults = {
-  /** Date and time in ISO 8601. */
-  readonly date: string;
-  readonly machine: BenchMachine;
-  readonly kubernetes: string;
+export type ScaleResults = BenchRun & {
   readonly rounds: readonly ScaleRound[];
   readonly growth: GrowthResults;
 };
