@@ -63,7 +63,7 @@ async function tell(client: Client, { identity, host, desired }: ClusterState, d
   const [group] = desired.machineDeployments;
   if (group === undefined) throw new Error(`${name} has no MachineDeployment`);
   const change = { group: group.name, from: group.replicas, to: group.replicas + 1, reason: '1 Pod has no Node' };
-  const input: AutoscaleInput = {
+  const request: AutoscaleInput = {
     cluster: identity,
     host,
     decision,
@@ -72,7 +72,7 @@ async function tell(client: Client, { identity, host, desired }: ClusterState, d
   await client.workflow.start(workflowTypes.autoscale, {
     workflowId: `${clusterWorkflowId(name)}/autoscaler`,
     taskQueue: hostTaskQueue(host),
-    args: [input],
+    args: [request],
   });
 }
 

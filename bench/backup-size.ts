@@ -1,5 +1,5 @@
 import { applyGenerated, deleteAtEnd, readState } from './by-slipway.ts';
-import { type Installation, startInstallation } from './installation.ts';
+import { startInstallation } from './installation.ts';
 import { describeRun, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { runCommand } from './run-command.ts';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -30,7 +30,7 @@ const [machine] = (await readState(installation.client, cluster)).machines;
 if (machine === undefined) throw new Error(`${cluster} has no Machine`);
 const measured: Measured[] = [];
 const command = async (what: string, ...args: readonly string[]): Promise<void> => {
-  const { result, memory } = await watchMemory(installation, () => installation.slipway(...args));
+  const { result, memory } = await watchMemory(() => installation.slipway(...args));
   measured.push({ what, seconds: result.seconds, memory });
   say(`${what}: ${result.seconds.toFixed(1)} s, worker ${memory.before.toFixed(0)} → at most ${memory.most.toFixed(0)} MiB`);
 };
@@ -57,10 +57,7 @@ await writeResults({ ...(await describeRun()), databaseBytes, measured }, 'backu
 type Memory = { readonly before: number; readonly most: number; readonly growth: number };
 
 /** Measures the worker's memory continuously while `work` runs. */
-async function watchMemory<T>(
-  installation: Pick<Installation, 'workerMemory'>,
-  work: () => Promise<T>,
-): Promise<{ readonly result: T; readonly memory: Memory }> {
+async function watchMemory<T>(work: () => Promise<T>): Promise<{ readonly result: T; readonly memory: Memory }> {
   const before = await installation.workerMemory();
   let most = before;
   const ended = new AbortController();
@@ -84,8 +81,8 @@ async function watchMemory<T>(
  * them smaller and no watch cache stores them.
  * @returns the size of etcd's database afterwards, in bytes
  */
-async function fillEtcd(machine: string, megabytes: number): Promise<number> {
-  const inside = (script: string) => runCommand('docker', ['exec', machine, 'sh', '-ec', script]);
+async function fillEtcd(container: string, megabytes: number): Promise<number> {
+  const inside = (script: string) => runCommand('docker', ['exec', container, 'sh', '-ec', script]);
   await inside(
     `i=0; while [ "$i" -lt ${megabytes} ]; do head -c 1000000 /dev/urandom | ${etcdctl} put "/slipway-bench/$i" >/dev/null; i=$((i + 1)); done`,
   );

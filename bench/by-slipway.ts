@@ -49,7 +49,8 @@ export function readState(client: Client, name: string): Promise<ClusterState> {
 /** Returns start and end of the cluster's last operation. @throws unless it has succeeded */
 export function lastOperation(state: ClusterState): Interval {
   const { phase, startedAt, endedAt } = currentOperation(state) ?? {};
-  if (phase !== 'Succeeded' || startedAt === undefined || endedAt === undefined)
+  if (phase !== 'Succeeded' || startedAt === undefined || endedAt === undefined) {
     throw new Error(`${state.identity.name}: its operation is ${phase}`);
+  }
   return { startedAt, endedAt };
 }

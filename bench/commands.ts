@@ -4,7 +4,7 @@
  *   npm run bench:commands -- [--clusters 500] [--parallel 20] [--tries 5] [--port 19390]
  */
 import { createClusters } from './create-clusters.ts';
-import { startFleetInstallation, type FleetInstallation } from './fleet-installation.ts';
+import { startFleetInstallation } from './fleet-installation.ts';
 import { readProcessCost } from './process-cost.ts';
 import { print, printTable, readFlags } from './run-bench.ts';
 import { median } from './statistics.ts';
@@ -24,14 +24,14 @@ const commands: readonly (readonly string[])[] = [
   ['describe', machine],
   ['scale', `md/${first}-md-0`, '--replicas', '3', '--yes'],
 ];
-const alone = await measure(fleet, commands);
+const alone = await measure();
 const startedAt = performance.now();
 await createClusters(fleet.client, { names: others, parallel });
 const peaks = await Promise.all(
   Object.entries(fleet.processes).map(async ([name, pid]) => `${name} ${(await readProcessCost(pid)).peakMiB.toFixed(0)} MiB`),
 );
 print(`${others.length} clusters in ${((performance.now() - startedAt) / 1000).toFixed(0)} s, at most: ${peaks.join(', ')}`);
-const among = await measure(fleet, commands);
+const among = await measure();
 const rows = commands.map((command, index) => {
   const [one = 0, many = 0] = [alone[index], among[index]];
   return [command.join(' '), one.toFixed(2), many.toFixed(2), (many / one).toFixed(2)];
@@ -39,11 +39,11 @@ const rows = commands.map((command, index) => {
 printTable(['COMMAND', 'SECONDS WITH 1 CLUSTER', `WITH ${clusters}`, 'RATIO'], rows);
 
 /** Returns medians in seconds. The commands run by turns, so that other load on the machine affects all of them equally. */
-async function measure({ slipway }: FleetInstallation, commands: readonly (readonly string[])[]): Promise<readonly number[]> {
+async function measure(): Promise<readonly number[]> {
   const seconds = commands.map((): number[] => []);
   for (let round = 0; round < tries; round += 1) {
     for (const [index, command] of commands.entries()) {
-      seconds[index]?.push((await slipway(...command)).seconds);
+      seconds[index]?.push((await fleet.slipway(...command)).seconds);
     }
   }
   return seconds.map(median);

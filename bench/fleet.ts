@@ -55,14 +55,14 @@ async function readCosts({ processes }: FleetInstallation): Promise<Costs> {
   );
 }
 
-function spentBy(name: string, before: Costs, after: Costs): number {
-  return (after[name]?.cpuSeconds ?? 0) - (before[name]?.cpuSeconds ?? 0);
+function spentBy(name: string, from: Costs, to: Costs): number {
+  return (to[name]?.cpuSeconds ?? 0) - (from[name]?.cpuSeconds ?? 0);
 }
 
-function report(before: Costs, after: Costs, clusters: number): void {
+function report(from: Costs, to: Costs, clusters: number): void {
   let total = 0;
-  for (const [name, cost] of Object.entries(after)) {
-    const spent = spentBy(name, before, after);
+  for (const [name, cost] of Object.entries(to)) {
+    const spent = spentBy(name, from, to);
     total += spent;
     print(
       `  ${name.padEnd(10)} ${spent.toFixed(1).padStart(7)} CPU s  ${(spent / clusters).toFixed(3)} each  peak ${cost.peakMiB.toFixed(0)} MiB`,

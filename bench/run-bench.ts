@@ -68,7 +68,7 @@ export async function describeRun() {
 }
 
 /** Writes the results to bench/results/DATE-NAME.json. */
-export async function writeResults<Results extends { readonly date: string }>(results: Results, name: string): Promise<void> {
+export async function writeResults(results: Readonly<Record<string, unknown>> & { readonly date: string }, name: string): Promise<void> {
   const file = join(import.meta.dirname, 'results', `${results.date.slice(0, 10)}-${name}.json`);
   await writeFile(file, `${JSON.stringify(results, undefined, 2)}\n`);
   say(`written: ${file}`);

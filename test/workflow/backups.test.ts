@@ -33,6 +33,7 @@ const health = async (cluster: string, uid: string) => {
 };
 const partition = (world: SimulatedWorld, cluster: string, machine: string, partitioned: boolean) =>
   world.call('control/setPartitioned', { cluster, machine, partitioned });
+const scheduleOf = (cluster: string) => env().client.schedule.getHandle(backupScheduleId(cluster));
 const scheduled = async (cluster: string) => (await list(cluster)).backups.filter(({ origin }) => origin === 'scheduled');
 const change = (cluster: string, wanted: ScheduleQuestion) => ask('changeBackupSchedule', { cluster, change: wanted, actor: 'tester' });
 
@@ -126,12 +127,11 @@ test('a backup without a healthy member fails, is not listed, and does not affec
 
 test("Temporal runs the manifest's schedule, which can be changed and removed, and removes old backups", async () => {
   await using world = await startSimulation();
-  const handle = () => env().client.schedule.getHandle(backupScheduleId('timed'));
   const desired = simulatedDesired('timed', 1, 0);
   const backupSchedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *', keep: { last: 2, hourly: 0, daily: 0 } };
   await world.apply({ ...desired, backupSchedule });
   await untilEnded('timed');
-  const found = await handle().describe();
+  const found = await scheduleOf('timed').describe();
   expect(found.policies).toMatchObject({ overlap: 'SKIP', catchupWindow: 600_000, pauseOnFailure: false });
   expect(found.state.note).toContain('keeps the newest 2');
 
@@ -140,7 +140,7 @@ test("Temporal runs the manifest's schedule, which can be changed and removed, a
     const before = new Set((await scheduled('timed')).map(({ id }) => id));
     await change('timed', { kind: 'trigger' });
     await expect.poll(async () => (await scheduled('timed')).some(({ id }) => !before.has(id))).toBe(true);
-    await expect.poll(async () => (await handle().describe()).info.runningActions.length).toBe(0);
+    await expect.poll(async () => (await scheduleOf('timed').describe()).info.runningActions.length).toBe(0);
   }
   expect(await scheduled('timed')).toHaveLength(2);
   expect((await list('timed')).backups.map(({ id }) => id)).toContain(manual.backup.id);
@@ -172,13 +172,12 @@ test("Temporal runs the manifest's schedule, which can be changed and removed, a
   });
   await send('timed', 'delete', {});
   await handleOf('timed').result();
-  await expect(handle().describe()).rejects.toMatchObject({ name: 'ScheduleNotFoundError' });
+  await expect(scheduleOf('timed').describe()).rejects.toMatchObject({ name: 'ScheduleNotFoundError' });
   expect((await list('timed')).backups).toHaveLength(3);
 });
 
 test('a schedule set by a command returns with an adopted cluster, and a manifest cannot replace it unnoticed', async () => {
   await using world = await startSimulation();
-  const handle = () => env().client.schedule.getHandle(backupScheduleId('said'));
   const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
   const desired = simulatedDesired('said', 1, 0);
   await world.apply(desired);
@@ -188,7 +187,7 @@ test('a schedule set by a command returns with an adopted cluster, and a manifes
   expect(await keep('said', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
 
   await handleOf('said').terminate('its database is lost');
-  await handle().delete();
+  await scheduleOf('said').delete();
   await ask('adoptCluster', { name: 'said', actor: 'tester' });
   await untilEnded('said');
   expect(await change('said', { kind: 'show', settled: true })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: true });
@@ -209,7 +208,7 @@ test('a schedule set by a command returns with an adopted cluster, and a manifes
 });
 
 test("changes that a person makes to Temporal's schedule stay when the cluster's workflow continues as new", async () => {
-  await using _workers = await startSimulation();
+  await using _world = await startSimulation();
   const desired = { ...simulatedDesired('anew', 1, 0), backupSchedule: { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *' } };
   await applyDesired(env(), desired, { continueAsNewEveryPass: true });
   await untilEnded('anew');

@@ -9,7 +9,7 @@ const { env, startWorld, apply, create, send, untilEnded } = useClusters();
 
 describe('apply', () => {
   test('the same manifest changes nothing, an older version is refused, and other replicas start an operation', async () => {
-    await using _workers = await startWorld();
+    await using _world = await startWorld();
     await create(desiredCluster('same', 1, 1));
     expect(await apply(desiredCluster('same', 1, 1))).toMatchObject({ result: 'unchanged', operationId: 'same-create-1' });
     const desired = desiredCluster('same', 1, 1);
@@ -52,7 +52,7 @@ describe('apply', () => {
 
 describe('a cluster workflow that has accepted no command', () => {
   test('has no state, and closes by itself', async () => {
-    await using _workers = await startWorld();
+    await using _world = await startWorld();
     const handle = await env().client.workflow.start('clusterWorkflow', {
       workflowId: 'cluster/nobody',
       taskQueue: controlTaskQueue,

@@ -13,7 +13,7 @@ async function restless(name: string): Promise<void> {
 }
 
 test('commands sent between two runs of a workflow are carried out exactly once', async () => {
-  await using _workers = await startWorld();
+  await using _world = await startWorld();
   await restless('restless');
   const pauses = Array.from({ length: 16 }, (_, index) => ({ paused: index % 2 === 0, actor: `caller-${index}` }));
   for (const command of pauses) {
@@ -27,7 +27,7 @@ test('commands sent between two runs of a workflow are carried out exactly once'
 });
 
 test('a command repeated in a later run gets its first answer, and is not refused because of its own effect', async () => {
-  await using _workers = await startWorld();
+  await using _world = await startWorld();
   await restless('again');
   const before = await untilEnded('again');
   const handle = handleOf('again');

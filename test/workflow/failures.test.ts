@@ -70,7 +70,7 @@ test('a backup schedule that cannot be set delays nothing else', async () => {
   const syncBackupSchedule = async () => {
     if (problem !== undefined) throw problem;
   };
-  await using _workers = await startWorld(createFakeWorld({ control: { syncBackupSchedule } }));
+  await using _world = await startWorld(createFakeWorld({ control: { syncBackupSchedule } }));
   await apply({ ...desiredCluster('unkept', 1, 1), backupSchedule: { ...DEFAULT_BACKUP_SCHEDULE, name: 'often' } });
   const state = await until('unkept', (seen) => operationEnded(seen) && hasFailures(seen));
   expect(operationOf(state).phase).toBe('Succeeded');

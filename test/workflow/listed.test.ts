@@ -56,7 +56,7 @@ test('a cluster at rest is listed without a query to its workflow, and never wit
 });
 
 test("an operation adds two events for the list to the workflow's history, however many steps it has", async () => {
-  await using _workers = await startWorld();
+  await using _world = await startWorld();
   await apply(desiredCluster('counted', 1, 1));
   await untilResting('counted');
   await sendCommand(sessionOf(env()), {

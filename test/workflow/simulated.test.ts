@@ -33,12 +33,8 @@ test('the real workflows and activities create and delete a simulated cluster of
 test('a create without a network add-on waits and says why, and continues when the user installs one', async () => {
   await using world = await startSimulation();
   await world.apply({ ...simulatedDesired('sim-bare', 1, 1), networkAddon: 'provided' });
-  const waits = async (): Promise<readonly string[]> => {
-    const { steps } = await fetchProgress(sessionOf(env()), 'sim-bare');
-    return Object.values(steps).flatMap(({ activities }) => activities.map(({ heartbeat }) => heartbeat?.waitingFor ?? ''));
-  };
   const lack = expect.stringContaining('container runtime network not ready');
-  await expect.poll(waits).toEqual([lack, lack]);
+  await expect.poll(() => waitsOf('sim-bare')).toEqual([lack, lack]);
   const { identity } = await until('sim-bare', () => true);
   await world.call('apply', { cluster: identity.uid, objects: [], network: true });
   expect(operationOf(await untilEnded('sim-bare'))).toMatchObject({ phase: 'Succeeded' });
@@ -48,11 +44,10 @@ test("a learner that never catches up blocks the create with kubeadm's error, an
   await using world = await startSimulation(1000);
   await world.apply(simulatedDesired('sim-slow', 3, 0));
   // The pause prevents any join before the fault is in place.
-  const pause = (paused: boolean) => send('sim-slow', 'pause', { paused });
-  await pause(true);
+  await send('sim-slow', 'pause', { paused: true });
   const { uid } = (await until('sim-slow', ({ allocation }) => allocation !== undefined)).identity;
   await world.hang(uid, 'kubeadm/etcd-promote');
-  await pause(false);
+  await send('sim-slow', 'pause', { paused: false });
   const state = await until('sim-slow', (seen) => operationOf(seen).phase === 'Blocked');
   // The Machine that was ready first has initialized the cluster.
   const first = state.steps.find(({ kind }) => kind === 'InitControlPlane')?.machine;
@@ -86,3 +81,9 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no acknowledged
   // Writes are 20 ms apart at twenty times real time. Elections and load balancer checks may refuse some of them.
   expect(refused / acknowledged.length).toBeLessThan(0.5);
 });
+
+/** Returns what each running activity of a cluster waits for. */
+async function waitsOf(name: string): Promise<readonly string[]> {
+  const { steps } = await fetchProgress(sessionOf(env()), name);
+  return Object.values(steps).flatMap(({ activities }) => activities.map(({ heartbeat }) => heartbeat?.waitingFor ?? ''));
+}

@@ -152,12 +152,13 @@ test.for<readonly [kind: string, field: string, value: unknown]>([
   expect(parseGoodFields(makeManifest({ kind, path: readPath(field), value }))).toEqual({ cluster: bareCluster(kind), warnings: [] });
 });
 
+const repeated = (port: number) => ({
+  clusterConfiguration: { networking: { podSubnet: '10.200.0.0/16', serviceSubnet: '10.201.0.0/20', dnsDomain: 'own.local' } },
+  initConfiguration: { localAPIEndpoint: { bindPort: port } },
+  joinConfiguration: { controlPlane: { localAPIEndpoint: { bindPort: 7443 } } },
+});
+
 test("a field that repeats a setting must agree with the manifest's own value, not with the default", () => {
-  const repeated = (port: number) => ({
-    clusterConfiguration: { networking: { podSubnet: '10.200.0.0/16', serviceSubnet: '10.201.0.0/20', dnsDomain: 'own.local' } },
-    initConfiguration: { localAPIEndpoint: { bindPort: port } },
-    joinConfiguration: { controlPlane: { localAPIEndpoint: { bindPort: 7443 } } },
-  });
   const value = {
     pods: { cidrBlocks: ['10.200.0.0/16'] },
     services: { cidrBlocks: ['10.201.0.0/20'] },
