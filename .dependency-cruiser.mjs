@@ -1,5 +1,5 @@
 /**
- * The directions of imports. Whoever reads a file in one folder must be able to trust what it cannot know.
+ * Rules for which folder may import which, so that a reader of one folder can ignore those above it.
  * @type {import('dependency-cruiser').IConfiguration}
  */
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
@@ -15,8 +15,8 @@ export default {
     forbid('no-cycles', 'A cycle has no order to read it in.', {}, { circular: true }),
     {
       ...forbid(
-        'no-cycles-between-rooms',
-        'Who knows the folders below one needs to know nothing above it.',
+        'no-cycles-between-folders',
+        'A folder imports only those below it (ADR 15).',
         { path: '^(domain|workflows)/' },
         { circular: true },
       ),
@@ -24,7 +24,7 @@ export default {
     },
     forbid('api-stands-alone', 'Manifests know nothing of what is done with them.', { path: '^api/' }, only('api/', [])),
     forbid('domain-is-pure', 'Decisions see api types alone.', { path: '^domain/' }, only('domain/', ['api/'])),
-    // That it is by types alone is a lint rule: what is cruised here tells no types from values.
+    // A lint rule allows only imports of types, because dependency-cruiser does not tell types from values here.
     forbid(
       'workflows-see-domain',
       'Workflows know decisions, and activities by their types.',
@@ -33,13 +33,13 @@ export default {
     ),
     forbid(
       'activities-see-domain',
-      'Effects know no orchestration.',
+      'Activities do not depend on the workflows that call them.',
       { path: '^activities/' },
       only('activities/', ['domain/', 'api/', 'node-image/versions\\.mjs', 'simulator/protocol\\.ts']),
     ),
     forbid(
       'simulator-stands-alone',
-      'A model of the world knows nothing of who acts on it.',
+      'The simulator does not depend on the activities that call it.',
       { path: '^simulator/' },
       only('simulator/', ['domain/', 'api/']),
     ),
@@ -52,7 +52,7 @@ export default {
     forbid('workers-do-not-see-cli', 'A worker runs without a terminal.', { path: '^workers/' }, { path: '^(cli|test|bench)/' }),
     forbid(
       'pure-has-no-builtins',
-      'No clock, no disk, no network below the edge.',
+      'Pure code uses no clock, disk or network.',
       { path: '^(domain|workflows|simulator/rules)/' },
       { dependencyTypes: ['core'] },
     ),
@@ -64,19 +64,19 @@ export default {
     ),
     forbid(
       'domain-has-few-packages',
-      'Deciding needs nobody; rendering needs YAML, and a plan a hash.',
+      'The domain needs only YAML to write configurations, and a hash for plans.',
       { path: '^domain/' },
       packagesBut(['yaml', '@noble/hashes']),
     ),
     forbid(
       'workflows-have-few-packages',
-      'Each cached workflow holds its modules.',
+      'Every package makes the workflows’ bundle larger.',
       { path: '^workflows/' },
       packagesBut(['@temporalio/workflow', '@temporalio/common']),
     ),
     forbid(
       'pure-has-no-temporal',
-      'Decisions are tested without an engine.',
+      'Decisions are tested without Temporal.',
       { path: '^(domain|api)/' },
       { path: 'node_modules/@temporalio/' },
     ),

@@ -4,15 +4,18 @@ import { installationsAtOnce } from './test/side-by-side.ts';
 import { SlowestFirst } from './test/slowest-first.ts';
 
 const MINUTE = 60_000;
-/** For what hangs alone: a machine with other work may need a minute for what takes a second. Less than test/run.mjs allows to be silent: so the test is named. */
+/**
+ * Timeouts that only end tests that hang, because a busy machine may need a minute for a second's work. They are shorter than
+ * the silence that test/run.mjs allows, so that Vitest names the test first.
+ */
 const patient = { testTimeout: 12 * MINUTE, hookTimeout: 10 * MINUTE, expect: { poll: { timeout: 3 * MINUTE, interval: 50 } } };
 
 const sharing = {
-  // Loading the code costs more than most files' tests: files share what is loaded.
+  // Test files share their modules, because loading them takes longer than most tests.
   isolate: false,
-  // Some files wait for processes that they start.
+  // More workers than cores, because some tests wait for processes that they start.
   maxWorkers: 3,
-  // Those would compile what all of them load, each for itself.
+  // Lets these processes share their compiled code.
   env: { NODE_COMPILE_CACHE: fileURLToPath(new URL('node_modules/.cache/compiled', import.meta.url)) },
   ...patient,
 };
@@ -20,9 +23,9 @@ const sharing = {
 /** What `npm run test:full` adds; docs/testing.md lists it. */
 const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 const full = isFull ? ['test/full/**/*.test.ts'] : [];
-/** They put a session of their own in the place of Temporal's: in modules that files share, whoever loads them first decides. */
+/** These files mock Temporal's session, so they cannot share modules with other files. */
 const withOwnModules = ['test/integration/cli/host.test.ts', 'test/integration/cli/apply-hosts.test.ts'];
-/** Slow for what they find beside the others. */
+/** Workflow tests that only `npm run test:full` runs, because they are slow. */
 const slowWorkflowTests = ['test/workflow/full/**', 'test/workflow/fault-matrix/**'];
 
 /**
@@ -43,11 +46,11 @@ export default defineConfig({
           include: ['test/workflow/**/*.test.ts'],
           exclude: isFull ? [] : slowWorkflowTests,
           globalSetup: ['test/workflow/bundle-once.ts', 'test/workflow/one-server.ts'],
-          // They wait for Temporal and for each other most of the time.
+          // More workers than cores, because these tests mostly wait for Temporal.
           maxWorkers: 4,
           // The worker is a native module: it does not survive in a thread that is torn down.
           pool: 'forks',
-          // It takes seconds to load: files share that.
+          // Test files share Temporal's worker module, because it takes seconds to load.
           isolate: false,
           ...patient,
         },
@@ -57,10 +60,10 @@ export default defineConfig({
           name: 'e2e',
           include: ['test/contract/**/*.test.ts', 'test/e2e/**/*.test.ts', ...full],
           pool: 'forks',
-          // Each file has an installation of its own. Of three at a time, etcd missed the two seconds that kubeadm gives it;
-          // in `npm test` other tests run beside them.
+          // Each file has an installation of its own. With three at a time, etcd missed kubeadm's timeout of two seconds.
+          // `npm test` runs only one, because other tests run beside it.
           maxWorkers: isFull ? installationsAtOnce() : 1,
-          // What hangs is noticed by the harness, which waits for as long as there is progress.
+          // The harness ends a command that hangs, and waits for as long as there is progress.
           testTimeout: 60 * MINUTE,
           hookTimeout: 60 * MINUTE,
           expect: { poll: { timeout: 10 * MINUTE } },

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Makes dist/, what an npm package of Slipway runs: the checkout's own layout, so that every file finds its
- * neighbours at the same places, with JavaScript for TypeScript and the workflows bundled. prepare.mjs runs it.
+ * Builds dist/ for the npm package: JavaScript instead of TypeScript, and the workflows as a bundle. It keeps the checkout's
+ * layout, so that relative paths stay valid. prepare.mjs runs it.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,14 +14,14 @@ const dist = join(root, 'dist');
 
 rmSync(dist, { recursive: true, force: true });
 
-// npm puts it on PATH, wherever it keeps the packages.
+// npm puts tsc on PATH, wherever it has installed the packages.
 const { status, error } = spawnSync('tsc', ['-p', join(root, 'packaging')], { stdio: 'inherit' });
 if (status !== 0) throw new Error(`tsc made no package: ${error?.message ?? `exit status ${status}`}`);
 
-// Read or run as they are: set-up before anything is installed, the image's files by their content.
+// Copied unchanged: set-up runs before anything is installed, and images are identified by the content of their files.
 for (const folder of ['node-image', 'examples']) cpSync(join(root, folder), join(dist, folder), { recursive: true });
 
-// The command line needs none of its modules but the program that chooses a Node.
+// The CLI is bundled, so of its own files only the program that chooses a Node is needed.
 const commands = join(dist, 'commands');
 const program = join(dist, 'cli', 'main.js');
 const bundled = await bundleCommands({ program, to: commands });

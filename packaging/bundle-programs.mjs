@@ -32,7 +32,7 @@ async function bundle({ program, to }, external) {
   await build({
     input: { main: program },
     platform: 'node',
-    // They have native parts.
+    // These packages have native modules, which cannot be bundled.
     external: ['ssh2', 'dockerode', ...external],
     plugins: [
       {
@@ -46,7 +46,7 @@ async function bundle({ program, to }, external) {
         transform(code, id) {
           if (id.includes(`${sep}node_modules${sep}`) || id.startsWith('\0')) return undefined;
           own.push(id);
-          // A module goes on finding its neighbours from its own place.
+          // Keeps each module's original URL, so that it still finds files by relative paths.
           const place = JSON.stringify(relative(to, id).split(sep).join('/'));
           return { code: code.replaceAll('import.meta.url', `new URL(${place}, import.meta.url).href`), map: null };
         },
@@ -66,8 +66,8 @@ async function bundle({ program, to }, external) {
 const temporalMessages = join('@temporalio', 'proto', 'protos', 'json-module.js');
 
 /**
- * Temporal's client builds a class for each message that there is, a sixth of what a short command takes. Those of workers
- * and of Temporal's cloud are never sent or received by one.
+ * Leaves out Temporal's messages for workers and for its cloud, which the CLI never uses. The client builds a class for each
+ * message, which takes a sixth of a short command's time.
  * @param {string} code which hands one large object to `addJSON`
  */
 function withoutOthersMessages(code) {
@@ -76,6 +76,6 @@ function withoutOthersMessages(code) {
   const { coresdk: _workers, ...messages } = JSON.parse(code.slice(start, end));
   delete messages.temporal.nested.api.nested.cloud;
   delete messages.grpc.nested.gateway;
-  // Read as JSON it is there sooner than as a program.
+  // V8 parses JSON faster than the same object as JavaScript.
   return `${code.slice(0, start)}JSON.parse(${JSON.stringify(JSON.stringify(messages))})${code.slice(end)}`;
 }

@@ -1,5 +1,5 @@
 // @ts-check
-/** Bundles commands and worker of a checkout, for as long as its sources stay as they are. They work without it, and start later. */
+/** Bundles the CLI and the worker of a checkout, so that they start sooner. After a source has changed they run without it. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileS
 import { dirname, join, relative } from 'node:path';
 
 /**
- * Bundles of a checkout's modules, which hold for as long as all of them are as they were when it was made. Each has a file
- * below the checkout's root that says so: `npm ci` writes those of commands and worker, a worker that of the workflows.
+ * Records from which sources a bundle was made, because it is valid only while they are unchanged. `npm ci` writes the records
+ * for the CLI and the worker, and a worker writes the one for the workflows.
  */
 export const commandsBundle = 'node_modules/.cache/slipway-commands/bundle.json';
 export const workerBundle = 'node_modules/.cache/slipway-worker/bundle.json';
@@ -21,19 +21,19 @@ export const workflowsBundle = 'node_modules/.cache/slipway-workflows.json';
 export function readBundle(root, file) {
   const path = join(root, file);
   try {
-    // Packages that are a link to another checkout's would run the code of that one.
+    // If node_modules is a link to another checkout, its bundle has the code of that checkout.
     if (realpathSync(path) !== join(realpathSync(root), file)) return undefined;
     /** @type {Bundle} */
     const bundle = JSON.parse(readFileSync(path, 'utf8'));
     return Object.entries(bundle.sources).some(([source, state]) => hasChanged(join(root, source), state)) ? undefined : bundle;
   } catch {
-    // It is not there, or a module is gone.
+    // The record or one of its modules does not exist.
     return undefined;
   }
 }
 
 /**
- * Whoever reads it has all of it or nothing.
+ * Writes the file atomically, so that another process never reads a part of it.
  * @param {string} root
  * @param {string} file
  * @param {{readonly modules: readonly string[], readonly code?: string}} made `modules`: their paths
@@ -53,7 +53,7 @@ export function writeBundle(root, file, { modules, ...content }) {
 }
 
 /**
- * Git and copying give files another time: only then are they read.
+ * Compares a file's content only if its modification time differs, as it does after a checkout or a copy.
  * @param {string} path
  * @param {SourceState} state
  */
@@ -63,7 +63,7 @@ function hasChanged(path, { mtimeMs, hash }) {
 
 /** @param {string} path */
 function hashOf(path) {
-  // Seldom needed, and all of it is loaded at once.
+  // Loaded only here, because most starts need no hash and the module is large.
   const { createHash } = process.getBuiltinModule('node:crypto');
   return createHash('sha256').update(readFileSync(path)).digest('base64');
 }

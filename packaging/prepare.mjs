@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * npm runs "prepare" where it makes a package (by `npm pack`, or from a git URL), and names the package's file then; and
- * after each install in a checkout.
+ * npm runs "prepare" after each install in a checkout, and when it makes a package (by `npm pack`, or from a git URL). Only
+ * for a package does it set a variable with the package's file.
  */
 if (process.env['npm_package_resolved']) await import('./build.mjs');
 else await import('./checkout-programs.mjs');

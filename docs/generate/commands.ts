@@ -6,11 +6,11 @@ import { cell, code, page, table } from './markdown.ts';
 
 const HEAD = ['argument or flag', ''];
 
-/** Every command as its own help has it, and what exit codes mean. */
+/** Returns the reference of commands from their help, and of exit codes. */
 export async function printCommands(): Promise<string> {
   const commands: Command[] = [];
   for (const { verb } of verbs) {
-    // Only the command that is named is loaded.
+    // The CLI loads only the command that its arguments name.
     const program = await buildProgram([verb]);
     commands.push(...program.commands.filter((command) => command.name() === verb));
   }
@@ -31,7 +31,7 @@ export async function printCommands(): Promise<string> {
   });
 }
 
-/** One that only has others below it, and does nothing itself, needs no section of its own. */
+/** Returns the sections of a command and its subcommands. A command that only groups others gets no section. */
 function describeCommand(command: Command, parent: string): readonly string[] {
   const name = `${parent} ${command.name()}`;
   const inner = command.commands.flatMap((each) => describeCommand(each, name));
@@ -53,7 +53,7 @@ function describeCommand(command: Command, parent: string): readonly string[] {
   ];
 }
 
-/** Lines that are indented are examples, at the end of a description. */
+/** Indented lines at the end of a description are examples. */
 function describeText(text: string): string {
   const lines = text.split('\n').filter((line) => line !== '');
   const examples = lines.filter((line) => line.startsWith('  ')).map((line) => line.trim());

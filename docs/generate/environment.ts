@@ -1,7 +1,7 @@
 import { variables } from '../../node-image/environment.mjs';
 import { cell, code, page, table } from './markdown.ts';
 
-/** Every environment variable of Slipway's own, and those of others that it heeds. */
+/** Returns the reference of Slipway's environment variables, and of other tools' variables that it reads. */
 export function printEnvironment(): string {
   const groups = [...new Set(Object.values(variables).map((variable) => variable.for))];
   return page('Environment variables', {

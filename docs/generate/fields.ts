@@ -20,10 +20,10 @@ const effects: Readonly<Record<ChangeEffect, string>> = {
   record: 'at once',
 };
 
-/** Fields that several kinds have: they have a table of their own. */
+/** Fields that several kinds share. They get a table of their own. */
 const CONFIG = 'spec.kubeadmConfigSpec';
 
-/** Every field of a manifest, as the schemas have it that manifests are checked with. */
+/** Returns the reference of all fields, from the schemas that check manifests. */
 export function printFields(): string {
   return page('Fields of a manifest', {
     from: 'api/schema/',

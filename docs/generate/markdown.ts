@@ -1,9 +1,9 @@
-/** A text in a cell of a table. */
+/** Escapes a text for a cell of a Markdown table. */
 export function cell(text: string): string {
   return text.replaceAll(/\s+/g, ' ').replaceAll('|', String.raw`\|`);
 }
 
-/** The same as code, in which only the table's own sign has a meaning. */
+/** Formats a text as code in a table's cell, where only the vertical bar needs an escape. */
 export function code(text: string): string {
   return text === '' ? '' : `\`${text.replaceAll('|', String.raw`\|`)}\``;
 }
@@ -16,7 +16,7 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].map((each) => `${each}\n`).join('');
 }
 
-/** Says where a page comes from, to whoever wants to change it. */
+/** Returns a generated page, with a note that names the source to change instead of it. */
 export function page(title: string, { from, parts }: { readonly from: string; readonly parts: readonly string[] }): string {
   return [`# ${title}\n`, `<!-- Made of ${from} by "npm run docs": change it there. -->\n`, ...parts].join('\n');
 }

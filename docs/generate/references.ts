@@ -4,7 +4,7 @@ import { printEnvironment } from './environment.ts';
 import { printFields } from './fields.ts';
 import { printReleases, withCurrentReleases } from './releases.ts';
 
-/** Files that are made from the source, or follow its versions, by their path below docs/. */
+/** Generated files, and files that name Kubernetes releases, by their path below docs/. */
 export const references: Readonly<Record<string, () => string | Promise<string>>> = {
   'reference/commands.md': printCommands,
   'reference/environment.md': printEnvironment,

@@ -3,7 +3,7 @@ import { kubernetesMinors, newestRelease, releaseBefore } from '../../api/kubern
 
 type Dropped = (typeof kubernetesMinors)[string]['dropped'];
 
-/** What belongs to each minor version, as a page. */
+/** Returns the page that lists each minor version of Kubernetes with its components. */
 export function printReleases(): string {
   const rows = Object.entries(kubernetesMinors).toReversed();
   return [
@@ -56,8 +56,8 @@ const paths = [
 ];
 
 /**
- * Each file with the releases of today. The newest release that it names stands for the newest one that there is, and an
- * older one for the release before.
+ * Updates the releases that a file names: its newest one becomes the newest that Slipway knows, and an older one becomes
+ * the release before that.
  */
 export const withCurrentReleases: Readonly<Record<string, () => string>> = Object.fromEntries(
   paths.map((path) => [path, () => renewReleases(readFileSync(new URL(`../${path}`, import.meta.url), 'utf8'))]),

@@ -4,9 +4,9 @@ import { makeManifestSchema } from '../../api/generate/manifest-schema.ts';
 import { cell, code } from './markdown.ts';
 
 export type SchemaRow = {
-  /** "files[].path" */
+  /** Path of the field, for example "files[].path". */
   readonly path: string;
-  /** Markdown: the type or the values, and what counts unless one is set. */
+  /** The type or the allowed values, and the default, as Markdown. */
   readonly takes: string;
   readonly description: string;
   readonly refused: boolean;
@@ -14,7 +14,7 @@ export type SchemaRow = {
 
 const { definitions } = makeManifestSchema();
 
-/** The part of the JSON schema of manifests that a path leads to. */
+/** Returns the part of the manifests' JSON schema at a path. */
 export function schemaAt(definition: string, path: readonly string[]): JsonSchema {
   const start = resolve({ $ref: `#/definitions/${definition}` });
   return path.reduce((schema, name) => {
@@ -24,7 +24,7 @@ export function schemaAt(definition: string, path: readonly string[]): JsonSchem
   }, start);
 }
 
-/** A row for each field that holds a value; those that only hold others have none. */
+/** Returns a row for each field with a value. Fields that only contain other fields get none. */
 export function listSchemaRows(schema: JsonSchema, path = ''): readonly SchemaRow[] {
   return Object.entries(isMap(schema['properties']) ? schema['properties'] : {}).flatMap(([name, value]) => {
     const field = resolve(value);
@@ -36,7 +36,7 @@ export function listSchemaRows(schema: JsonSchema, path = ''): readonly SchemaRo
     if (inner.length === 0) return [own];
     if (isReference(field)) return [{ ...own, takes: `a reference to a ${referredKinds(field)}` }];
     if (field['type'] !== 'array' && own.description === '') return inner;
-    // What needs no word is named with the field that holds it.
+    // Fields without a description are listed in the row of their parent.
     const [plain, told] = [inner.filter(isPlain), inner.filter((row) => !isPlain(row))];
     const names = plain.map((row) => code(row.path.slice(at.length).replace(/^(\[\])?\./, ''))).join(', ');
     return [names === '' ? own : { ...own, takes: `${own.takes} with ${names}` }, ...told];
@@ -45,7 +45,7 @@ export function listSchemaRows(schema: JsonSchema, path = ''): readonly SchemaRo
 
 const isPlain = ({ description, takes, refused }: SchemaRow): boolean => !refused && description === '' && !takes.includes('unless set');
 
-/** To another document of the manifest, by its kind and name. */
+/** True for a reference to another document of the manifest by kind and name. */
 const isReference = ({ properties }: JsonSchema): boolean => isMap(properties) && 'apiGroup' in properties;
 
 function referredKinds({ properties }: JsonSchema): string {
@@ -66,7 +66,7 @@ function rowOf(path: string, field: JsonSchema, refused: boolean): SchemaRow {
   return { path, takes: `${describeType(field)}${usual}`, description, refused };
 }
 
-/** References are followed, and "or null", which every field that may be left out takes, is taken off. */
+/** Follows a schema's references, and removes the "or null" that every optional field has. */
 function resolve(value: unknown): JsonSchema {
   if (!isMap(value)) return {};
   const { $ref, allOf, anyOf, ...own } = value;
@@ -105,7 +105,7 @@ function describeType(field: JsonSchema): string {
   }
 }
 
-/** Patterns are for programs. */
+/** Examples that the reference shows instead of these regular expressions. */
 const examples: Readonly<Record<string, string>> = { [String.raw`^v\d+\.\d+\.\d+`]: 'v1.34.4', [String.raw`^\d{1,3}%?$`]: '25%' };
 
 function exampleOf(pattern: string): string {

@@ -31,7 +31,7 @@ await page.addInitScript(
 );
 
 page.setDefaultTimeout(60_000);
-// Loaded once, it is there at once when the create is under way.
+// Loads the Web UI beforehand, so that it opens quickly during the create.
 await page.goto(workflows);
 await page.getByRole('heading', { name: /Workflows/ }).waitFor();
 
@@ -57,7 +57,7 @@ async function lookAtList(query, file) {
   await page.setViewportSize({ width: 1660, height: 860 });
   await page.goto(`${workflows}?query=${encodeURIComponent(query)}`);
   await page.getByRole('link', { name: 'cluster/demo', exact: true }).first().waitFor();
-  // The panel of saved views takes the place of columns, and its time to go away.
+  // The panel of saved views hides columns, and needs a moment to close.
   await page.getByText('Saved Views').locator('xpath=following::button[1]').click();
   await page.waitForTimeout(1000);
   await page.screenshot({ path: join(folder, file), clip: { x: 64, y: 60, width: 1596, height: 580 } });

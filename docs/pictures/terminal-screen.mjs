@@ -1,5 +1,5 @@
 // @ts-check
-/** A terminal's screen as HTML, from what a program wrote to it: as much of one as Slipway's live tree needs. */
+/** Renders a program's terminal output as HTML. Supports only the escape sequences that Slipway's live tree uses. */
 
 /** @typedef {{text: string, style: string}} Cell */
 

@@ -79,7 +79,7 @@ test('the import check reports a violation of each of its rules', () => {
   const { violations } = reportSchema.parse(JSON.parse(stdout)).summary;
   const found = violations.map(({ from, rule }) => `${from}: ${rule.name}`);
   expect(found).toEqual(
-    expect.arrayContaining([...wrong.map(([file, , rule]) => `${file}: ${rule}`), 'domain/low: no-cycles-between-rooms']),
+    expect.arrayContaining([...wrong.map(([file, , rule]) => `${file}: ${rule}`), 'domain/low: no-cycles-between-folders']),
   );
 });
 

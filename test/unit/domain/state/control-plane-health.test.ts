@@ -128,7 +128,7 @@ describe('health reports stored by a cluster', () => {
       ],
       quorumLost: { since: 1_000 },
     });
-    // What comes back by itself within five minutes calls nobody.
+    // A loss that ends within five minutes causes no notice.
     expect(currentNotices(told, 5_000)).toEqual([]);
     expect(currentNotices(told, 301_000).map(({ kind, subject, since }) => [kind, subject, since])).toEqual([
       ['QuorumLost', 'demo-control-plane', 1_000],
