@@ -28,7 +28,7 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
   const named = first === 'help' ? second : first;
   for (const { verb, summary, load } of verbs) {
     const command = program.command(verb).summary(summary);
-    if (verb === named) (await load())(command);
+    if (verb === named) (await load()).register(command);
   }
   return program;
 }

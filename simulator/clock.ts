@@ -10,14 +10,14 @@ export type SimulatedClock = {
   readonly advance: (milliseconds: number) => void;
 };
 
-export function createClock(options: { readonly speed: number; readonly start: number; readonly realNow?: () => number }): SimulatedClock {
-  const { speed, realNow = Date.now } = options;
-  const startedAt = realNow();
+export function createClock(options: { readonly speed: number; readonly start: number }): SimulatedClock {
+  const { speed } = options;
+  const startedAt = Date.now();
   let skipped = 0;
-  const now = (): number => Math.floor(options.start + skipped + (realNow() - startedAt) * speed);
+  const now = (): number => Math.floor(options.start + skipped + (Date.now() - startedAt) * speed);
   return {
     now,
-    toReal: (simulated) => Math.round(realNow() - (now() - simulated) / speed),
+    toReal: (simulated) => Math.round(Date.now() - (now() - simulated) / speed),
     until: (simulated) => Math.max(0, (simulated - now()) / speed),
     advance: (milliseconds) => {
       skipped += milliseconds;

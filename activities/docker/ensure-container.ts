@@ -70,8 +70,8 @@ async function bringUp(wanted: WantedContainer, container: Dockerode.Container, 
       await callEngine(`unpause container ${name}`, wanted.signal, (options) => container.unpause(options));
       return true;
     case 'created':
-      await callEngine(`write files into container ${name}`, wanted.signal, (options) =>
-        container.putArchive(buildTarArchive(wanted.files), { path: '/', ...options }),
+      await callEngine(`write files into container ${name}`, wanted.signal, async (options) =>
+        container.putArchive(await buildTarArchive(wanted.files), { path: '/', ...options }),
       );
       return startContainer({ container, name, signal: wanted.signal });
     case 'exited':

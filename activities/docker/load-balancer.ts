@@ -109,7 +109,7 @@ function haproxyIn(
     name,
     talk: (commands) => talkToHaproxy({ docker, container, name }, commands, signal),
     write: async (slots) => {
-      const files = buildTarArchive(haproxyFiles(frontendPort, slots));
+      const files = await buildTarArchive(haproxyFiles(frontendPort, slots));
       await callEngine(`write the configuration of ${name}`, signal, (options) => container.putArchive(files, { path: '/', ...options }));
     },
   };

@@ -1,12 +1,11 @@
 import { defined } from '../../api/defined.ts';
-import type { CommandResult, CommandRunner, RunOptions, SshTarget } from '../seams/command-runner.ts';
-import { SshInputIncompleteError } from './command-errors.ts';
+import type { CommandResult, CommandRunner, RemoteFile, RunOptions, SshTarget } from '../seams/command-runner.ts';
+import { SshInputIncompleteError, WriteFilesError } from './command-errors.ts';
 import { createConnectionPool, type PoolLimits, type SshKeys, type SshLog } from './connection-pool.ts';
 import { exec } from './exec.ts';
 import { INCOMPLETE, frameScript } from './framed-script.ts';
 import { createOutputTail } from './output-tail.ts';
 import { runDurable } from './run-durable.ts';
-import { checkFilesWritten } from './write-files.ts';
 import { renderWriteFiles } from './write-files-script.ts';
 
 const SECOND = 1000;
@@ -148,4 +147,17 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
     forget: pool.forget,
     close: pool.close,
   };
+}
+
+/** Checks the result of the script that writes files. @throws WriteFilesError with the name of the failed file */
+function checkFilesWritten(target: SshTarget, files: readonly RemoteFile[], result: CommandResult): void {
+  if (result.exitCode === 0) {
+    return;
+  }
+  const said = result.stdout.split('\n');
+  const count = (word: string): number => said.filter((line) => line === word).length;
+  const written = count('written');
+  const isPlacing = said.lastIndexOf('placing') > said.lastIndexOf('prepared');
+  const failed = files[isPlacing ? written : count('prepared')] ?? files[written];
+  throw new WriteFilesError({ target, path: failed?.path ?? '', written, result });
 }

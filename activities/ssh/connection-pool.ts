@@ -1,9 +1,10 @@
 import type { HostAndPort } from '../../domain/network/reach.ts';
+import { raceAbort } from '../race-abort.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
+import { withinTime } from '../within-time.ts';
 import { openConnection, type ConnectionLimits, type SshConnection } from './connection.ts';
 import { HostKeyChangedError, SshTimeoutError } from './errors.ts';
 import { parsePinnedHostKey } from './host-key.ts';
-import { waitUnlessAborted } from './wait-unless-aborted.ts';
 
 /** Source of SSH keys. The connection pool asks it for each new connection and caches nothing. */
 export type SshKeys = {
@@ -116,8 +117,13 @@ export function createConnectionPool({ keys, limits, log }: PoolOptions): Connec
       entry.users += 1;
       clearTimeout(entry.idleTimer);
       try {
-        const onTimeout = (): Error => new SshTimeoutError({ target, waitedFor: 'the SSH connection', timeoutMs, outcome: 'unchanged' });
-        return await work(await waitUnlessAborted(entry.opening, { signal, timeoutMs, onTimeout }));
+        const connection = await withinTime(signal, timeoutMs, (limited) =>
+          raceAbort(limited, entry.opening).catch((error: unknown) => {
+            if (signal.aborted || !limited.aborted) throw error;
+            throw new SshTimeoutError({ target, waitedFor: 'the SSH connection', timeoutMs, outcome: 'unchanged' });
+          }),
+        );
+        return await work(connection);
       } finally {
         entry.users -= 1;
         if (entry.users === 0) {

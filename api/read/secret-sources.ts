@@ -2,7 +2,8 @@ import { ENCODINGS, type Encoding } from './file-content.ts';
 import { isMap, textAt, valueAt, type ManifestDocument, type Path } from './manifest-document.ts';
 import { ofKind, type Resource } from './read-resources.ts';
 
-const CONFIG_PATHS: Readonly<Partial<Record<Resource['kind'], Path>>> = {
+/** Path of the kubeadm configuration in each kind that has one. */
+export const CONFIG_PATHS: Readonly<Partial<Record<Resource['kind'], Path>>> = {
   KubeadmControlPlane: ['spec', 'kubeadmConfigSpec'],
   KubeadmConfigTemplate: ['spec', 'template', 'spec'],
 };

@@ -3,6 +3,7 @@ import { selects } from '../label-selector.ts';
 import { argumentsAt, isMap, problemAt, valueAt, type ManifestDocument, type Path, textAt } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
+import { CONFIG_PATHS } from '../read/secret-sources.ts';
 import { parseDuration } from './durations.ts';
 import { findFixedControlPlanes } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
@@ -50,11 +51,6 @@ const findUnselected = (resources: readonly Resource[]): readonly ManifestProble
         notUsed('the Cluster has not the labels that are selected', 'add them to the Cluster, or leave the set out'),
       ),
     );
-};
-
-const CONFIG_PATHS: Readonly<Partial<Record<Resource['kind'], Path>>> = {
-  KubeadmControlPlane: ['spec', 'kubeadmConfigSpec'],
-  KubeadmConfigTemplate: ['spec', 'template', 'spec'],
 };
 
 const findUnused = ({ kind, document }: Resource): readonly Warning[] => {

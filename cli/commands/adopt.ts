@@ -14,7 +14,7 @@ import { colorsFor, writeStory } from '../terminal.ts';
 
 const ADOPT_TIMEOUT_MS = 120_000;
 
-export function registerAdopt(command: Command): void {
+export function register(command: Command): void {
   registerKubeadm(command.command('kubeadm'));
   command
     .description(

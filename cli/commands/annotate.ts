@@ -7,7 +7,7 @@ import { carryOut } from '../change/send-command.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-export function registerAnnotate(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Writes on a machine what Slipway heeds, or takes it off again:\n' +

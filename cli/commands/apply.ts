@@ -3,7 +3,7 @@ import { addApplyFlags, addConfirmFlags, type ConfirmedApplyFlags } from '../fla
 import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-input.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, because loading it would delay messages about mistakes. */
-export function registerApply(command: Command): void {
+export function register(command: Command): void {
   addConfirmFlags(addApplyFlags(command))
     .description(
       "Creates or changes the cluster that a manifest of Cluster API's kinds describes: shows the plan, asks, follows the work.\n" +

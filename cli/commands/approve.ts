@@ -6,7 +6,7 @@ import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-export function registerApprove(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Lets a rollout pass a gate that the Cluster asks for with the annotation slipway.dev/approve-before, once it waits there.\n' +

@@ -10,7 +10,7 @@ type Flags = { readonly output: DataFormat };
 const output = () => outputOption(['table', 'json', 'yaml']);
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
-export function registerAutoscaler(command: Command): void {
+export function register(command: Command): void {
   command.description(
     'Shows how MachineDeployments grow and shrink by themselves, and why. Those with the annotations\n' +
       'cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size and -max-size do; a ClusterAutoscaler in the manifest says how.',

@@ -11,7 +11,7 @@ const id = ['<id>', 'of the backup, as slipway backup list shows it'] as const;
  * Loads the code of each subcommand only when it runs, because loading Temporal's client would delay messages about
  * wrong flags.
  */
-export function registerBackup(command: Command): void {
+export function register(command: Command): void {
   command.description(
     'Takes, lists, verifies and schedules backups of clusters. One backup is all that a cluster needs to come back, sealed to a key of yours.',
   );

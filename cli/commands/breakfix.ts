@@ -8,7 +8,7 @@ import { carryOut } from '../change/send-command.ts';
 import { findClusters } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-export function registerBreakfix(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Says what becomes of a machine that was taken out of service for a person to look at (slipway get breakfix):\n' +

@@ -8,7 +8,7 @@ import { clusterOfOperation } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
-export function registerCancel(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Stops an operation: running steps are told to end. What exists stays (`apply` goes on with it later, `delete` removes it),\n' +

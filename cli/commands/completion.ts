@@ -2,7 +2,7 @@ import { Argument, type Command } from 'commander';
 import { shellScripts, type Shell } from '../completion/scripts.ts';
 import { writeData } from '../terminal.ts';
 
-export function registerCompletion(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Prints the script by which a shell completes commands, flags, their values, and names of clusters, machines and operations.\n\n' +

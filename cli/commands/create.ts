@@ -5,7 +5,7 @@ import { addGenerateFlags, generateFrom, type GenerateFlags } from '../arguments
 import { parseOrExplain } from '../change/manifest-input.ts';
 import { tellNextCommands } from '../change/next-commands.ts';
 
-export function registerCreate(command: Command): void {
+export function register(command: Command): void {
   command.description('Creates things from flags.');
   addApplyFlags(addGenerateFlags(command.command('cluster').argument('<name>', "the cluster's name")))
     .summary('create a cluster from flags')

@@ -14,7 +14,7 @@ import { canAsk, writeStory } from '../terminal.ts';
 
 type DeleteFlags = FollowFlags & { readonly yes?: true; readonly reason?: string; readonly cluster?: string };
 
-export function registerDelete(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Deletes a cluster: its machines, network, volumes and secrets. Nothing is drained; it cannot be undone.\n' +

@@ -22,7 +22,7 @@ import { bringUp } from './up.ts';
 
 const examples = fileURLToPath(new URL('../../examples/', import.meta.url));
 
-export function registerDemo(command: Command): void {
+export function register(command: Command): void {
   addApplyFlags(command)
     .description(
       'Starts what is missing, creates the cluster of examples/demo.yaml, deploys a small workload on it that proves its\n' +

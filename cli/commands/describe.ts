@@ -11,7 +11,7 @@ type DescribeFlags = {
 };
 
 /** Loads the code only when the command runs, so that other commands start faster. */
-export function registerDescribe(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Shows a cluster as a tree: control plane and workers, their Machines, what is observed of each, and what is under way.\n' +

@@ -7,7 +7,7 @@ import { colorsFor, writeStory } from '../terminal.ts';
 /** Milliseconds that the simulator gets to save its clusters. */
 const SIMULATOR_GRACE_MS = 10_000;
 
-export function registerDown(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Stops the worker and the Temporal server that `slipway up` started, and nothing else.\n' +

@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { addGenerateFlags, generateFrom, generatePolicyFrom, type GenerateFlags, type PolicyFlags } from '../arguments/generate-flags.ts';
 import { writeData } from '../terminal.ts';
 
-export function registerGenerate(command: Command): void {
+export function register(command: Command): void {
   command.description("Prints manifests of Cluster API's kinds.");
   addGenerateFlags(command.command('cluster').argument('<name>', "the cluster's name"))
     .addOption(new Option('--api-version <version>', "version of Cluster API's kinds").choices(['v1beta1', 'v1beta2']).default('v1beta2'))

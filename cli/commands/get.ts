@@ -17,7 +17,7 @@ type GetFlags = KubeconfigFlags & {
 };
 
 /** Loads the code only when the command runs, because loading Temporal's client would delay messages about wrong flags. */
-export function registerGet(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Lists clusters, machines, operations, remediations (what was done for machines that were not well) or machines in breakfix,\n' +

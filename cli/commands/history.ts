@@ -23,7 +23,7 @@ type HistoryFlags = {
   readonly output: OutputFormat;
 };
 
-export function registerHistory(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Shows what has been done with a cluster: every accepted command and every step, with start, duration, attempts,\n' +

@@ -13,7 +13,7 @@ const trust = ['--trust-on-first-use', 'take the host key that is shown: in a ne
  * Loads the code of each subcommand only when it runs, because loading Temporal's client would delay messages about
  * wrong flags.
  */
-export function registerHost(command: Command): void {
+export function register(command: Command): void {
   command.description(
     'Keeps the inventory of machines that you own and lend to Slipway: clusters on hosts (SSHCluster) get their Machines from it.',
   );

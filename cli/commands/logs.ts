@@ -11,7 +11,7 @@ import { writeData } from '../terminal.ts';
 
 type LogsFlags = { readonly unit: string; readonly lines: number; readonly cluster?: string };
 
-export function registerLogs(command: Command): void {
+export function register(command: Command): void {
   command
     .description("Prints the end of a systemd unit's journal on a machine.")
     .argument('<machine...>', 'MACHINE, machine MACHINE or machine/MACHINE')

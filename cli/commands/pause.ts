@@ -4,7 +4,7 @@ import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-export function registerPause(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Has a cluster start nothing new: what runs comes to its end, and stays so until `slipway resume cluster NAME`.\n' +

@@ -5,7 +5,7 @@ import type { PlanFlags } from '../change/show-plan.ts';
 import { writeStory } from '../terminal.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, as `apply` does. */
-export function registerPlan(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Shows what `slipway apply` of a manifest would do, step by step with reasons, and does nothing.\n' +

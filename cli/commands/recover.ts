@@ -6,7 +6,7 @@ import { addFollowFlags } from '../flags.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';
 import { recoverOnto } from '../recover/recover-onto.ts';
 
-export function registerRecover(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Brings a cluster back from a backup, in place: a new control plane starts from the snapshot, behind the same endpoint and with the same keys.\n' +

@@ -10,7 +10,7 @@ import { withTemporal } from '../temporal/session.ts';
 
 type RemediateFlags = FollowFlags & { readonly rung?: RemediationAction; readonly reason?: string; readonly cluster?: string };
 
-export function registerRemediate(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Repairs one machine now, also where too many others are not well for Slipway to begin by itself:\n' +

@@ -13,7 +13,7 @@ import { writeStory } from '../terminal.ts';
 
 type ResumeFlags = ChangeFlags & { readonly retry?: true; readonly skip?: true; readonly abort?: true; readonly machine?: string };
 
-export function registerResume(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Lets a paused cluster go on. With a flag, decides how a Blocked operation goes on: the same again, without what failed,\n' +

@@ -14,7 +14,7 @@ type HistoryFlags = { readonly revision?: number; readonly cluster?: string; rea
 type WordFlags = { readonly cluster?: string; readonly reason?: string };
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
-export function registerRollout(command: Command): void {
+export function register(command: Command): void {
   command.description(
     'Shows and steers how Machines are replaced: by the control plane one at a time, by MachineDeployments as their strategy says.',
   );

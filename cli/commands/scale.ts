@@ -11,7 +11,7 @@ type ScaleFlags = ChangeFlags & { readonly replicas: number };
 
 const usage = ['slipway scale machinedeployment/NAME --replicas N', 'slipway scale kubeadmcontrolplane/NAME --replicas N'];
 
-export function registerScale(command: Command): void {
+export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Sets the number of replicas of a KubeadmControlPlane or a MachineDeployment, and follows the work.\n' +

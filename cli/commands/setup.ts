@@ -11,7 +11,7 @@ const shared = [0, 1, 2, 130];
 
 const stay = (): void => undefined;
 
-export function registerSetup(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Prepares this host: a Docker engine where root may install one, the machine and load balancer images,\n' +

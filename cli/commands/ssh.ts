@@ -7,7 +7,7 @@ import { parseMachineAccess, runSsh } from '../machine/ssh-session.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-export function registerSsh(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       "Logs in to a machine with the cluster's own key, or runs one command on it: slipway ssh MACHINE -- systemctl status kubelet\n" +

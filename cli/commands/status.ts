@@ -8,7 +8,7 @@ import { renderNext } from '../render/next.ts';
 import { renderTable, type Cell } from '../render/table.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 
-export function registerStatus(command: Command): void {
+export function register(command: Command): void {
   command
     .description('Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 where one does not.')
     .addOption(outputOption(['table', 'json', 'yaml']))

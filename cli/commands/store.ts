@@ -13,7 +13,7 @@ import { writeData, writeStory } from '../terminal.ts';
 
 type CopyFlags = { readonly from?: string; readonly to?: string; readonly output: OutputFormat };
 
-export function registerStore(command: Command): void {
+export function register(command: Command): void {
   command.description('Works on the store, which keeps manifests, machines, secrets and the journal. Needs neither Temporal nor a worker.');
   command
     .command('copy')

@@ -17,7 +17,7 @@ import { cliVersion } from '../version.ts';
 
 type BundleFlags = { readonly filename?: string; readonly histories: number };
 
-export function registerSupportBundle(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Writes one archive with what somebody needs who is to find out what is wrong with a cluster: state, journal,\n' +

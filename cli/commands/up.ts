@@ -19,7 +19,7 @@ import { cliVersion } from '../version.ts';
 
 type UpFlags = { readonly port?: string; readonly uiPort?: string; readonly simulator?: boolean; readonly simulatorSpeed?: string };
 
-export function registerUp(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       "Starts Temporal's dev server (with its Web UI) and a worker on this host, and waits until both answer.\n" +

@@ -5,7 +5,7 @@ import { renderTable } from '../render/table.ts';
 import { writeData } from '../terminal.ts';
 import { cliVersion } from '../version.ts';
 
-export function registerVersion(command: Command): void {
+export function register(command: Command): void {
   command
     .description('Prints the versions of Slipway, of Node and of what set-up builds. `slipway status` shows those that run.')
     .addOption(outputOption(['table', 'json', 'yaml']))

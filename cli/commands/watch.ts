@@ -7,7 +7,7 @@ import { clusterOfOperation, fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
-export function registerWatch(command: Command): void {
+export function register(command: Command): void {
   command
     .description(
       'Follows the newest operation of a cluster until it rests: the steps, what each waits for, and for how long.\n' +

@@ -5,9 +5,9 @@ import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { renderRevision, renderRevisions } from '../render/revisions.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { viewRevision } from '../views/revision-view.ts';
 import { fetchRevisions } from './fetch-revisions.ts';
 import { findTarget } from './find-target.ts';
+import type { RevisionSummary } from '../../domain/commands/revision-history.ts';
 
 type HistoryFlags = { readonly revision?: number; readonly cluster?: string; readonly output: 'table' | 'json' | 'yaml' };
 
@@ -37,4 +37,9 @@ export async function showRevisions(target: RolloutTarget, { revision, cluster: 
   if (revision !== undefined && only !== undefined) return writeData(renderRevision(subject, only, colorsFor(process.stdout)));
   writeData(renderRevisions(shown));
   if (answer.leftOut > 0) writeStory(`${answer.leftOut} earlier revisions are not shown: the answer would be too large`);
+}
+
+/** Returns the value for `rollout history -o json`. Users rely on the keys, so they must not change. Times are in ISO 8601. */
+function viewRevision({ revision, at, actor, reason, changes }: RevisionSummary): object {
+  return { kind: 'Revision', revision, at: new Date(at).toISOString(), actor, reason, changes };
 }

@@ -1,15 +1,24 @@
 import { checkControlPlaneReplicas } from '../../api/validation/replicas.ts';
-import { failingReasons, type Condition } from '../state/conditions.ts';
-import { etcdHasQuorum, etcdMembersKnown, etcdNoAlarms, membersMatchMachines, oneChangeAtATime } from '../quorum/checks.ts';
-import { hasJoined, mayHaveJoined } from '../state/machine.ts';
-import { memberOf, type ControlPlaneView } from '../quorum/control-plane-view.ts';
-import type { EtcdMember } from '../quorum/etcd-member.ts';
-import type { ControlPlanePlan, ControlPlaneGoal, QuorumStep } from './control-plane-plan.ts';
+import { type Condition, failingReasons } from '../state/conditions.ts';
+import {
+  certificatesAvailable,
+  controlPlaneOperational,
+  etcdHasQuorum,
+  etcdMembersKnown,
+  etcdNoAlarms,
+  etcdTargetHealthy,
+  membersMatchMachines,
+  oneChangeAtATime,
+} from '../quorum/checks.ts';
+import { hasJoined, isUntouched, mayHaveJoined } from '../state/machine.ts';
+import { type ControlPlaneMachine, type ControlPlaneView, memberOf, strayMembers } from '../quorum/control-plane-view.ts';
+import { describeMember, type EtcdMember, isSound } from '../quorum/etcd-member.ts';
+import type { ControlPlaneGoal, ControlPlanePlan, FreeStep, QuorumStep } from './control-plane-plan.ts';
 import { planJoin } from './plan-join.ts';
-import { planLeaving, planUrgentRemoval } from './plan-leaving.ts';
-import { planFreeSteps } from './plan-free-steps.ts';
-import { planStrayMember } from './plan-stray-member.ts';
-import { sortMachines, type Sorted } from './sort-machines.ts';
+import { planLeaving, planUrgentRemoval, whyLeaving } from './plan-leaving.ts';
+import { type Sorted, sortMachines } from './sort-machines.ts';
+import { countMembership } from '../quorum/membership.ts';
+import { removeLearner } from './remove-learner.ts';
 
 /**
  * Plans the next steps of a control plane that has its first etcd member. Each call decides from the current facts
@@ -84,4 +93,57 @@ function wait(checks: readonly Condition[], reasons: readonly string[] = failing
 
 function stop(checks: readonly Condition[], reasons: readonly string[]): QuorumStep {
   return { action: 'stop', checks, reasons };
+}
+
+/** Plans the preparation of joins, and the removal of Machines whose join has not started. */
+function planFreeSteps(view: ControlPlaneView, sorted: Sorted): readonly FreeStep[] {
+  const isFree = (machine: ControlPlaneMachine) => isUntouched(machine) && !view.inFlight.some((change) => change.machine === machine.name);
+  const leaving = sorted.leaving.filter(isFree).map((machine) => discard(machine.name, [whyLeaving(machine)]));
+  const surplus = sorted.surplus.filter(({ machine }) => isFree(machine)).map(({ machine, reasons }) => discard(machine.name, reasons));
+  return [...leaving, ...surplus, ...prepare(view, sorted)];
+}
+
+/**
+ * Plans the preparation of several Machines in parallel, also during another Machine's join. kubeadm reads its settings
+ * from the API server, so that must be available.
+ */
+function prepare(view: ControlPlaneView, sorted: Sorted): readonly FreeStep[] {
+  if (!view.etcd.known) return [];
+  const checks = [certificatesAvailable(view), etcdMembersKnown(view), etcdHasQuorum(view.etcd.value), controlPlaneOperational(view)];
+  if (checks.some(({ status }) => status !== 'True')) return [];
+  const unprepared = sorted.joining.filter((machine) => isUntouched(machine) && machine.prepared !== true);
+  return unprepared.map(({ name }) => ({ action: 'prepare', machine: name, reasons: ['what changes no membership needs no turn'] }));
+}
+
+function discard(machine: string, reasons: readonly string[]): FreeStep {
+  return { action: 'discard', machine, reasons };
+}
+
+/**
+ * Plans the removal of an etcd member without a Machine. A failed join (CAPI#13221) or an incomplete removal leaves
+ * such a member behind. Learners go first, then unhealthy voters. A voter stays while a joined Machine has no member,
+ * because it may belong to that Machine under another name (kubeadmcontrolplane_controller.go, reconcileEtcdMembers).
+ * Undefined: there is no such member.
+ */
+function planStrayMember(view: ControlPlaneView, members: readonly EtcdMember[]): QuorumStep | undefined {
+  const [stray] = strayMembers(view).toSorted((a, b) => rank(a) - rank(b));
+  if (stray === undefined) return undefined;
+  if (!stray.learner) {
+    const isAnybodyMissing = view.machines.some((machine) => hasJoined(machine) && memberOf(view, machine) === undefined);
+    const learner = isAnybodyMissing ? undefined : removeLearner(members, describeMember(stray));
+    if (learner !== undefined) return learner;
+    const check = isAnybodyMissing ? membersMatchMachines(view) : etcdTargetHealthy(members, { kind: 'remove', memberId: stray.id });
+    if (check.status !== 'True') return { action: 'wait', checks: [check], reasons: failingReasons([check]) };
+  }
+  return {
+    action: 'removeMember',
+    memberId: stray.id,
+    before: countMembership(members),
+    after: countMembership(members.filter(({ id }) => id !== stray.id)),
+    reasons: [`${describeMember(stray)} belongs to no Machine`],
+  };
+}
+
+function rank(member: EtcdMember): number {
+  return member.learner ? 0 : isSound(member) ? 2 : 1;
 }

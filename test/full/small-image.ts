@@ -10,7 +10,7 @@ import { buildTarArchive } from '../../activities/docker/tar-archive.ts';
 export function withSmallImage(name: string): { readonly image: string; readonly carried: readonly string[] } {
   const [repo, tag] = [`slipway-test/${name}`, 'v1'];
   beforeAll(async () => {
-    const content = Readable.from([buildTarArchive([{ path: '/small', mode: 0o644, content: 'small' }])]);
+    const content = Readable.from([await buildTarArchive([{ path: '/small', mode: 0o644, content: 'small' }])]);
     (await new Docker().importImage(content, { repo, tag })).resume();
   });
   afterAll(() => new Docker().getImage(`${repo}:${tag}`).remove());

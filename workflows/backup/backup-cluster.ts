@@ -1,6 +1,7 @@
 import {
   ApplicationFailure,
   CancellationScope,
+  getExternalWorkflowHandle,
   isCancellation,
   log,
   proxyActivities,
@@ -14,13 +15,15 @@ import type { createBackupRequestActivities } from '../../activities/backup-requ
 import { isBackupId, makeBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import { quick, remote, transfer } from '../contracts/activity-options.ts';
+import { once, quick, remote, transfer } from '../contracts/activity-options.ts';
 import type { BackupInput } from '../contracts/backup-contracts.ts';
 import { controlTaskQueue, hostTaskQueue } from '../contracts/contracts.ts';
 import { renderStepDetails } from '../details/step-details.ts';
 import { toEvidence } from '../details/evidence.ts';
-import { backupQuery } from '../contracts/messages.ts';
-import { tellBackupHealth } from './tell-backup-health.ts';
+import { backupQuery, backupStaleSignal, clusterWorkflowId } from '../contracts/messages.ts';
+import { backupCondition } from '../../domain/backup/backup-health.ts';
+import { staleOf, type BackupStale } from '../../domain/state/backup-stale.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
 
 type Requests = ReturnType<typeof createBackupRequestActivities>;
 type HostActivities = ReturnType<typeof createBackupActivities>;
@@ -114,5 +117,25 @@ async function discard(taskQueue: string, task: Parameters<HostActivities['disca
     await proxyActivities<HostActivities>({ ...quick, retry: { maximumAttempts: 2 }, taskQueue, summary }).discardSnapshot(task);
   } catch (error) {
     log.warn('the snapshot was left on its Machine', { machine: task.machine.name, id: task.id, error: String(error) });
+  }
+}
+
+const { observeBackups } = proxyActivities<ReturnType<typeof createBackupRequestActivities>>({
+  ...once,
+  summary: 'how old the newest backup is',
+});
+
+/**
+ * Tells the cluster workflow after each scheduled backup whether the newest backup is too old. The workflow then
+ * notifies people. An error here does not change the result of the backup.
+ */
+async function tellBackupHealth({ name: cluster, uid }: Pick<ClusterIdentity, 'name' | 'uid'>): Promise<void> {
+  try {
+    const health = backupCondition(cluster, await observeBackups({ cluster, uid }), Date.now());
+    const stale: BackupStale | undefined = staleOf(health, Date.now());
+    await getExternalWorkflowHandle(clusterWorkflowId(cluster)).signal(backupStaleSignal, stale);
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    log.warn('the cluster was not told how old its backups are', { cluster, error: String(error) });
   }
 }

@@ -36,7 +36,7 @@ export async function startApiServer(testCluster: TestCluster, name: string, add
   });
   onTestFinished(() => container.remove({ force: true, v: true }));
   await container.putArchive(
-    buildTarArchive([
+    await buildTarArchive([
       { path: '/etc/server', mode: 0o755 },
       { path: '/etc/server/haproxy.cfg', mode: 0o644, content: config },
       { path: '/etc/server/tls.pem', mode: 0o600, content: `${certificatePem}${privateKeyPem}` },

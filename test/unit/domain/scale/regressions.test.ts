@@ -344,7 +344,7 @@ describe('joins that kubeadm left unfinished', () => {
 describe('faults of etcd and of machines', () => {
   const rows: readonly Row[] = [
     [
-      'F8: a container was removed by force: its member goes before its replacement joins',
+      'a container was removed by force: its member goes before its replacement joins',
       view([cp1, cp2, controlPlane('cp-3', 'Running', { gone: true }), controlPlane('cp-4', 'Provisioned')], {
         members: [leading, member('cp-2'), dead('cp-3')],
       }),
@@ -352,37 +352,37 @@ describe('faults of etcd and of machines', () => {
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember' },
     ],
     [
-      'F9: a member is down, then 3 → 1: the dead one first',
+      'a member is down, then 3 → 1: the dead one first',
       view(running(3), { members: [leading, member('cp-2'), dead('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember', after: { voters: 2, unhealthy: 0 } },
     ],
     [
-      'F9: a member is down, then 3 → 5: refused with the reason',
+      'a member is down, then 3 → 5: refused with the reason',
       view([...running(3), controlPlane('cp-4', 'Provisioned')], { members: [leading, member('cp-2'), dead('cp-3')] }),
       5,
       { action: 'wait' },
     ],
     [
-      "F10: the leader's Machine goes: the leader is moved first",
+      "the leader's Machine goes: the leader is moved first",
       view([controlPlane('cp-1', 'Running', { deleteFirst: true }), cp2, cp3], { members: [leading, member('cp-2'), member('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-1', stage: 'moveLeader' },
     ],
     [
-      'F11: two of three are lost: everything stops',
+      'two of three are lost: everything stops',
       view(running(3), { members: [leading, dead('cp-2'), dead('cp-3')] }),
       1,
       { action: 'wait' },
     ],
     [
-      'F11: all of them are gone: everything stops',
+      'all of them are gone: everything stops',
       view([controlPlane('cp-1', 'Running', { gone: true })], { members: [] }),
       1,
       { action: 'stop' },
     ],
     [
-      'F12: a learner never catches up, and 5 is no longer wanted: it goes, and nobody else',
+      'a learner never catches up, and 5 is no longer wanted: it goes, and nobody else',
       view([...running(3), controlPlane('cp-4', 'Bootstrapping')], {
         members: [leading, member('cp-2'), member('cp-3'), learner('cp-4', { healthy: true })],
       }),
@@ -390,25 +390,25 @@ describe('faults of etcd and of machines', () => {
       { action: 'removeMachine', machine: 'cp-4', stage: 'removeMember', after: { voters: 3 } },
     ],
     [
-      'F13: etcd cannot be seen: no voter is removed',
+      'etcd cannot be seen: no voter is removed',
       view(running(3), { etcd: { known: false, reason: 'ssh: connection refused', at: now } }),
       1,
       { action: 'wait', checks: [{ type: 'EtcdMembersKnown', status: 'Unknown', message: 'ssh: connection refused' }] },
     ],
     [
-      'F14: no space: growth is refused, the alarm named',
+      'no space: growth is refused, the alarm named',
       view([cp1, controlPlane('cp-2', 'Provisioned')], { members: [member('cp-1', { leader: true, alarms: ['NOSPACE'] })] }),
       3,
       { action: 'wait' },
     ],
-    ['B1, B2: a number that no quorum wants', view(running(3)), 2, { action: 'stop' }],
+    ['a number that no quorum wants', view(running(3)), 2, { action: 'stop' }],
     ['nothing to do', view(running(3), { members: [leading, member('cp-2'), member('cp-3')] }), 3, { action: 'done' }],
   ];
   test.each(rows)('%s', (_moment, observed, replicas, decision) => {
     expect(next(observed, replicas)).toMatchObject(decision);
   });
 
-  test("F13: removes no healthy voter while etcd's leader is unknown", () => {
+  test("removes no healthy voter while etcd's leader is unknown", () => {
     const observed = view(running(3));
     expect(planRemoval(observed, cp1)).toMatchObject({ stage: 'wait', reasons: ['EtcdLeaderKnown: no member is known to lead'] });
   });
