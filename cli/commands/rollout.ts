@@ -44,7 +44,7 @@ function registerStatus(command: Command): void {
 }
 
 function registerPauseAndResume(command: Command): void {
-  const register = (verb: 'pause' | 'resume', summary: string, description: string): void => {
+  const addVerb = (verb: 'pause' | 'resume', summary: string, description: string): void => {
     command
       .command(verb)
       .summary(summary)
@@ -60,12 +60,12 @@ function registerPauseAndResume(command: Command): void {
         return (await import('../rollout/pause-rollout.ts')).sayPause(owner, { ...flags, paused: verb === 'pause' });
       });
   };
-  register(
+  addVerb(
     'pause',
     'replace no more Machines of one owner',
     'Has no more Machines of one owner replaced: those under way come to their end. Repairs and scaling go on.',
   );
-  register('resume', 'let a paused rollout go on', 'Lets a paused rollout go on.');
+  addVerb('resume', 'let a paused rollout go on', 'Lets a paused rollout go on.');
 }
 
 function registerRestart(command: Command): void {

@@ -4,14 +4,12 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { Owner } from '../../domain/state/owner.ts';
-import { commandUpdate } from '../../workflows/contracts/messages.ts';
-import { clusterHandle, operationEnded, refusedAs, untilState } from './cluster-fixture.ts';
-import { createSimulatedWorld, simulatedDesired } from './simulated-world.ts';
-import { useTemporal } from './temporal.ts';
+import { namesOf, operationEnded, refusedAs } from './cluster-fixture.ts';
+import { simulatedDesired } from './simulated-world.ts';
 import { anyAnswer } from './simulator-calls.ts';
+import { useClusters } from './use-clusters.ts';
 
-const { env } = useTemporal();
-const actor = 'tester';
+const { startSimulation, send, until, untilEnded } = useClusters();
 
 /** Removes all waiting times from the remediation rules. */
 function atOnce(desired: DesiredCluster): DesiredCluster {
@@ -22,234 +20,192 @@ const ended = ({ remediations = [] }: ClusterState): boolean =>
   remediations.length > 0 && remediations.every(({ endedAt }) => endedAt !== undefined);
 const story = ({ remediations = [] }: ClusterState) =>
   remediations.map(({ signal, tried, phase }) => [signal, ...tried.map(({ rung }) => rung), phase]);
-const machinesOf = ({ machines }: ClusterState, wanted: MachineRole) =>
-  machines.filter(({ role }) => role === wanted).map(({ name }) => name);
-const workers = (state: ClusterState) => machinesOf(state, 'worker');
+const workers = (state: ClusterState) => namesOf(state, 'worker');
 
 test('a failed Machine is restarted, and replaced by the same operation if that does not help', async () => {
   const name = 'sim-ladder';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    await world.apply(atOnce(simulatedDesired(name, 1, 2)));
-    const created = await untilState(env(), name, operationEnded);
-    const { uid: cluster } = created.identity;
-    const [first = '', second = ''] = workers(created);
+  await using world = await startSimulation(50);
+  const created = await world.create(atOnce(simulatedDesired(name, 1, 2)));
+  const { uid: cluster } = created.identity;
+  const [first = '', second = ''] = workers(created);
 
-    await world.client.call('control/setPower', { cluster, machine: first, on: false }, anyAnswer());
-    const started = await world.lookUntil(name, ended);
-    expect(story(started)).toEqual([['MachineStopped', 'restart', 'Recovered']]);
-    expect(started.operations.slice(1)).toMatchObject([{ verb: 'repair', actor: 'slipway', scope: [{ machine: first }] }]);
-    expect(workers(started)).toEqual([first, second]);
+  await world.power(cluster, first, false);
+  const started = await world.lookUntil(name, ended);
+  expect(story(started)).toEqual([['MachineStopped', 'restart', 'Recovered']]);
+  expect(started.operations.slice(1)).toMatchObject([{ verb: 'repair', actor: 'slipway', scope: [{ machine: first }] }]);
+  expect(workers(started)).toEqual([first, second]);
 
-    await world.client.call('control/stopKubelet', { cluster, machine: second }, anyAnswer());
-    const heard = await world.lookUntil(name, (state) => state.remediations?.length === 2 && ended(state));
-    expect(story(heard)[1]).toEqual(['Ready=Unknown', 'restart', 'Recovered']);
-    expect((await world.read(cluster)).machines.find((machine) => machine.name === second)?.['restartedFor']).toBeUndefined();
+  await world.call('control/stopKubelet', { cluster, machine: second });
+  const heard = await world.lookUntil(name, (state) => state.remediations?.length === 2 && ended(state));
+  expect(story(heard)[1]).toEqual(['Ready=Unknown', 'restart', 'Recovered']);
+  expect((await world.read(cluster)).machines.find((machine) => machine.name === second)?.['restartedFor']).toBeUndefined();
 
-    const control =
-      (await world.lookUntil(name, ({ health }) => health === undefined)).machines.find(({ role }) => role === 'control-plane')?.name ?? '';
-    await world.client.call('control/setPower', { cluster, machine: control, on: false }, anyAnswer());
-    const served = await world.lookUntil(name, (state) => state.remediations?.length === 3 && ended(state));
-    expect(story(served)[2]).toEqual(['MachineStopped', 'restart', 'Recovered']);
-    await world.lookUntil(name, ({ health }) => health === undefined);
-  });
+  const control =
+    (await world.lookUntil(name, ({ health }) => health === undefined)).machines.find(({ role }) => role === 'control-plane')?.name ?? '';
+  await world.power(cluster, control, false);
+  const served = await world.lookUntil(name, (state) => state.remediations?.length === 3 && ended(state));
+  expect(story(served)[2]).toEqual(['MachineStopped', 'restart', 'Recovered']);
+  await world.lookUntil(name, ({ health }) => health === undefined);
 });
 
 test('a Machine that is back stays, whether its removal or the watch sees that first', async () => {
   const name = 'sim-back';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    await world.apply({
-      ...simulatedDesired(name, 1, 2),
-      remediation: { rules: [{ signal: 'MachineStopped', rung: 'reprovision', afterSeconds: 0 }] },
-    });
-    const created = await untilState(env(), name, operationEnded);
-    const { uid: cluster } = created.identity;
-    const [first = '', second = ''] = workers(created);
-    const power = (machine: string, on: boolean) => world.client.call('control/setPower', { cluster, machine, on }, anyAnswer());
-    const node = async (machine: string) => (await world.read(cluster)).nodes.find((each) => each.name === machine);
-    const patiently = { timeout: 60_000 };
-
-    await clusterHandle(env(), name).executeUpdate(commandUpdate('pause'), { args: [{ actor, paused: true }] });
-    await power(first, false);
-    await expect.poll(() => node(first), patiently).toMatchObject({ ready: 'Unknown' });
-    await world.lookUntil(name, ({ health }) => health?.lost.length === 1);
-    await power(first, true);
-    await expect.poll(() => node(first), patiently).toMatchObject({ ready: 'True' });
-    await clusterHandle(env(), name).executeUpdate(commandUpdate('pause'), { args: [{ actor, paused: false }] });
-    await untilState(env(), name, (state) => ended(state) && operationEnded(state));
-
-    const fault = { cluster, id: 'slow', operation: 'listPods', effect: { kind: 'hang' }, times: 1 } as const;
-    await world.client.call('control/addFault', fault, anyAnswer());
-    await power(second, false);
-    await world.lookUntil(name, ({ remediations }) => remediations?.length === 2);
-    await expect.poll(() => node(second), patiently).toMatchObject({ unschedulable: true });
-    await power(second, true);
-    const kept = await world.lookUntil(name, (state) => ended(state) && operationEnded(state));
-    expect(story(kept)).toEqual([first, second].map(() => ['MachineStopped', 'reprovision', 'Recovered']));
-    expect(workers(kept)).toEqual([first, second]);
-    expect(await node(second)).toMatchObject({ unschedulable: false });
+  await using world = await startSimulation(50);
+  const created = await world.create({
+    ...simulatedDesired(name, 1, 2),
+    remediation: { rules: [{ signal: 'MachineStopped', rung: 'reprovision', afterSeconds: 0 }] },
   });
+  const { uid: cluster } = created.identity;
+  const [first = '', second = ''] = workers(created);
+  const node = async (machine: string) => (await world.read(cluster)).nodes.find((each) => each.name === machine);
+  const patiently = { timeout: 60_000 };
+
+  await send(name, 'pause', { paused: true });
+  await world.power(cluster, first, false);
+  await expect.poll(() => node(first), patiently).toMatchObject({ ready: 'Unknown' });
+  await world.lookUntil(name, ({ health }) => health?.lost.length === 1);
+  await world.power(cluster, first, true);
+  await expect.poll(() => node(first), patiently).toMatchObject({ ready: 'True' });
+  await send(name, 'pause', { paused: false });
+  await until(name, (state) => ended(state) && operationEnded(state));
+
+  const fault = { cluster, id: 'slow', operation: 'listPods', effect: { kind: 'hang' }, times: 1 } as const;
+  await world.call('control/addFault', fault);
+  await world.power(cluster, second, false);
+  await world.lookUntil(name, ({ remediations }) => remediations?.length === 2);
+  await expect.poll(() => node(second), patiently).toMatchObject({ unschedulable: true });
+  await world.power(cluster, second, true);
+  const kept = await world.lookUntil(name, (state) => ended(state) && operationEnded(state));
+  expect(story(kept)).toEqual([first, second].map(() => ['MachineStopped', 'reprovision', 'Recovered']));
+  expect(workers(kept)).toEqual([first, second]);
+  expect(await node(second)).toMatchObject({ unschedulable: false });
 });
 
 test('a cluster recovers after all its machines were switched off at the same time', async () => {
   const name = 'sim-all-off';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    await world.apply(simulatedDesired(name, 1, 3));
-    const { identity, machines } = await untilState(env(), name, operationEnded);
-    const { uid: cluster } = identity;
-    await Promise.all(
-      machines.map((machine) => world.client.call('control/setPower', { cluster, machine: machine.name, on: false }, anyAnswer())),
-    );
-    const back = await world.lookUntil(name, (state) => state.remediations?.length === 4 && ended(state) && state.health === undefined);
-    expect(new Set(story(back).map(String))).toEqual(new Set(['MachineStopped,restart,Recovered']));
-  });
+  await using world = await startSimulation(50);
+  const { identity, machines } = await world.create(simulatedDesired(name, 1, 3));
+  const { uid: cluster } = identity;
+  await Promise.all(machines.map((machine) => world.power(cluster, machine.name, false)));
+  const back = await world.lookUntil(name, (state) => state.remediations?.length === 4 && ended(state) && state.health === undefined);
+  expect(new Set(story(back).map(String))).toEqual(new Set(['MachineStopped,restart,Recovered']));
 });
 
 test('a Machine can be set aside for a person, and returns to service on command', async () => {
   const name = 'sim-set-aside';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    await world.apply(atOnce(simulatedDesired(name, 1, 2)));
-    const created = await untilState(env(), name, operationEnded);
-    const { uid: cluster } = created.identity;
-    const [broken = '', readonly = ''] = workers(created);
+  await using world = await startSimulation(50);
+  const created = await world.create(atOnce(simulatedDesired(name, 1, 2)));
+  const { uid: cluster } = created.identity;
+  const [broken = '', readonly = ''] = workers(created);
 
-    const fault = {
-      cluster,
-      id: 'dead',
-      operation: 'restartMachine',
-      machine: broken,
-      effect: { kind: 'fail', message: 'it does not come up' },
-      times: 'always',
-    } as const;
-    await world.client.call('control/addFault', fault, anyAnswer());
-    await world.client.call('control/setPower', { cluster, machine: broken, on: false }, anyAnswer());
-    const replaced = await world.lookUntil(name, ended);
-    expect(story(replaced)).toEqual([['MachineStopped', 'restart', 'reprovision', 'Replaced']]);
-    expect(replaced.remediations?.[0]?.tried[0]?.notHelped).toContain('it does not come up');
-    const settled = await world.lookUntil(name, (state) => operationEnded(state) && state.health === undefined);
-    expect(settled.operations.slice(1).map(({ verb, phase }) => `${verb} ${phase}`)).toEqual(['repair Succeeded']);
-    expect(workers(settled)).toHaveLength(2);
-    expect(workers(settled)).not.toContain(broken);
+  await world.fail(cluster, 'restartMachine', 'it does not come up', broken);
+  await world.power(cluster, broken, false);
+  const replaced = await world.lookUntil(name, ended);
+  expect(story(replaced)).toEqual([['MachineStopped', 'restart', 'reprovision', 'Replaced']]);
+  expect(replaced.remediations?.[0]?.tried[0]?.notHelped).toContain('it does not come up');
+  const settled = await world.lookUntil(name, (state) => operationEnded(state) && state.health === undefined);
+  expect(settled.operations.slice(1).map(({ verb, phase }) => `${verb} ${phase}`)).toEqual(['repair Succeeded']);
+  expect(workers(settled)).toHaveLength(2);
+  expect(workers(settled)).not.toContain(broken);
 
-    const condition = {
-      type: 'ReadonlyFilesystem',
-      status: 'True',
-      reason: 'FilesystemIsReadOnly',
-      message: 'Remounting filesystem read-only',
-    } as const;
-    await world.client.call('control/setCondition', { cluster, node: readonly, ...condition }, anyAnswer());
-    const aside = await world.lookUntil(name, (state) => state.breakfix !== undefined && operationEnded(state) && ended(state));
-    expect(story(aside)[1]).toEqual(['ReadonlyFilesystem=True', 'breakfix', 'SetAside']);
-    expect(aside.breakfix).toMatchObject([
-      { machine: { name: readonly }, actor: 'slipway', reason: expect.stringContaining('Remounting filesystem read-only') },
-    ]);
-    expect(workers(aside)).toHaveLength(2);
-    const held = await world.read(cluster);
-    expect(held.machines.map((machine) => machine.name)).toContain(readonly);
-    expect(held.nodes.find((node) => node.name === readonly)).toMatchObject({
-      unschedulable: true,
-      taints: [{ key: 'slipway.dev/breakfix' }],
-    });
-
-    const end = (machine: string, how: 'return' | 'retire') =>
-      clusterHandle(env(), name).executeUpdate(commandUpdate('breakfix'), { args: [{ machine, how, actor, reason: 'the disk is fine' }] });
-    await expect(end(broken, 'return')).rejects.toMatchObject(refusedAs('NotFound', 'in breakfix'));
-    await world.client.call('control/setCondition', { cluster, node: readonly, ...condition, status: 'False' }, anyAnswer());
-    await end(readonly, 'return');
-    const back = await world.lookUntil(name, operationEnded);
-    expect(back.breakfix).toBeUndefined();
-    expect(workers(back)).toHaveLength(2);
-    expect(workers(back)).toContain(readonly);
-    expect((await world.read(cluster)).nodes.find((node) => node.name === readonly)).toMatchObject({ unschedulable: false, taints: [] });
-
-    const [other = ''] = workers(back).filter((machine) => machine !== readonly);
-    await clusterHandle(env(), name).executeUpdate(commandUpdate('remediate'), {
-      args: [{ machine: other, rung: 'breakfix', actor, reason: 'it smells of smoke' }],
-    });
-    await world.lookUntil(name, (state) => state.breakfix?.length === 1 && operationEnded(state));
-    await end(other, 'retire');
-    await world.lookUntil(name, (state) => state.breakfix === undefined && operationEnded(state));
-    expect((await world.read(cluster)).machines.map((machine) => machine.name)).not.toContain(other);
-    expect((await world.read(cluster)).nodes.map((node) => node.name)).not.toContain(other);
+  const condition = {
+    type: 'ReadonlyFilesystem',
+    status: 'True',
+    reason: 'FilesystemIsReadOnly',
+    message: 'Remounting filesystem read-only',
+  } as const;
+  await world.call('control/setCondition', { cluster, node: readonly, ...condition });
+  const aside = await world.lookUntil(name, (state) => state.breakfix !== undefined && operationEnded(state) && ended(state));
+  expect(story(aside)[1]).toEqual(['ReadonlyFilesystem=True', 'breakfix', 'SetAside']);
+  expect(aside.breakfix).toMatchObject([
+    { machine: { name: readonly }, actor: 'slipway', reason: expect.stringContaining('Remounting filesystem read-only') },
+  ]);
+  expect(workers(aside)).toHaveLength(2);
+  const held = await world.read(cluster);
+  expect(held.machines.map((machine) => machine.name)).toContain(readonly);
+  expect(held.nodes.find((node) => node.name === readonly)).toMatchObject({
+    unschedulable: true,
+    taints: [{ key: 'slipway.dev/breakfix' }],
   });
+
+  const end = (machine: string, how: 'return' | 'retire') => send(name, 'breakfix', { machine, how, reason: 'the disk is fine' });
+  await expect(end(broken, 'return')).rejects.toMatchObject(refusedAs('NotFound', 'in breakfix'));
+  await world.call('control/setCondition', { cluster, node: readonly, ...condition, status: 'False' });
+  await end(readonly, 'return');
+  const back = await world.lookUntil(name, operationEnded);
+  expect(back.breakfix).toBeUndefined();
+  expect(workers(back)).toHaveLength(2);
+  expect(workers(back)).toContain(readonly);
+  expect((await world.read(cluster)).nodes.find((node) => node.name === readonly)).toMatchObject({ unschedulable: false, taints: [] });
+
+  const [other = ''] = workers(back).filter((machine) => machine !== readonly);
+  await send(name, 'remediate', { machine: other, rung: 'breakfix', reason: 'it smells of smoke' });
+  await world.lookUntil(name, (state) => state.breakfix?.length === 1 && operationEnded(state));
+  await end(other, 'retire');
+  await world.lookUntil(name, (state) => state.breakfix === undefined && operationEnded(state));
+  expect((await world.read(cluster)).machines.map((machine) => machine.name)).not.toContain(other);
+  expect((await world.read(cluster)).nodes.map((node) => node.name)).not.toContain(other);
 });
 
 test("a repair restores the network add-on and kubeadm's configuration, and a Node's condition taints the Node as long as it lasts", async () => {
   const name = 'sim-tainted';
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    const taint = { key: 'example.com/hot', effect: 'NoSchedule' } as const;
-    await world.apply({
-      ...simulatedDesired(name, 1, 1),
-      remediation: { rules: [{ signal: 'Overheated=True', rung: 'ignore', afterSeconds: 0, taint }] },
-    });
-    const created = await untilState(env(), name, operationEnded);
-    const { uid: cluster } = created.identity;
-    const [node = ''] = workers(created);
-    const taints = async () =>
-      z
-        .array(z.looseObject({ name: z.string(), taints: z.array(z.unknown()).optional() }))
-        .parse((await world.read(cluster)).nodes)
-        .find((each) => each.name === node)?.taints ?? [];
-    const say = (status: 'True' | 'False') =>
-      world.client.call(
-        'control/setCondition',
-        { cluster, node, type: 'Overheated', status, reason: 'Fan', message: 'no fan' },
-        anyAnswer(),
-      );
-
-    await world.client.call('control/removeNetworkAddon', { cluster }, anyAnswer());
-    await world.client.call('control/removeKubeadmConfig', { cluster }, anyAnswer());
-    await world.lookUntil(name, (state) => state.operations.length === 2 && operationEnded(state));
-    expect((await untilState(env(), name, operationEnded)).operations[1]).toMatchObject({
-      actor: 'slipway',
-      verb: 'repair',
-      reason: 'somebody has deleted the kubeadm configuration; somebody has deleted the network add-on',
-    });
-    expect(await world.client.call('hasKubeadmConfig', { cluster }, { ...anyAnswer(), answer: z.boolean() })).toBe(true);
-
-    await say('True');
-    await world.lookUntil(name, (state) => state.operations.length === 3 && operationEnded(state));
-    expect(await taints()).toEqual([taint]);
-    await say('False');
-    await world.lookUntil(name, (state) => state.operations.length === 4 && operationEnded(state));
-    expect(await taints()).toEqual([]);
+  await using world = await startSimulation(50);
+  const taint = { key: 'example.com/hot', effect: 'NoSchedule' } as const;
+  const created = await world.create({
+    ...simulatedDesired(name, 1, 1),
+    remediation: { rules: [{ signal: 'Overheated=True', rung: 'ignore', afterSeconds: 0, taint }] },
   });
+  const { uid: cluster } = created.identity;
+  const [node = ''] = workers(created);
+  const taints = async () =>
+    z
+      .array(z.looseObject({ name: z.string(), taints: z.array(z.unknown()).optional() }))
+      .parse((await world.read(cluster)).nodes)
+      .find((each) => each.name === node)?.taints ?? [];
+  const say = (status: 'True' | 'False') =>
+    world.call('control/setCondition', { cluster, node, type: 'Overheated', status, reason: 'Fan', message: 'no fan' });
+
+  await world.call('control/removeNetworkAddon', { cluster });
+  await world.call('control/removeKubeadmConfig', { cluster });
+  await world.lookUntil(name, (state) => state.operations.length === 2 && operationEnded(state));
+  expect((await untilEnded(name)).operations[1]).toMatchObject({
+    actor: 'slipway',
+    verb: 'repair',
+    reason: 'somebody has deleted the kubeadm configuration; somebody has deleted the network add-on',
+  });
+  expect(await world.client.call('hasKubeadmConfig', { cluster }, { ...anyAnswer(), answer: z.boolean() })).toBe(true);
+
+  await say('True');
+  await world.lookUntil(name, (state) => state.operations.length === 3 && operationEnded(state));
+  expect(await taints()).toEqual([taint]);
+  await say('False');
+  await world.lookUntil(name, (state) => state.operations.length === 4 && operationEnded(state));
+  expect(await taints()).toEqual([]);
 });
 
 test('a join that exceeds nodeStartupTimeout is stopped, and another worker or control plane replaces its Machine', async () => {
-  const world = await createSimulatedWorld(env(), 50);
+  await using world = await startSimulation(50);
   const giveUp = async (role: MachineRole, replicas: number): Promise<void> => {
     const name = `sim-late-${role}`;
     const desired = simulatedDesired(name, 1, 1);
     const owner: Owner = { role, name: role === 'worker' ? (desired.machineDeployments[0]?.name ?? '') : desired.controlPlane.name };
-    await world.apply({
+    const created = await world.create({
       ...desired,
       remediation: { healthChecks: [{ name: 'check', owners: [owner], nodeConditions: [], nodeStartupTimeoutSeconds: 30 }] },
     });
-    const created = await untilState(env(), name, operationEnded);
     const cluster = created.identity.uid;
-    const [first = ''] = machinesOf(created, role);
-    await world.client.call(
-      'control/addFault',
-      { cluster, id: 'hangs', operation: 'waitForNode', effect: { kind: 'hang' }, times: 'always' },
-      anyAnswer(),
-    );
-    await clusterHandle(env(), name).executeUpdate(commandUpdate('scale'), { args: [{ owner, replicas, actor }] });
-    const late = await untilState(env(), name, ({ remediations = [] }) => remediations.length > 0);
+    const [first = ''] = namesOf(created, role);
+    await world.hang(cluster, 'waitForNode');
+    await send(name, 'scale', { owner, replicas });
+    const late = await until(name, ({ remediations = [] }) => remediations.length > 0);
     expect(late.remediations?.[0]).toMatchObject({ signal: 'NodeStartupTimeout', tried: [{ rung: 'reprovision' }] });
-    await world.client.call('control/clearFaults', { cluster }, anyAnswer());
-    const settled = await untilState(env(), name, (state) => operationEnded(state) && ended(state));
+    await world.heal(cluster);
+    const settled = await until(name, (state) => operationEnded(state) && ended(state));
     // The second control plane began later, so it may join in time once the fault has ended.
     expect(story(settled)).toEqual(story(settled).map(() => ['NodeStartupTimeout', 'reprovision', 'Replaced']));
-    expect(machinesOf(settled, role)).toHaveLength(replicas);
-    expect(machinesOf(settled, role)).toContain(first);
-    expect(machinesOf(settled, role)).not.toContain(late.remediations?.[0]?.machine);
+    expect(namesOf(settled, role)).toHaveLength(replicas);
+    expect(namesOf(settled, role)).toContain(first);
+    expect(namesOf(settled, role)).not.toContain(late.remediations?.[0]?.machine);
   };
-  await world.withWorkers(async () => {
-    await Promise.all([giveUp('worker', 2), giveUp('control-plane', 3)]);
-  });
+  await Promise.all([giveUp('worker', 2), giveUp('control-plane', 3)]);
 });

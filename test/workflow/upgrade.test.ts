@@ -2,75 +2,64 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Step } from '../../domain/state/step.ts';
 import { applyAgreed, ofVersion, planOf } from './agreed-plan.ts';
-import { operationEnded, operationOf, untilState } from './cluster-fixture.ts';
-import { createSimulatedWorld, simulatedDesired } from './simulated-world.ts';
-import { useTemporal } from './temporal.ts';
+import { operationOf } from './cluster-fixture.ts';
+import { simulatedDesired } from './simulated-world.ts';
+import { useClusters } from './use-clusters.ts';
 import { startWriting } from './write-sequence.ts';
-import { anyAnswer } from './simulator-calls.ts';
 
-const { env } = useTemporal();
+const { env, startSimulation, until, untilEnded } = useClusters();
 
 test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no acknowledged write is lost', async () => {
-  const world = await createSimulatedWorld(env(), 50);
-  await world.withWorkers(async () => {
-    const before = ofVersion(simulatedDesired('sim-up', 3, 2), 'v1.33.13');
-    await world.apply(before);
-    const created = await untilState(env(), 'sim-up', operationEnded);
-    const { uid } = created.identity;
-    const writing = startWriting((key) =>
-      world.client.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() }),
-    );
-    const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
-    expect(plan).toMatchObject({ action: 'change', waiting: [] });
-    // The upgrade of the add-ons cannot end until the first new worker is made, so that worker always meets the old kube-proxy.
-    const fault = { cluster: uid, id: 'slow', operation: 'listAddonRollouts', effect: { kind: 'hang' }, times: 'always' } as const;
-    await world.client.call('control/addFault', fault, anyAnswer());
-    const { operationId } = await applyAgreed(env(), ofVersion(before, 'v1.34.4'), plan);
-    const isWorkerMade = (step: Step): boolean =>
-      step.operation === operationId &&
-      step.kind === 'ProvisionMachine' &&
-      step.machine?.includes('-md-') === true &&
-      step.state === 'Done';
-    const { steps } = await untilState(env(), 'sim-up', (seen) => seen.steps.some(isWorkerMade));
-    expect(steps.find(isWorkerMade)?.phases.map(({ name }) => name)).toContain('add-on images');
-    await world.client.call('control/clearFaults', { cluster: uid }, anyAnswer());
-    const state = await untilState(env(), 'sim-up', (seen) => operationOf(seen).id === operationId && operationEnded(seen));
-    expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
-    expect(state.machines.map(({ version }) => version)).toEqual(Array(5).fill('v1.34.4'));
-    // kube-proxy and CoreDNS are upgraded before the workers.
-    expect(state.steps.find(({ kind }) => kind === 'UpgradeAddons')?.phases.map(({ name }) => name)).toEqual([
-      'add-on images',
-      'kubeadm add-ons',
-      'add-ons rolled out',
-    ]);
-    expect(await world.client.call('listAddonRollouts', { cluster: created.identity.uid }, anyAnswer())).toEqual([
-      { name: 'kube-proxy', wanted: 5, updated: 5, available: 5, old: 0 },
-      { name: 'coredns', wanted: 2, updated: 2, available: 2, old: 0 },
-    ]);
-    const old = created.machines.map(({ name }) => name);
-    expect(state.machines.filter(({ name }) => old.includes(name))).toEqual([]);
-    const { etcd, nodes, machines } = await world.read(uid);
-    expect(nodes.map(({ name }) => name).toSorted()).toEqual(machines.map(({ name }) => name).toSorted());
-    expect(etcd.members).toHaveLength(3);
-    const { acknowledged } = await writing.stop();
-    const { etcd: atRest } = await world.read(uid);
-    expect(acknowledged.filter((key) => atRest.values[key] !== key)).toEqual([]);
-  });
+  await using world = await startSimulation(50);
+  const before = ofVersion(simulatedDesired('sim-up', 3, 2), 'v1.33.13');
+  const created = await world.create(before);
+  const { uid } = created.identity;
+  const writing = startWriting((key) =>
+    world.client.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() }),
+  );
+  const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
+  expect(plan).toMatchObject({ action: 'change', waiting: [] });
+  // The upgrade of the add-ons cannot end until the first new worker is made, so that worker always meets the old kube-proxy.
+  await world.hang(uid, 'listAddonRollouts');
+  const { operationId } = await applyAgreed(env(), ofVersion(before, 'v1.34.4'), plan);
+  const isWorkerMade = (step: Step): boolean =>
+    step.operation === operationId && step.kind === 'ProvisionMachine' && step.machine?.includes('-md-') === true && step.state === 'Done';
+  const { steps } = await until('sim-up', (seen) => seen.steps.some(isWorkerMade));
+  expect(steps.find(isWorkerMade)?.phases.map(({ name }) => name)).toContain('add-on images');
+  await world.heal(uid);
+  const state = await untilEnded('sim-up', operationId);
+  expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
+  expect(state.machines.map(({ version }) => version)).toEqual(Array(5).fill('v1.34.4'));
+  // kube-proxy and CoreDNS are upgraded before the workers.
+  expect(state.steps.find(({ kind }) => kind === 'UpgradeAddons')?.phases.map(({ name }) => name)).toEqual([
+    'add-on images',
+    'kubeadm add-ons',
+    'add-ons rolled out',
+  ]);
+  expect(await world.call('listAddonRollouts', { cluster: created.identity.uid })).toEqual([
+    { name: 'kube-proxy', wanted: 5, updated: 5, available: 5, old: 0 },
+    { name: 'coredns', wanted: 2, updated: 2, available: 2, old: 0 },
+  ]);
+  const old = created.machines.map(({ name }) => name);
+  expect(state.machines.filter(({ name }) => old.includes(name))).toEqual([]);
+  const { etcd, nodes, machines } = await world.read(uid);
+  expect(nodes.map(({ name }) => name).toSorted()).toEqual(machines.map(({ name }) => name).toSorted());
+  expect(etcd.members).toHaveLength(3);
+  const { acknowledged } = await writing.stop();
+  const { etcd: atRest } = await world.read(uid);
+  expect(acknowledged.filter((key) => atRest.values[key] !== key)).toEqual([]);
 });
 
 test('a plan that has changed since it was agreed to is not carried out until a person has seen the difference', async () => {
-  const world = await createSimulatedWorld(env(), 100);
-  await world.withWorkers(async () => {
-    const before = ofVersion(simulatedDesired('sim-other', 1, 1), 'v1.33.13');
-    await world.apply(before);
-    await untilState(env(), 'sim-other', operationEnded);
-    const wanted = ofVersion(before, 'v1.34.4');
-    const plan = await planOf(env(), wanted);
-    const order = { hash: 'another', lanes: { ...plan.order?.lanes, 'machinedeployment/sim-other-md-0': [] } };
-    await applyAgreed(env(), wanted, { order });
-    const state = await untilState(env(), 'sim-other', (seen) => operationOf(seen).phase === 'Blocked');
-    expect(operationOf(state).evidence).toMatchObject({ error: 'PlanChangedError' });
-    expect(operationOf(state).evidence?.message).toContain('agreed was nothing more; now it would be JoinWorker');
-    expect(state.machines.map(({ version }) => version)).toEqual(['v1.33.13', 'v1.33.13']);
-  });
+  await using world = await startSimulation(100);
+  const before = ofVersion(simulatedDesired('sim-other', 1, 1), 'v1.33.13');
+  await world.create(before);
+  const wanted = ofVersion(before, 'v1.34.4');
+  const plan = await planOf(env(), wanted);
+  const order = { hash: 'another', lanes: { ...plan.order?.lanes, 'machinedeployment/sim-other-md-0': [] } };
+  await applyAgreed(env(), wanted, { order });
+  const state = await until('sim-other', (seen) => operationOf(seen).phase === 'Blocked');
+  expect(operationOf(state).evidence).toMatchObject({ error: 'PlanChangedError' });
+  expect(operationOf(state).evidence?.message).toContain('agreed was nothing more; now it would be JoinWorker');
+  expect(state.machines.map(({ version }) => version)).toEqual(['v1.33.13', 'v1.33.13']);
 });
