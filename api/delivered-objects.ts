@@ -14,16 +14,21 @@ export type DeliveredObject = Readonly<Record<string, unknown>> & {
 const MAX_ALIASES = 1000;
 
 /** Largest depth and number of values in a delivered text. CustomResourceDefinitions are large and deeply nested. */
-const LIMITS: StreamLimits = { depth: 500, values: 100_000 };
+const LIMITS: StreamLimits = { depth: 500, values: 100_000, merge: true };
 
 /**
- * Returns the Kubernetes objects in a text that a ClusterResourceSet delivers: YAML documents or a JSON list. undefined
+ * Returns the Kubernetes objects in a text that a ClusterResourceSet delivers: YAML documents, a List or a JSON list. undefined
  * if the text cannot be parsed, or if an object lacks apiVersion, kind or name.
  */
 export const readObjects = (text: string): readonly DeliveredObject[] | undefined => {
   const values = readValues(text);
-  const objects = values?.flatMap((value) => (Array.isArray(value) ? (value as readonly unknown[]) : [value]));
+  const objects = values?.flatMap(itemsOf);
   return objects?.every(isObject) === true ? objects : undefined;
+};
+
+const itemsOf = (value: unknown): readonly unknown[] => {
+  const items = isMap(value) && value['kind'] === 'List' ? value['items'] : value;
+  return Array.isArray(items) ? (items as readonly unknown[]) : [value];
 };
 
 const readValues = (text: string): readonly unknown[] | undefined => {

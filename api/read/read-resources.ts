@@ -56,12 +56,37 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
       hasOtherKinds = true;
       continue;
     }
-    const parsed = version === undefined ? undefined : schemaOf(kind, version).safeParse(document.value);
+    const parsed = version === undefined ? undefined : parseAsKubectl(document, (value) => schemaOf(kind, version).safeParse(value));
     problems.push(...withoutConsequences(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue)));
     const written = version === undefined ? {} : { version };
     resources.push({ kind, ...written, ...readIdentity(document), document, manifest: parsed?.data });
   }
   return { resources, problems, hasUnreadable, hasOtherKinds };
+};
+
+const [YES, NO] = [/^(y|yes|on)$/i, /^(n|no|off)$/i];
+
+/**
+ * Validates a document, and accepts the words that kubectl reads as true and false (YAML 1.1). Only fields that are booleans
+ * take them so, because elsewhere `off` is a text.
+ */
+const parseAsKubectl = <Parsed extends { readonly error?: { readonly issues: readonly Issue[] } | undefined }>(
+  document: ManifestDocument,
+  parse: (value: unknown) => Parsed,
+): Parsed => {
+  const parsed = parse(document.value);
+  const value = (parsed.error?.issues ?? []).reduce<unknown>((before, issue) => {
+    if (issue.code !== 'invalid_type' || issue.expected !== 'boolean') return before;
+    return change(before, issue.path, (word) => (YES.test(String(word)) ? true : NO.test(String(word)) ? false : word));
+  }, document.value);
+  return value === document.value ? parsed : parse(value);
+};
+
+/** Returns a copy of `value` in which the value at `path` is changed. */
+const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (before: unknown) => unknown): unknown => {
+  if (first === undefined) return typeof value === 'string' ? to(value) : value;
+  if (Array.isArray(value)) return value.map((item: unknown, index) => (index === first ? change(item, rest, to) : item));
+  return isMap(value) ? { ...value, [first]: change(value[String(first)], rest, to) } : value;
 };
 
 /**

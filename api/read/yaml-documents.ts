@@ -17,7 +17,9 @@ import { toValues, type Budget, type Find } from './yaml-values.ts';
  * lack apiVersion and kind.
  */
 const splitList = (document: ManifestDocument): readonly ManifestDocument[] => {
-  const { kind, apiVersion, items } = document.value;
+  const { kind, apiVersion } = document.value;
+  // Programs in Go print an empty list as null.
+  const items = document.value['items'] === null ? [] : document.value['items'];
   if (typeof kind !== 'string' || !kind.endsWith('List') || !Array.isArray(items)) return [document];
   const inherited = kind === 'List' ? {} : { apiVersion, kind: kind.slice(0, -'List'.length) };
   return (items as readonly unknown[]).flatMap((item, index) =>

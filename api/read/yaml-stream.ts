@@ -1,4 +1,4 @@
-import { Composer, Lexer, Parser, type CST, type Document, type LineCounter } from 'yaml';
+import { Composer, Lexer, Parser, type CST, type Document, type LineCounter, type ScalarTag } from 'yaml';
 import { LIMITS } from '../limits.ts';
 import { describeSyntaxError } from './yaml-errors.ts';
 import type { Wrong } from '../validation/wrong.ts';
@@ -31,14 +31,27 @@ type Stopped = { readonly offset: number; readonly wrong: Wrong };
 // instead.
 const OPTIONS = { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const;
 
+/** kubectl reads a number with a leading zero as octal, as in `defaultMode: 0644`. The YAML library would read 644. */
+const OCTAL: ScalarTag = {
+  tag: 'tag:yaml.org,2002:int',
+  default: true,
+  test: /^[-+]?0[0-7]+$/,
+  resolve: (text) => Number.parseInt(text, 8),
+};
+
 /** Lexemes that begin a value. The library emits the first one before each unquoted value. */
 const BEGIN_VALUES: ReadonlySet<string> = new Set(['\u001F', '-', '[', '{']);
 
 /**
  * Limits of a YAML text. The allowed number of tokens is proportional to `values`. `schema` decides how plain values
- * are typed.
+ * are typed. With `merge`, the library resolves merge keys (`<<`).
  */
-export type StreamLimits = { readonly depth: number; readonly values: number; readonly schema?: 'core' | 'failsafe' };
+export type StreamLimits = {
+  readonly depth: number;
+  readonly values: number;
+  readonly schema?: 'core' | 'failsafe';
+  readonly merge?: boolean;
+};
 
 const OF_MANIFESTS: StreamLimits = { depth: LIMITS.yamlDepth, values: LIMITS.yamlNodes };
 
@@ -113,9 +126,12 @@ const findJsonInARow = (): ((lexeme: string) => boolean) => {
 export const composeDocuments = (
   text: string,
   lineCounter: LineCounter,
-  { depth, values, schema = 'core' }: StreamLimits = OF_MANIFESTS,
+  { depth, values, schema = 'core', merge = false }: StreamLimits = OF_MANIFESTS,
 ): { readonly documents: readonly Document.Parsed[] } | { readonly stopped: Stopped } => {
-  const [parser, composer] = [new Parser(lineCounter.addNewLine), new Composer({ ...OPTIONS, schema })];
+  const [parser, composer] = [
+    new Parser(lineCounter.addNewLine),
+    new Composer({ ...OPTIONS, schema, merge, customTags: (tags) => (schema === 'core' ? [OCTAL, ...tags] : tags) }),
+  ];
   const documents: Document.Parsed[] = [];
   let directives = 0;
   const findExcess = (lexeme: string): Wrong | undefined => {

@@ -84,7 +84,9 @@ export const toValues = ({
     const entries = new Map<string, unknown>();
     const merged = new Map<string, Field>();
     for (const { key: node, value } of items) {
-      const key: unknown = isScalar(node) ? node.value : undefined;
+      const written: unknown = isScalar(node) ? node.value : undefined;
+      // kubectl converts such keys to text, for example the ports in a ConfigMap.
+      const key = typeof written === 'number' || typeof written === 'boolean' ? String(written) : written;
       const at = isScalar(node) ? (node.range?.[0] ?? offset) : offset;
       const lookalike = typeof key === 'string' ? describeKey(key) : undefined;
       if (typeof key !== 'string') find(at, KEY_NOT_TEXT);

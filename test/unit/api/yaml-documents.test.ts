@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { readObjects } from '../../../api/delivered-objects.ts';
 import { readDocuments } from '../../../api/read/yaml-documents.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
@@ -95,6 +96,27 @@ describe("limits of a manifest's size", () => {
   });
 });
 
+describe('YAML as kubectl reads it', () => {
+  test('reads leading zeros as octal, keys as text, and a List whose items are null', () => {
+    const { documents } = readDocuments('{a: 010, b: "010", 8080: web, true: c}\n---\n{kind: List, items: null}');
+    expect(documents.map(({ value }) => value)).toEqual([{ a: 8, b: '010', 8080: 'web', true: 'c' }]);
+  });
+
+  test.for([
+    ['yes', true],
+    ['Off', false],
+  ] as const)('reads %s as a boolean only where a field is one', ([word, append]) => {
+    const files = [{ path: '/etc/a', content: word, append: word }];
+    const text = writeManifest({ kind: 'KubeadmControlPlane', path: ['spec', 'kubeadmConfigSpec', 'files'], value: files });
+    expect(parseGood(text).cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: word }, append }]);
+  });
+
+  test('reads file modes, merge keys and Lists in the objects of a ClusterResourceSet', () => {
+    const item = '{apiVersion: v1, kind: Pod, metadata: {name: a}, one: &one {defaultMode: 0400}, two: {<<: *one}}';
+    expect(readObjects(`{apiVersion: v1, kind: List, items: [${item}]}`)).toMatchObject([{ two: { defaultMode: 0o400 } }]);
+  });
+});
+
 describe('invalid YAML', () => {
   test.for([
     ['a: 1\na: 2', [[1, 2, 1, 'Duplicate value', 'the field a is there twice']]],
@@ -123,7 +145,6 @@ describe('invalid YAML', () => {
     ],
     ['a: !!binary aGk=', [[1, 1, 13, 'Syntax error', 'a tag or a type that JSON does not know is used']]],
     ['a: !mine b', [[1, 1, 4, 'Syntax error', 'a tag or a type that JSON does not know is used']]],
-    ['1: a', [[1, 1, 1, 'Syntax error', 'a field name is not a string']]],
     ['? [a]\n: b', [[1, 1, 1, 'Syntax error', 'a field name is not a string']]],
     ['a: "b', [[1, 1, 6, 'Syntax error', 'a character is missing, such as ":", "-" or a closing quote or bracket']]],
     ['a: `b', [[1, 1, 4, 'Syntax error', 'a value begins with a character that YAML reserves']]],
