@@ -60,8 +60,10 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     }
     for (const planned of plan.operations.get(operation)?.start ?? []) steps.push({ ...projectStep(current, planned), round });
     const started = plan.start.reduce((before, planned) => recordStarted(before, planned, 0), current);
-    current = runningSteps(started).reduce((before, { id, generation }) => {
-      return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, 0);
+    current = runningSteps(started).reduce((before, { id, kind, generation }) => {
+      // An uncordon counts as done only if it has ended after the removal was taken back.
+      const endedAt = kind === 'UncordonNode' ? Number.MAX_SAFE_INTEGER : 0;
+      return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, endedAt);
     }, started);
   }
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);

@@ -4,6 +4,7 @@ import { changeDesired } from '../../../../domain/commands/change-cluster.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { concludeOperation } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
@@ -64,6 +65,9 @@ describe('an abort that cancels a removal', () => {
     expect(aborted.machines.find((each) => each.name === name)).toMatchObject({ phase: 'Running', phaseSince: now + 1, takenBack: true });
     expect(aborted.desired).toEqual(desired(3, 2));
     expect(planSteps(aborted, healthyFacts(aborted.machines)).start).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
+    // The CLI shows this plan before it sends the abort.
+    const { steps } = projectSteps(aborted, newestOperation(aborted).id, healthyFacts(aborted.machines));
+    expect(steps).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
   });
 
   test('after a cancelled removal, the Machine is treated like any other', () => {
