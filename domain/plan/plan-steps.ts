@@ -176,6 +176,10 @@ function waitForAnother(
   state: ClusterState,
   { machine, owner, other }: { readonly machine: string; readonly owner: Owner; readonly other: Operation },
 ): readonly Wait[] {
+  // The other operation ends now and leaves the owner to this one. If both ended, a surplus Machine would stay.
+  if (other.phase === 'Running' && isRestartOver(state, other)) {
+    return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
+  }
   const found = state.machines.find(({ name }) => name === machine);
   if (found !== undefined) {
     const isRemediated = isStaying(found);

@@ -4,13 +4,14 @@ import { replace } from '../../../../domain/commands/replace.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { judgeControlPlane, type WatchedFacts } from '../../../../domain/health/judge-control-plane.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
+import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { addMachines, blockOperation } from '../../../../domain/state/update-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { wholeCluster } from '../rollout/support/rolling.ts';
+import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { accepted, machine, now } from '../support/clusters.ts';
 
 const [decidedAt, later] = [now + 60_000, now + 600_000];
@@ -77,6 +78,16 @@ test.each<readonly [string, ClusterState, Partial<WatchedFacts>]>([
   ['the removal has gone beyond the drain', blockedAt('infrastructure', replacing()), {}],
 ])('a replacement continues if %s', (_when, state, facts) => {
   expect(afterLook(state, facts).remediations?.[0]?.phase).toBe('Replacing');
+});
+
+test('a surplus Machine is removed although an older replacement in the pool is done at the same moment', () => {
+  const recovered = afterLook(withNew('w-4', replacing()));
+  const operations = recovered.operations.flatMap((operation) =>
+    operation.phase === 'Running' ? [{ ...operation, id: 'older', scope: [{ ...poolOwner, machine: 'w-0' }] }, operation] : operation,
+  );
+  const [state, facts] = [{ ...recovered, operations }, healthyFacts(recovered.machines)];
+  const concluded = concludeOperations(state, planSteps(state, facts), later);
+  expect(planSteps(concluded, facts).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-4' }]);
 });
 
 test('a remediation ends when a person aborts its replacement', () => {

@@ -1,10 +1,16 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { DesiredRemediation } from '../../../../api/remediation.ts';
+import type { Amount } from '../../../../api/rollout-settings.ts';
+import type { Notice } from '../../../../domain/state/notice.ts';
+import { describeOwner, ownerOf, type Owner } from '../../../../domain/state/owner.ts';
+import { touchesOwner } from '../../../../domain/state/scope.ts';
+import { controlPlaneOwner, poolOwner } from '../rollout/support/rolling.ts';
 import { whyNoPowerCycle } from '../../../../domain/remediation/restart-safety.ts';
 import { hasJoined, isStaying, type Machine } from '../../../../domain/state/machine.ts';
 import { unfinishedOperations } from '../../../../domain/state/operations-of.ts';
 import type { PlannedStep } from '../../../../domain/state/plan-parts.ts';
-import { isUnderWay } from '../../../../domain/state/remediation.ts';
+import { isUnderWay, runningRemediation } from '../../../../domain/state/remediation.ts';
 import { quorumOf } from '../../../../domain/quorum/membership.ts';
 import {
   breakFor,
@@ -21,8 +27,8 @@ import {
 const minute = 60_000;
 const hour = 60 * minute;
 const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
-/** The full run simulates 50 clusters with 200 failures each, the normal run 4 clusters with 30. */
-const clusters = isFull ? 50 : 4;
+/** For each setting, the full run simulates 20 clusters with 200 failures each, the normal run 2 clusters with 30. */
+const clusters = isFull ? 20 : 2;
 const failures = isFull ? 200 : 30;
 /** Fixed in normal runs, new in full runs; SLIPWAY_TEST_SEED repeats one. */
 const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? (isFull ? Date.now() % 2 ** 31 : 20_261_222));
@@ -34,7 +40,7 @@ const happening = fc.record({
     { weight: 2, arbitrary: fc.integer({ min: minute, max: 10 * minute }) },
     { weight: 5, arbitrary: fc.integer({ min: minute, max: 90 * hour }) },
   ),
-  fault: fc.constantFrom(...machineFaults, 'outage' as const),
+  fault: fc.constantFrom(...machineFaults, 'outage' as const, 'long outage' as const),
   pick: fc.nat(1000),
 });
 const fatesOfNew = fc.array(fc.oneof({ weight: 4, arbitrary: fc.constant('joins' as const) }, fc.constantFrom(...fates)), {
@@ -42,33 +48,56 @@ const fatesOfNew = fc.array(fc.oneof({ weight: 4, arbitrary: fc.constant('joins'
   maxLength: 12,
 });
 
-test('in a year of failures, automatic repairs never make an outage worse, and a person is called when needed', () => {
-  fc.assert(
-    fc.property(fc.array(happening, { minLength: failures, maxLength: failures }), fatesOfNew, (year, ahead) => {
-      let world = failingWorld(3, 5, ahead);
-      for (const { afterMs, fault, pick } of year) {
-        world = passTime(world, afterMs, alone);
-        world = fault === 'outage' ? { ...world, blindUntil: world.now + 4 * minute } : breakFor(world, { fault, pick });
-      }
-      const settled = passTime(mendAll(passTime(world, 6 * hour, alone), beside), 6 * hour, beside);
-      const { state, faults } = settled;
-      expect(unfinishedOperations(state).map(({ id, phase }) => `${id} ${phase}`)).toEqual([]);
-      expect(state.machines.filter(isStaying)).toHaveLength(8);
-      expect([...faults.keys()].filter((name) => state.machines.some((machine) => machine.name === name))).toEqual([]);
-      expect((state.remediations ?? []).every((each) => each.message !== '' && !isUnderWay(each))).toBe(true);
-    }),
-    { numRuns: clusters, seed, endOnFailure: true },
-  );
-}, 1_200_000);
+const nodeConditions = [
+  { type: 'Ready', status: 'Unknown', timeoutSeconds: 60 },
+  { type: 'ReadonlyFilesystem', status: 'True', timeoutSeconds: 0 },
+] as const;
+const checked = (maxUnhealthy: Amount, ...owners: readonly Owner[]): DesiredRemediation => ({
+  healthChecks: [{ name: 'check', owners, nodeConditions, maxUnhealthy }],
+});
+
+/** Settings of remediations, each with the number of the five workers that must be healthy when another one is removed. */
+const settings = [
+  ['the built-in limit', {}, 3],
+  ['maxUnhealthy: 1', checked(1, poolOwner), 4],
+  ['maxUnhealthy: 40% of all Machines', checked('40%', poolOwner, controlPlaneOwner), 2],
+] as const;
+
+test.each(settings)(
+  'in a year of failures with %s, repairs never make an outage worse, and a person is called when needed',
+  (_name, remediation, least) => {
+    const alone = whileAlone(least);
+    fc.assert(
+      fc.property(fc.array(happening, { minLength: failures, maxLength: failures }), fatesOfNew, (year, ahead) => {
+        let world = failingWorld(3, 5, { fatesOfNew: ahead, remediation });
+        for (const { afterMs, fault, pick } of year) {
+          world = passTime(world, afterMs, alone);
+          world =
+            fault === 'outage' || fault === 'long outage'
+              ? { ...world, blindUntil: world.now + (fault === 'outage' ? 4 : 40) * minute }
+              : breakFor(world, { fault, pick });
+        }
+        const settled = passTime(mendAll(passTime(world, 6 * hour, alone), beside), 6 * hour, beside);
+        const { state, faults } = settled;
+        expect(unfinishedOperations(state).map(({ id, phase }) => `${id} ${phase}`)).toEqual([]);
+        expect(state.machines.filter(isStaying)).toHaveLength(8);
+        expect([...faults.keys()].filter((name) => state.machines.some((machine) => machine.name === name))).toEqual([]);
+        expect((state.remediations ?? []).every((each) => each.message !== '' && !isUnderWay(each))).toBe(true);
+      }),
+      { numRuns: clusters, seed, endOnFailure: true },
+    );
+  },
+  1_200_000,
+);
 
 /** Rules that also hold while a person requests more than Slipway does by itself. */
 const beside: Check = { started: keepQuorum, looked: () => undefined };
 
-const alone: Check = {
+const whileAlone = (least: number): Check => ({
   started: (before, planned, machine) => {
     keepQuorum(before, planned, machine);
     if (planned.kind === 'RemoveMachine') {
-      keepServing(before, machine);
+      keepServing(before, machine, least);
       keepVoter(before, machine);
     }
   },
@@ -76,22 +105,17 @@ const alone: Check = {
     callInTime(world);
     callForNothingShort(world);
   },
-};
+});
 
-/**
- * Fails if Slipway removes a Machine that serves, or one that may recover while too many of its pool are unhealthy. Leaves
- * out faults that began at this very moment, because the watch looked before them.
- */
-function keepServing({ state, faults, now }: FailingWorld, machine: Machine): void {
+/** Fails if Slipway removes a Machine that serves, or one that may recover while fewer than `least` of its pool are healthy. */
+function keepServing({ state, faults }: FailingWorld, machine: Machine, least: number): void {
   const staying = state.machines.filter((each) => each.owner === machine.owner && isStaying(each));
   // The Machine that this one was to replace has recovered, so the pool has one too many.
   if (isStaying(machine) && staying.length > 5) return;
   const isWell = ({ name, phase }: Machine): boolean => phase === 'Running' && !faults.has(name);
   expect(isWell(machine) && machine.role === 'worker' ? `${machine.name} serves` : '').toBe('');
   if (machine.role === 'control-plane' || faults.get(machine.name)?.fault === 'gone' || !hasJoined(machine)) return;
-  const pool = state.machines.filter(({ owner }) => owner === machine.owner);
-  const seemsWell = ({ name, phase }: Machine): boolean => phase === 'Running' && (faults.get(name)?.since ?? now) >= now;
-  expect(pool.filter((each) => isStaying(each) && seemsWell(each)).length).toBeGreaterThanOrEqual(3);
+  expect(staying.filter(isWell).length).toBeGreaterThanOrEqual(least);
 }
 
 /** Fails if Slipway removes a voting member before its replacement votes. */
@@ -112,14 +136,22 @@ function keepQuorum(world: FailingWorld, { kind }: PlannedStep, machine: Machine
   expect(faults.has(machine.name) || !hasJoined(machine) || left >= needed).toBe(true);
 }
 
-/** Fails if a lasting fault is neither being remediated nor reported to a person. */
+/**
+ * Fails if a fault lasts without a call about its Machine, its owner or the whole cluster: for 15 minutes if no remediation is
+ * running for it, else for an hour.
+ */
 function callInTime({ state, faults, now, calls }: FailingWorld): void {
-  const lasting = state.machines.filter((machine) => {
-    const trouble = faults.get(machine.name);
-    return isStaying(machine) && trouble !== undefined && now - trouble.since > hour;
+  const concerns = ({ kind, subject }: Notice, machine: Machine): boolean => {
+    if (kind === 'Blocked') return state.operations.some(({ id, scope }) => id === subject && touchesOwner(scope, ownerOf(machine)));
+    return kind === 'APISilent' || kind === 'QuorumLost' || subject === machine.name || subject === describeOwner(ownerOf(machine));
+  };
+  const forgotten = state.machines.filter((machine) => {
+    const { since } = faults.get(machine.name) ?? {};
+    if (since === undefined) return false;
+    const unknownSince = Math.max(since, ...calls.filter((call) => concerns(call, machine)).map(({ endedAt = now }) => endedAt));
+    return now - unknownSince > (runningRemediation(state, machine.name) === undefined ? 15 * minute : hour);
   });
-  const isCalled = calls.some(({ endedAt }) => endedAt === undefined);
-  expect(isCalled ? [] : lasting.map(({ name }) => `${name}: ${faults.get(name)?.fault}`)).toEqual([]);
+  expect(forgotten.map(({ name }) => `${name}: ${faults.get(name)?.fault}`)).toEqual([]);
 }
 
 function callForNothingShort({ calls }: FailingWorld): void {

@@ -1,3 +1,4 @@
+import type { DesiredRemediation } from '../../../../../api/remediation.ts';
 import { beginRemediations, remediate } from '../../../../../domain/commands/remediate.ts';
 import { correctDrift } from '../../../../../domain/commands/correct-drift.ts';
 import { resume } from '../../../../../domain/commands/resume.ts';
@@ -76,10 +77,15 @@ const passing: readonly Fault[] = ['blip', 'away'];
 const off: readonly Fault[] = ['off', 'dead'];
 const joins: readonly StepKind[] = ['JoinControlPlane', 'JoinWorker'];
 
-export function failingWorld(controlPlanes: number, workers: number, fatesOfNew: readonly Fate[] = ['joins']): FailingWorld {
+export function failingWorld(
+  controlPlanes: number,
+  workers: number,
+  { fatesOfNew = ['joins'], remediation = {} }: { readonly fatesOfNew?: readonly Fate[]; readonly remediation?: DesiredRemediation } = {},
+): FailingWorld {
   // Numbers for new Machines start at 100, so that their addresses differ from those of the first Machines.
   const made = { cp: controlPlanes, w: workers, first: 100 };
-  return { state: wholeCluster(controlPlanes, workers), now, made, faults: new Map(), fates: fatesOfNew, calls: [] };
+  const whole = wholeCluster(controlPlanes, workers);
+  return { state: { ...whole, desired: { ...whole.desired, remediation } }, now, made, faults: new Map(), fates: fatesOfNew, calls: [] };
 }
 
 /** Adds a fault to a Machine, but never to so many control planes that no remediation could help. */
@@ -149,7 +155,13 @@ function fateOf(machine: string, ahead: readonly Fate[]): Fate {
 }
 
 function look(world: FailingWorld, check: Check): FailingWorld {
-  const seen = endFaults(world);
+  const told = tell(endSteps(settle(observe(endFaults(world)), check), check));
+  check.looked(told);
+  return told;
+}
+
+/** Records the faults as the watch reports them. */
+function observe(seen: FailingWorld): FailingWorld {
   const { state, now: at } = seen;
   const facts = factsOf(seen);
   const nodes: Parameters<typeof judgeControlPlane>[1]['nodes'] = facts.nodes.known
@@ -164,9 +176,7 @@ function look(world: FailingWorld, check: Check): FailingWorld {
       ...(state.health?.quorumLost === undefined ? {} : { quorumLost: state.health.quorumLost.message }),
     },
   );
-  const told = tell(endSteps(settle({ ...seen, state: recordHealth(state, health, at) }, check), check));
-  check.looked(told);
-  return told;
+  return { ...seen, state: recordHealth(state, health, at) };
 }
 
 function watched(name: string, ready: 'True' | 'False' | 'Unknown', fault: Fault | undefined) {
@@ -246,7 +256,7 @@ function endStep(world: FailingWorld, step: Step): FailingWorld {
   const ended = report(world, step, isHelped ? { kind: 'done' } : { kind: 'done', notHelped: `it is ${fault}` });
   const faults = new Map(ended.faults);
   if (isHelped) faults.delete(machine);
-  return fate === 'dies' ? withFault({ ...ended, faults }, machine, 'cut off') : { ...ended, faults };
+  return fate === 'dies' ? observe(withFault({ ...ended, faults }, machine, 'cut off')) : { ...ended, faults };
 }
 
 function report(world: FailingWorld, { id: stepId, generation }: Step, outcome: StepOutcome): FailingWorld {
