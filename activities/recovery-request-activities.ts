@@ -88,8 +88,9 @@ async function newest(
   cluster: { readonly name: string; readonly uid?: string },
   { signal, location }: { readonly signal: AbortSignal; readonly location: string },
 ): Promise<string> {
-  const first = (await catalog.list(cluster, signal)).backups.find(({ damaged }) => damaged === undefined);
-  if (first === undefined) throw new BackupNotFoundError('(any)', cluster.name, location);
+  const { backups, unreadable } = await catalog.list(cluster, signal);
+  const first = backups.find(({ damaged }) => damaged === undefined);
+  if (first === undefined) throw new BackupNotFoundError(undefined, cluster.name, location, backups.length + unreadable.length);
   return first.id;
 }
 

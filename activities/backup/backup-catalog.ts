@@ -84,7 +84,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
         problem ??= error;
       }
     }
-    throw problem ?? new BackupNotFoundError(id, cluster, destination.location);
+    throw problem ?? new BackupNotFoundError(id, cluster, destination.location, objects.length);
   };
 
   return {

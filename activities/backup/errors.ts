@@ -64,9 +64,13 @@ export class ForeignBackupError extends Error {
 export class BackupNotFoundError extends Error {
   override readonly name = 'BackupNotFoundError';
 
-  constructor(id: string, cluster: string | undefined, destination: string) {
-    const what = cluster === undefined ? `no cluster has a backup ${id}` : `cluster ${cluster} has no backup ${id}`;
-    super(`${what} in ${destination}. Nothing was changed. Run: slipway backup list cluster/${cluster ?? 'NAME'}`);
+  /** @param others number of the cluster's other files in the destination, which `backup list` shows */
+  constructor(id: string | undefined, cluster: string | undefined, destination: string, others = 0) {
+    const backup = id === undefined ? `${others === 0 ? '' : 'usable '}backup` : `backup ${id}`;
+    const what = cluster === undefined ? `no cluster has a ${backup}` : `cluster ${cluster} has no ${backup}`;
+    const next =
+      others === 0 ? "If backups are kept elsewhere, set the worker's SLIPWAY_BACKUPS." : `Run: slipway backup list cluster/${cluster}`;
+    super(`${what} in ${destination}. Nothing was changed. ${next}`);
   }
 }
 

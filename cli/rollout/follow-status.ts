@@ -80,7 +80,7 @@ function refuseStopped(state: ClusterState): void {
     throw new OperationCancelledError({
       what: `the rollout is not complete, and ${operation.id} is ${operation.phase}: nothing goes on by itself`,
       unchanged: 'what exists stays',
-      next: [...nextForCancelled(state, operation), `slipway rollout undo cluster/${cluster}   (goes back)`],
+      next: nextForCancelled(state, operation),
     });
   }
 }

@@ -1,0 +1,44 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { buildProgram } from '../../../cli/program.ts';
+
+const root = join(import.meta.dirname, '../../..');
+
+/** Returns the words after each `slipway` in the sources, up to the end of its text, sentence or explanation. */
+function suggestions(): readonly string[] {
+  const files = globSync('{activities,api,cli,domain,workers,workflows}/**/*.ts', { cwd: root });
+  const lines = files
+    .flatMap((file) => readFileSync(join(root, file), 'utf8').split('\n'))
+    .filter((line) => !/^\s*(\/?\*|\/\/)/.test(line));
+  const found = lines.flatMap((line) => [
+    ...line.replaceAll(/\$\{[^}]*\}/g, 'X').matchAll(/(?<=[`'"]|[:;,|] )slipway ([a-z][^`'",;:()|\\]*)/g),
+  ]);
+  // `setup` passes its flags on to a script. Texts that end with a version are contexts of key derivations.
+  return [...new Set(found.map(([, words = '']) => words.trim()))].filter((words) => !/^(setup |[a-z ]+ 1$)/.test(words));
+}
+
+/** Returns the words of a command line that name no command or flag. */
+function unknownWords(command: Command, [first, ...rest]: readonly string[]): readonly string[] {
+  if (first === undefined || first === 'help') return [];
+  const inner = command.commands.find((each) => each.name() === first || each.aliases().includes(first));
+  if (inner !== undefined) return unknownWords(inner, rest);
+  if (command.commands.length > 0 && command.registeredArguments.length === 0 && /^[a-z]/.test(first)) return [first];
+  return [first, ...rest].filter(
+    (word) => /^--?[a-z]/.test(word) && !command.options.some(({ long, short }) => [long, short].includes(word.split('=')[0])),
+  );
+}
+
+test('each command that a message suggests exists, with its flags', async () => {
+  const all = suggestions();
+  expect(all.length).toBeGreaterThan(100);
+  const programs = new Map<string, Command>();
+  for (const [verb = ''] of all.map((line) => line.split(' '))) programs.set(verb, programs.get(verb) ?? (await buildProgram([verb])));
+  const wrong = all.flatMap((line) => {
+    const words = line.split(' ');
+    const program = programs.get(words[0] ?? '');
+    return (program === undefined ? words : unknownWords(program, words)).map((word) => `${line}: ${word}`);
+  });
+  expect(wrong).toEqual([]);
+});
