@@ -63,7 +63,7 @@ export function createRemovalActivities(deps: {
 
     async waitForVolumesDetached(
       task: MachineTask & { readonly volumeDetachTimeoutMs?: number },
-    ): Promise<{ readonly left: readonly string[] }> {
+    ): Promise<{ readonly outcome?: 'timeout' | 'unreachable'; readonly left: readonly string[] }> {
       const signal = cancellationSignal();
       const access = apiAccess(task);
       const { name } = task.machine;
@@ -82,7 +82,7 @@ export function createRemovalActivities(deps: {
           ...defined({ timeoutMs }),
         });
         if (decision.action === 'done') return { left: [] };
-        if (decision.action === 'giveUp') return { left: decision.left };
+        if (decision.action === 'giveUp') return { outcome: standing === 'answers' ? 'timeout' : 'unreachable', left: decision.left };
         reportProgress({ phase: 'volumes detached', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
         await sleep(pollMs, undefined, { signal });
       }

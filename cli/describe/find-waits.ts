@@ -1,4 +1,5 @@
 import { waitToCut, mayLeaveOutBlocked } from '../../domain/commands/resume.ts';
+import { operationServedBy } from '../../domain/state/operations-of.ts';
 import type { SkippedPhase, Step } from '../../domain/state/step.ts';
 import { ConflictError } from '../errors.ts';
 import { fetchProgress, type Progress } from '../follow/progress.ts';
@@ -26,7 +27,8 @@ export function selectWaits(
   const blocked = state.operations.filter(({ id, phase }) => phase === 'Blocked' && (operationId === undefined || id === operationId));
   if (blocked.some((operation) => mayLeaveOutBlocked(state, operation, machine))) return [];
   const isAsked = (step: Step): boolean =>
-    (machine === undefined || step.machine === machine) && (operationId === undefined || step.operation === operationId);
+    (machine === undefined || step.machine === machine) &&
+    (operationId === undefined || operationServedBy(state, step)?.id === operationId);
   const running = state.steps.filter((step) => step.state === 'Running' && isAsked(step));
   const waits = running.flatMap(({ id, kind }) => {
     const phase = kind === 'RemoveMachine' ? waitToCut({ phases: steps[id]?.phases ?? [] }) : undefined;

@@ -1,6 +1,8 @@
 import { waitToCut } from '../../domain/commands/resume.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
+import type { Step } from '../../domain/state/step.ts';
 import type { Waiting } from '../../domain/status/waiting.ts';
+import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { describeWaits } from '../follow/activity-text.ts';
 import type { Progress } from '../follow/progress.ts';
 
@@ -20,23 +22,33 @@ export function removalWaits(progress: Progress): readonly Waiting[] {
   // Without quorum the removals wait for the API server, and skipping the wait for Pods would not help.
   if (state.health?.quorumLost !== undefined) return [];
   return state.steps.flatMap((step): readonly Waiting[] => {
-    const wait = step.kind === 'RemoveMachine' && step.state === 'Running' ? lastingWait(step.id, progress) : undefined;
+    const wait = step.kind === 'RemoveMachine' && step.state === 'Running' ? lastingWait(step, progress) : undefined;
     if (wait === undefined || step.machine === undefined) return [];
     const { phase: waitsIn, reason, since } = wait;
-    const next = `slipway resume cluster ${state.identity.name} --skip --machine ${step.machine}   (goes on without: ${waitsIn})`;
+    const { limitMs = 0, person = false } = step.longWait?.phase === waitsIn ? step.longWait : {};
     return [
-      { kind: 'Draining', subject: step.machine, what: `the removal of Machine ${step.machine}`, why: [reason], since, next: [next] },
+      {
+        kind: 'Draining',
+        subject: step.machine,
+        what: `the removal of Machine ${step.machine}`,
+        why: [reason],
+        since,
+        ...(limitMs > 0 ? { until: since + limitMs } : {}),
+        ...(person ? { person } : {}),
+        next: [nextForRemoval(state.identity.name, step.machine, waitsIn)],
+      },
     ];
   });
 }
 
 /** Returns what a removal has waited for longer than usual, if the user can skip it; else undefined. */
 function lastingWait(
-  step: string,
+  { id: step, longWait }: Step,
   { steps, at }: Progress,
 ): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
   const { phases } = steps[step] ?? { phases: [] };
-  const [reason] = describeWaits(steps[step]);
+  // After a report of the wait, the next activity has no heartbeat for a moment.
+  const [reason = longWait?.left[0]] = describeWaits(steps[step]);
   const phase = waitToCut({ phases });
   const since = phases.findLast(({ name }) => name === phase)?.startedAt;
   if (reason === undefined || phase === undefined || since === undefined) return undefined;

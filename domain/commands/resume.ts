@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
-import { unfinishedOperations } from '../state/operations-of.ts';
+import { operationServedBy, unfinishedOperations } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import type { PhaseRecord, SkippedPhase } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
@@ -75,7 +75,7 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
   const [wait] = running;
   if (wait !== undefined) {
     const step = steps.find(({ id }) => id === wait.step);
-    return operations.find(({ id }) => id === step?.operation);
+    return step === undefined ? undefined : operationServedBy(state, step);
   }
   const waiting = unfinishedOperations(state).filter(({ phase }) => decidable[how].includes(phase));
   const blocked = waiting.filter(({ phase }) => phase === 'Blocked');

@@ -6,9 +6,11 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { describeEnd } from '../state/expiring.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
 import type { DeliveryReport, Notice, NoticeKind, ToldNotice } from '../state/notice.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { explainWait, patienceMs, type Waiting } from '../status/waiting.ts';
 import { findWaits } from '../status/waits.ts';
+import { nextForRemoval } from '../status/ways-out.ts';
 
 export type NoticeDecision = {
   /** Notices that have become true since the last call. Each is sent once, even if its delivery fails. */
@@ -32,7 +34,7 @@ export function decideNotices(previous: readonly ToldNotice[], now: readonly Not
 /** Returns the notices that are true now: waits that need a person, and problems that hold up nothing. */
 export function currentNotices(state: ClusterState, now: number): readonly Notice[] {
   const waits = findWaits({ state }, now).flatMap((wait) => noticeOfWait(wait, now));
-  return [...oneOfEach(waits), ...lostNotices(state, now), ...staleNotices(state), ...expiryNotices(state)];
+  return [...oneOfEach(waits), ...lostNotices(state, now), ...removalNotices(state), ...staleNotices(state), ...expiryNotices(state)];
 }
 
 /** Returns when the next notice has to be sent (epoch milliseconds). The cluster workflow wakes up at that time. */
@@ -75,6 +77,15 @@ function lostNotices(state: ClusterState, now: number): readonly Notice[] {
  */
 function tellLostAt(state: ClusterState, { name, since }: { readonly name: string; readonly since: number }, now: number): number {
   return needsPerson(state, name, now) ? since : since + patienceMs;
+}
+
+/** Returns a notice for each removal whose Pods or volumes have stayed for so long that a person has to decide. */
+function removalNotices(state: ClusterState): readonly Notice[] {
+  return runningSteps(state).flatMap(({ machine = '', longWait }): readonly Notice[] => {
+    if (longWait?.person !== true) return [];
+    const { phase, since, left } = longWait;
+    return [{ kind: 'Draining', subject: machine, since, reasons: left, next: [nextForRemoval(state.identity.name, machine, phase)] }];
+  });
 }
 
 function expiryNotices(state: ClusterState): readonly Notice[] {

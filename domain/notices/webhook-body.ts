@@ -80,6 +80,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return `Machines of ${subject} are not well, and nothing is done about it`;
     case 'HeldUp':
       return `a change of ${subject} waits`;
+    case 'Draining':
+      return `the removal of Machine ${subject} waits for Pods or volumes`;
     case 'NotManaged':
       return 'its workflow cannot do its work';
   }

@@ -1,6 +1,7 @@
 import type { DeletionPolicy } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
+import type { LongWait } from '../state/step.ts';
 
 /**
  * Returns the deletion settings of the Machine's owner. If the owner was removed from the manifest, uses the
@@ -10,4 +11,9 @@ export function deletionPolicy({ desired, previous }: Pick<ClusterState, 'desire
   if (machine.role === 'control-plane') return desired.controlPlane.deletion ?? {};
   const pools = [...desired.machineDeployments, ...(previous?.machineDeployments ?? [])];
   return pools.find(({ name }) => name === machine.owner)?.deletion ?? {};
+}
+
+/** Returns the time limit of a removal's phase in milliseconds. 0: none. */
+export function limitOfPhase({ drainTimeoutMs = 0, volumeDetachTimeoutMs = 0 }: DeletionPolicy, phase: LongWait['phase']): number {
+  return phase === 'drain' ? drainTimeoutMs : volumeDetachTimeoutMs;
 }

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import type { Operation } from '../state/operation.ts';
-import { operationOfOwner, ownerOfStep, unfinishedOperations } from '../state/operations-of.ts';
+import { operationServedBy } from '../state/operations-of.ts';
 import { advanceMachine, phaseWhenDone } from '../state/machine-phases.ts';
 import { recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
@@ -25,6 +25,10 @@ export function applyReport(state: ClusterState, report: StepReport, now: number
       return bump({ ...state, steps: replaceStep(state.steps, { ...step, provisioning: true }) });
     case 'provisioned':
       return bump({ ...state, steps: replaceStep(state.steps, { ...step, provisioning: false, provisionedAt: now }) });
+    case 'waiting': {
+      const { longWait: _before, ...rest } = step;
+      return bump({ ...state, steps: replaceStep(state.steps, { ...rest, ...defined({ longWait: outcome.wait }) }) });
+    }
     case 'joined':
       return bump(
         recordServing(
@@ -113,11 +117,6 @@ function putOff(reasons: readonly string[] | undefined): Pick<Step, 'evidence'> 
 /** Shortens the evidence for the step. The full text of the first failure is kept in the operation. */
 function summarize({ error, message }: Evidence): string {
   return `${error}: ${message}`.slice(0, 1000);
-}
-
-/** Returns the operation that started the step, or the one that has replaced it. */
-function operationServedBy(state: ClusterState, step: Step): Operation | undefined {
-  return unfinishedOperations(state).find(({ id }) => id === step.operation) ?? operationOfOwner(state, ownerOfStep(state, step));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { deletionPolicy, limitOfPhase } from '../plan/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
@@ -16,8 +17,17 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step));
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
-    return running.filter((step) => isOfBefore(state, step) || isInVain(state, step) || removesRecovered(state, step));
+    return running.filter(
+      (step) => isOfBefore(state, step) || isInVain(state, step) || removesRecovered(state, step) || hasOldLimit(state, step),
+    );
   });
+}
+
+/** True if a removal waits with a time limit that the manifest has changed since. The planner starts it again with the new one. */
+function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): boolean {
+  if (longWait === undefined) return false;
+  const machine = state.machines.find((each) => each.name === name);
+  return machine !== undefined && longWait.limitMs !== limitOfPhase(deletionPolicy(state, machine), longWait.phase);
 }
 
 function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): boolean {

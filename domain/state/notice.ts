@@ -10,6 +10,7 @@ import type { Operation } from './operation.ts';
  * CertificatesExpire  certificates of the control plane, or their authorities, expire soon
  * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
  * HeldUp       a change waits for a person's approval, or a check has held a control plane for ten minutes
+ * Draining     a removal without a time limit has waited for Pods or volumes for ten minutes
  * NotManaged   the cluster workflow has failed to do its own work for five minutes
  */
 export type NoticeKind =
@@ -22,6 +23,7 @@ export type NoticeKind =
   | 'CertificatesExpire'
   | 'RepairHeld'
   | 'HeldUp'
+  | 'Draining'
   | 'NotManaged';
 
 /** A message that Slipway sends to people by itself. Contains no secrets. */

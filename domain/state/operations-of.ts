@@ -54,6 +54,11 @@ export function operationOfStep(state: ClusterState, planned: PlannedStep): Oper
   return blocked ?? operationOfOwner(state, ownerOfStep(state, planned));
 }
 
+/** Returns the operation that started the step, or the one that has replaced it. */
+export function operationServedBy(state: ClusterState, step: Step): Operation | undefined {
+  return unfinishedOperations(state).find(({ id }) => id === step.operation) ?? operationOfOwner(state, ownerOfStep(state, step));
+}
+
 /** Returns the running steps for owners that this operation decides about. */
 export function runningStepsOf(state: ClusterState, operation: Operation): readonly Step[] {
   return runningSteps(state).filter((step) => operationOfOwner(state, ownerOfStep(state, step))?.id === operation.id);

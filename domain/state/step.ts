@@ -58,11 +58,11 @@ export type SkippedPhase = { /** Workflow ID of the step. */ readonly step: stri
 /**
  * Result of a step. `joined` is a milestone of a control plane and not an end: its etcd member votes, so the next
  * member may join, while the step still waits for its Node. `provisioning` and `provisioned` are milestones too: a join
- * makes its Machine again between them.
+ * makes its Machine again between them. `waiting` is the milestone of a removal whose wait lasts, or has ended.
  */
 export type StepOutcome =
   | { readonly kind: 'joined' }
-  | { readonly kind: 'provisioning' | 'provisioned' }
+  | Milestone
   | {
       readonly kind: 'done';
       /** ID of the backup, for TakeBackup only. */ readonly backup?: string;
@@ -75,6 +75,22 @@ export type StepOutcome =
       /** Why the step stopped itself before it changed anything. */ readonly reasons?: readonly string[];
       /** True if a removal stopped itself because the Machine's Node is Ready again. */ readonly recovered?: true;
     };
+
+export type Milestone =
+  | { readonly kind: 'provisioning' | 'provisioned' }
+  | { readonly kind: 'waiting'; /** Undefined: the wait has ended. */ readonly wait?: LongWait };
+
+/** A removal's wait for Pods or volumes that has lasted for a minute or more. */
+export type LongWait = {
+  readonly phase: 'drain' | 'volumes detached';
+  readonly since: number;
+  /** The Pods or volumes that were left at the time of the report, each with its reason. */
+  readonly left: readonly string[];
+  /** Time limit of the phase in milliseconds. 0: none. */
+  readonly limitMs: number;
+  /** True if the wait has no time limit and has lasted for ten minutes. */
+  readonly person: boolean;
+};
 
 export type Step = {
   /** Workflow ID, for example "cluster/demo/machine/demo-cp-x2f9k/init". */
@@ -100,6 +116,7 @@ export type Step = {
   readonly provisioning?: boolean;
   /** When a join had made its Machine again (epoch milliseconds). Undefined: it did not have to. */
   readonly provisionedAt?: number;
+  readonly longWait?: LongWait;
   readonly endedAt?: number;
   readonly phases: readonly PhaseRecord[];
   /** Highest number of attempts of an activity in this step; see StepReport. */

@@ -46,6 +46,11 @@ function nextForMachineDown(state: ClusterState, { evidence }: Operation): reado
   return [`slipway delete machine ${machine}   (another one takes its place)`];
 }
 
+/** Returns the command that ends the wait of a running removal. */
+export function nextForRemoval(cluster: string, machine: string, phase: string): string {
+  return `slipway resume cluster ${cluster} --skip --machine ${machine}   (goes on without: ${phase})`;
+}
+
 type Known = {
   /** Removals that have begun, by what an abort does with them. */
   readonly removals?: Removals;

@@ -18,7 +18,7 @@ const pool = 'machinedeployment/in-memory-md-0';
  */
 async function suggestedBy(line: string): Promise<readonly string[]> {
   const { code, stderr } = await installed().run(line.split(' '));
-  expect(code, stderr).not.toBe(0);
+  expect(code).not.toBe(0);
   const found = stderr.matchAll(/(?:^ {2}next: +|^ {13}|Run: )(?:npx slipway|slipway|node \S+) (.*?)(?: {3}\(.*)?$/gm);
   return [...found].map(([, command = '']) => command).filter((command) => !/[A-Z]{3}/.test(command));
 }

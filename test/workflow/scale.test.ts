@@ -1,3 +1,4 @@
+import { Context } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { describe, expect, test } from 'vitest';
 import { DrainImpossibleError } from '../../activities/kubernetes/errors.ts';
@@ -18,9 +19,10 @@ import {
   positions,
   refusedAs,
 } from './cluster-fixture.ts';
+import { createFakeWorld } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, create, send, until, untilEnded } = useClusters();
+const { startWorld, apply, create, send, until, untilEnded } = useClusters();
 
 const controlPlane = (name: string): Owner => ({ role: 'control-plane', name: `${name}-control-plane` });
 const scale = (name: string, owner: Owner, replicas: number, seenRevision?: number) =>
@@ -250,6 +252,38 @@ test('running drains can be skipped, all at once or a single one', async () => {
   await cut(second);
   expect(namesOf(await until(name, isAtRest('scale')), 'worker')).toHaveLength(1);
   expect(countCalls(world, 'waitForVolumesDetached')).toBe(2);
+});
+
+test('a drain that does not end causes a notice, and ends by --skip or by a time limit that is applied meanwhile', async () => {
+  const name = 'budget';
+  const budget = 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now';
+  // A drain reaches its time limit at once. Without a limit it hangs.
+  const drainNode = async ({ drainTimeoutMs }: { readonly drainTimeoutMs: number }) => {
+    if (drainTimeoutMs > 0) return { outcome: 'timeout', left: [budget] };
+    for (;;) {
+      Context.current().heartbeat();
+      await Context.current().sleep(50);
+    }
+  };
+  await using world = await startWorld(createFakeWorld({ host: { drainNode } }));
+  const { desired } = await create(desiredCluster(name, 1, 3));
+  const told = (count: number) =>
+    until(name, ({ notices = [] }) => notices.filter(({ delivery }) => delivery === 'delivered').length === count);
+  await scale(name, poolOf(name), 2);
+  const [first] = (await told(1)).notices ?? [];
+  expect(first).toMatchObject({ kind: 'Draining', reasons: [budget] });
+
+  // The second scale supersedes the operation that started the first removal.
+  await scale(name, poolOf(name), 1);
+  await told(2);
+  const running = [{ step: `cluster/${name}/machine/${first?.subject}/remove`, phase: 'drain' }];
+  await send(name, 'resume', { how: 'skip', running });
+  await until(name, (state) => namesOf(state, 'worker').length === 2);
+
+  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, replicas: 1, deletion: { drainTimeoutMs: 90_000 } }));
+  await apply({ ...desired, machineDeployments });
+  const ended = await until(name, isAtRest('apply'));
+  expect([namesOf(ended, 'worker').length, ended.notices, world.told.length]).toEqual([1, undefined, 2]);
 });
 
 test('the drain of a repair can be skipped while another operation stays Blocked', async () => {

@@ -71,7 +71,7 @@ async function startTelling(input: NoticeInput): Promise<void> {
 }
 
 /** Kinds that may have several notices at the same moment. Their workflow IDs contain the subject. */
-const ofSubjects: readonly NoticeKind[] = ['MachineLost', 'Breakfix', 'RepairHeld', 'HeldUp'];
+const ofSubjects: readonly NoticeKind[] = ['Blocked', 'MachineLost', 'Breakfix', 'RepairHeld', 'HeldUp', 'Draining'];
 
 function noticeWorkflowId(cluster: string, { kind, subject, since }: Notice): string {
   const which = ofSubjects.includes(kind) ? `${kind}-${subject.replace('/', '-')}` : kind;

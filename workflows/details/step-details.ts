@@ -29,6 +29,7 @@ function describeOutcome(outcome: StepOutcome): string {
   switch (outcome.kind) {
     case 'provisioning':
     case 'provisioned':
+    case 'waiting':
       return 'Under way';
     case 'joined':
       return 'Joined: others may go on; waiting for its Node';

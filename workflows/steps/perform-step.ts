@@ -2,7 +2,7 @@ import { isCancellation, proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { SkippablePhase } from '../../domain/commands/skippable-phase.ts';
 import { type MachineFound, type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
-import type { PhaseRecord, StepOutcome, StepReport, StepView } from '../../domain/state/step.ts';
+import type { Milestone, PhaseRecord, StepOutcome, StepReport, StepView } from '../../domain/state/step.ts';
 import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
@@ -32,8 +32,8 @@ export type StepRun = {
    * immediately, because other Machines may then continue.
    */
   readonly joined: (tell: 'at once' | 'at the end') => Promise<void>;
-  /** Reports that a join begins to make its Machine again, or has made it. */
-  readonly reached: (milestone: 'provisioning' | 'provisioned') => Promise<void>;
+  /** Reports a milestone to the cluster workflow. The step continues. */
+  readonly reached: (milestone: Milestone) => Promise<void>;
 };
 
 /** Additional results of a successful step. */
@@ -136,7 +136,7 @@ export async function performStep(
       progress.phases = [...progress.phases.slice(0, -1), { ...last, gaveUp: left }];
       show();
     },
-    reached: (kind) => tell(report({ kind })),
+    reached: (milestone) => tell(report(milestone)),
     joined: async (when) => {
       hasJoined = true;
       if (when === 'at once') await tell(report({ kind: 'joined' }));

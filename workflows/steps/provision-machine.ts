@@ -23,9 +23,9 @@ export async function runBootstrap(input: StepInput, body: (run: StepRun) => Pro
 
 /** Makes a Machine again during its join. The cluster workflow does not count this time towards nodeStartupTimeout. */
 export async function provisionAgain(input: StepInput, run: StepRun): Promise<void> {
-  await run.reached('provisioning');
+  await run.reached({ kind: 'provisioning' });
   await provision(input, run);
-  await run.reached('provisioned');
+  await run.reached({ kind: 'provisioned' });
 }
 
 export async function provision(input: StepInput, { phase, skippable, isOneActivity }: StepRun): Promise<void> {

@@ -1,9 +1,11 @@
 import { defined } from '../../api/defined.ts';
+import type { DeletionPolicy } from '../../api/desired-cluster.ts';
+import { limitOfPhase } from '../../domain/plan/deletion-policy.ts';
 import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { planRemoval } from '../../domain/scale/plan-removal.ts';
-import type { StepReport } from '../../domain/state/step.ts';
+import type { LongWait, StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
-import type { StepRun } from './perform-step.ts';
+import type { StepActivities, StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
 import { remainingBackends } from './api-server-backends.ts';
 import { machineTask } from './step-context.ts';
@@ -62,11 +64,45 @@ async function emptyNode(input: StepInput, run: StepRun): Promise<boolean> {
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;
   const { limits = {} } = input;
-  const drained = await run.skippable('drain', ({ patient }) => patient.drainNode({ ...task, ...limits }));
+  const drained = await waitAndReport(run, { phase: 'drain', limits }, ({ patient }, drainTimeoutMs) =>
+    patient.drainNode({ ...task, drainTimeoutMs }),
+  );
   if (drained?.outcome === 'timeout') run.gaveUp(drained.left);
-  const detached = await run.skippable('volumes detached', ({ patient }) => patient.waitForVolumesDetached({ ...task, ...limits }));
+  const detached = await waitAndReport(run, { phase: 'volumes detached', limits }, ({ patient }, volumeDetachTimeoutMs) =>
+    patient.waitForVolumesDetached({ ...task, volumeDetachTimeoutMs }),
+  );
   run.gaveUp(detached?.left ?? []);
   return drained?.outcome === 'drained' && detached?.left.length === 0;
+}
+
+/** Times after which a wait is reported to the cluster workflow. After the second, a wait without a limit needs a person. */
+const reportAfterMs = [60_000, 10 * 60_000] as const;
+
+/**
+ * Runs a phase that waits for Pods or volumes. Reports a long wait, so that the cluster workflow can send a notice or
+ * start the removal again with a changed time limit.
+ * @param wait waits at most `timeoutMs` milliseconds, or without a limit if that is 0
+ * @returns undefined if a person has skipped the phase
+ */
+async function waitAndReport<Result extends { readonly outcome?: string; readonly left: readonly string[] }>(
+  run: StepRun,
+  { phase, limits }: { readonly phase: LongWait['phase']; readonly limits: DeletionPolicy },
+  wait: (activities: StepActivities, timeoutMs: number) => Promise<Result>,
+): Promise<Result | undefined> {
+  const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
+  let waitedMs = 0;
+  const result = await run.skippable(phase, async (activities) => {
+    for (const afterMs of reportAfterMs.filter((ms) => ms > waitedMs && (limitMs === 0 || ms < limitMs))) {
+      const waited = await wait(activities, afterMs - waitedMs);
+      if (waited.outcome !== 'timeout') return waited;
+      waitedMs = afterMs;
+      const person = limitMs === 0 && afterMs === reportAfterMs[1];
+      await run.reached({ kind: 'waiting', wait: { phase, since, left: waited.left, limitMs, person } });
+    }
+    return wait(activities, Math.max(0, limitMs - waitedMs));
+  });
+  if (waitedMs > 0) await run.reached({ kind: 'waiting' });
+  return result;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Progress } from '../../../cli/follow/progress.ts';
-import { nextForWaiting } from '../../../cli/describe/waiting-next.ts';
+import { allWaits, nextForWaiting } from '../../../cli/describe/waiting-next.ts';
+import { currentNotices } from '../../../domain/notices/decide-notices.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { condition } from '../../../domain/state/conditions.ts';
 import type { LostMachine } from '../../../domain/state/control-plane-health.ts';
@@ -26,6 +27,14 @@ describe('suggested commands for a removal that waits', () => {
       },
     },
   });
+  const waiting = (limitMs: number): Progress => {
+    const longWait = { phase: 'drain', since: at(0), left: [budget], limitMs, person: limitMs === 0 } as const;
+    const operations = [
+      sampleOperation({ id: remove.operation, phase: 'Superseded', supersededBy: 'demo-scale-3' }),
+      sampleOperation({ id: 'demo-scale-3', verb: 'scale' }),
+    ];
+    return removing(600, budget, { steps: [{ ...remove, longWait }], operations });
+  };
   const skip = 'slipway resume cluster demo --skip --machine demo-md-0-bbbbb';
 
   it('suggest --skip if a PodDisruptionBudget or a volume delays the removal longer than usual', () => {
@@ -43,6 +52,15 @@ describe('suggested commands for a removal that waits', () => {
   ])('suggest a command that ends the wait: %s', async (_name, progress) => {
     const [command = ''] = commands(progress);
     expect(await tryCommand(progress.state, command, progress.at, progress.steps)).toMatch(/^(resumed|changed) resume$/);
+  });
+
+  it('say until when a removal waits, or that it needs a person, and the notice names a command that works', async () => {
+    expect(allWaits(waiting(900_000))).toMatchObject([{ kind: 'Draining', until: at(900) }]);
+    expect(currentNotices(waiting(900_000).state, at(600))).toEqual([]);
+    const { state, steps } = waiting(0);
+    expect(allWaits(waiting(0))).toMatchObject([{ kind: 'Draining', person: true }]);
+    const [notice] = currentNotices(state, at(600));
+    expect(await tryCommand(state, notice?.next?.[0] ?? '', at(600), steps)).toBe('resumed resume');
   });
 
   it('suggest --skip only if the phase may be skipped', () => {

@@ -7,7 +7,7 @@ import { happen, running, settle, type Happening, type Passed } from './support/
 /** Writes whole operations as readable logs, with what each report caused and why, and compares them with golden files. */
 
 type Event =
-  | { readonly step: RegExp; readonly outcome: Exclude<StepOutcome['kind'], 'provisioning' | 'provisioned'> }
+  | { readonly step: RegExp; readonly outcome: Exclude<StepOutcome['kind'], 'provisioning' | 'provisioned' | 'waiting'> }
   | { readonly command: Happening };
 
 function tellStory(cluster: ClusterState, events: readonly Event[]): string {
