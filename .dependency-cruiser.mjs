@@ -85,7 +85,8 @@ export default {
       'Only what seals, checks keys, packs and unpacks needs more than text; workflows see none of these.',
       {
         path: '^api/',
-        pathNot: '^api/(secrets/sealed-box|secrets/sealed-text|read/provided-pki|read/file-content|compact-payloads)\\.ts$',
+        pathNot:
+          '^api/(secrets/sealed-box|secrets/sealed-text|read/provided-pki|read/file-content|compact-payloads|encrypted-payloads)\\.ts$',
       },
       { dependencyTypes: ['core'] },
     ),

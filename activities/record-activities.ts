@@ -17,6 +17,8 @@ export function createRecordActivities(deps: {
   readonly steps: StepLookup;
   readonly schedules: Pick<BackupSchedules, 'remove'>;
   readonly now: () => number;
+  /** Writes a line to the worker's log. */
+  readonly log?: (message: string, facts: Readonly<Record<string, string>>) => void;
 }) {
   const { records, secrets, steps } = deps;
   /** Revision saved last, by cluster UID. Avoids saving an unchanged specification each time the cluster is recorded. */
@@ -52,7 +54,9 @@ export function createRecordActivities(deps: {
         ...(isDeepStrictEqual(standing, {}) ? {} : { standing }),
         ...defined({ allocation }),
       });
-      if (journal.length > 0) await records.appendJournal(identity.uid, ...journal);
+      for (const { id, operation, subject, action, outcome } of await records.appendJournal(identity.uid, ...journal)) {
+        deps.log?.(`${subject} ${action}: ${outcome}`, { cluster: identity.name, operation, entry: id, outcome });
+      }
     },
 
     /** Marks the cluster as deleted and removes its backup schedule. Its backups stay. */

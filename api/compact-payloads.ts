@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { deflateSync, inflateSync } from 'node:zlib';
 
 /** The fields of Temporal's Payload that are used here. */
-type Payload = { readonly metadata?: Readonly<Record<string, Uint8Array>> | null; readonly data?: Uint8Array | null };
+export type Payload = { readonly metadata?: Readonly<Record<string, Uint8Array>> | null; readonly data?: Uint8Array | null };
 
 /** Bytes from which a payload is compressed. Temporal's limit is 2 MiB. Smaller payloads stay readable in Temporal's Web UI. */
 const large = 256 * 1024;
@@ -10,7 +10,7 @@ const large = 256 * 1024;
 const level = 1;
 const compressed = 'binary/deflate';
 
-/** Data converter for Temporal's clients and workers: compresses large payloads and leaves the others unchanged. */
+/** Data converter that compresses large payloads and leaves the others unchanged. */
 export const compactPayloads = {
   payloadCodecs: [
     {

@@ -72,6 +72,10 @@ export class SetupError extends CliError {
   readonly kind = 'setup';
 }
 
+export class NotAllowedError extends CliError {
+  readonly kind = 'notAllowed';
+}
+
 export class OperationBlockedError extends CliError {
   readonly kind = 'operationBlocked';
 }

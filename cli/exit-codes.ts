@@ -16,6 +16,7 @@ export const exitCodes = {
   temporalUnreachable: { code: 20, meaning: "Temporal's server does not answer" },
   noWorker: { code: 21, meaning: 'Temporal answers, but no Slipway worker does' },
   setup: { code: 22, meaning: 'this host lacks something: a tool, Docker, a free port' },
+  notAllowed: { code: 23, meaning: 'Temporal refuses the token, or does not allow the request' },
   operationBlocked: { code: 30, meaning: 'the operation is Blocked: a person decides how it goes on' },
   operationFailed: { code: 31, meaning: 'the operation failed, or was undone' },
   operationCancelled: { code: 32, meaning: 'the operation was cancelled' },

@@ -3,12 +3,15 @@ import { CliError, SetupError } from './errors.ts';
 import { findFullDisk, findFullDiskOfServer } from './local/full-disk.ts';
 import { localHome } from './local/home.ts';
 import { shellWord } from './render/shell-word.ts';
+import { explainRefusal } from './temporal/refusal.ts';
 
 /**
- * Replaces an error by one about a full disk, if that is the cause. A command that only gets no answer cannot see this
+ * Replaces an error by one about a full disk or a refusal of Temporal, if that is the cause. A command that only gets no answer cannot see this
  * cause itself.
  */
 export function explainError(error: unknown): unknown {
+  const refused = explainRefusal(error);
+  if (refused !== undefined) return refused;
   const isSilence = error instanceof CliError && (error.kind === 'noWorker' || error.kind === 'temporalUnreachable');
   if (!saysFull(error) && !isSilence) return error;
   const full = saysFull(error) ? findFullDisk(localHome(), [process.cwd(), tmpdir()]) : findFullDiskOfServer();

@@ -23,6 +23,17 @@ export const variables = /** @type {const} */ ({
     default: '',
     meaning: "`1`: `slipway up` starts a worker that fills the tab *Call Stack* of Temporal's Web UI, and takes a fifth more time",
   },
+  SLIPWAY_TEMPORAL_TOKEN_FILE: {
+    for: 'commands and the worker',
+    default: '',
+    meaning:
+      'a file with the bearer token for Temporal, in the place of `TEMPORAL_API_KEY`; read again while they run, so it may be replaced',
+  },
+  SLIPWAY_PAYLOAD_KEYS_FILE: {
+    for: 'commands and the worker',
+    default: '',
+    meaning: 'a file with keys, one on each line, that encrypt what Slipway sends to Temporal; the first one encrypts, and all decrypt',
+  },
   SLIPWAY_STORE: {
     for: 'the worker',
     default: 'SLIPWAY_HOME/store',

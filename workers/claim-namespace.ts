@@ -1,9 +1,11 @@
 import type { Connection } from '@temporalio/client';
+import { PayloadKeyError, type PayloadKeys } from '../api/encrypted-payloads.ts';
 import type { OpenStore } from './open-store.ts';
 
 const storeKey = 'slipway-store';
 const hostKey = 'slipway-host';
 const copyKey = 'slipway-store-copied';
+const payloadKey = 'slipway-payload-key';
 
 export class ForeignStoreError extends Error {
   override readonly name = 'ForeignStoreError';
@@ -17,12 +19,14 @@ export class ForeignHostError extends Error {
  * Binds a Temporal namespace to one store and one provider host. The first worker writes both into the namespace's
  * data, and workers with other ones refuse to start. They would not know the clusters' keys, and would consider
  * Machines on another host's engine lost. A copy of a store has the same ID, so the namespace also records the newest
- * copy that a worker has used, and refuses older ones and the original.
+ * copy that a worker has used, and refuses older ones and the original. It records the newest key of payloads too,
+ * because a worker without that key would fail every task that it takes.
  */
 export async function claimNamespace(request: {
   readonly connection: Connection;
   readonly namespace: string;
   readonly store: Pick<OpenStore, 'id' | 'copiedAt'>;
+  readonly payloadKeys?: PayloadKeys | undefined;
   readonly host: string;
   /**
    * Provider hosts of the store's clusters. Used if the namespace has no data yet, for example after Temporal's
@@ -30,7 +34,7 @@ export async function claimNamespace(request: {
    */
   readonly clusterHosts: readonly string[];
 }): Promise<void> {
-  const { connection, namespace, host, clusterHosts } = request;
+  const { connection, namespace, host, clusterHosts, payloadKeys } = request;
   const { id: storeId, copiedAt = 0 } = request.store;
   const { namespaceInfo } = await connection.workflowService.describeNamespace({ namespace });
   const claimed = namespaceInfo?.data ?? {};
@@ -55,7 +59,16 @@ export async function claimNamespace(request: {
         `Nothing was started. Where their machines are, set SLIPWAY_HOST=${owner}; another host needs a store and a namespace of its own.`,
     );
   }
-  if (claimed[storeKey] === storeId && claimed[hostKey] === host && copiedAt === usedCopy) return;
-  const data = { [storeKey]: storeId, [hostKey]: host, [copyKey]: String(copiedAt) };
+  const usedKey = claimed[payloadKey] ?? '';
+  if (usedKey !== '' && payloadKeys?.all.has(usedKey) !== true) {
+    throw new PayloadKeyError(
+      `the payloads of Temporal's namespace ${namespace} are encrypted with key ${usedKey}, which this worker lacks. ` +
+        'Nothing was started. Set SLIPWAY_PAYLOAD_KEYS_FILE to a file with the keys of the other workers.',
+    );
+  }
+  const keyId = payloadKeys?.current ?? usedKey;
+  // Writes only changes, because Temporal's authorizer asks for the role admin.
+  if (claimed[storeKey] === storeId && claimed[hostKey] === host && copiedAt === usedCopy && keyId === usedKey) return;
+  const data = { [storeKey]: storeId, [hostKey]: host, [copyKey]: String(copiedAt), [payloadKey]: keyId };
   await connection.workflowService.updateNamespace({ namespace, updateInfo: { data } });
 }

@@ -2,11 +2,13 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { defined } from '../api/defined.ts';
+import { parsePayloadKeys, type PayloadKeys } from '../api/encrypted-payloads.ts';
 import { parseStoreAddress, type StoreAddress } from '../api/store-address.ts';
 import type { ListenAddress } from '../activities/alerts/alert-receiver.ts';
 import { parseDestination, type DestinationConfig } from '../activities/backup/destination-config.ts';
 import type { KeySource } from '../activities/store/key-source.ts';
 import { variables, type VariableName } from '../node-image/environment.mjs';
+import { readVariableFile } from '../node-image/temporal-config.mjs';
 import { slipwayHome } from '../node-image/tool-paths.mjs';
 
 /** Refuses URLs with user or password, because error messages in logs contain the URL. */
@@ -48,6 +50,8 @@ const schema = z.object({
 export type WorkerConfig = {
   readonly store: StoreAddress;
   readonly storeKey: KeySource;
+  /** Undefined means that Temporal's payloads are not encrypted. */
+  readonly payloadKeys?: PayloadKeys;
   /** Name of this provider host. It is a part of the task queue's name. */
   readonly host: string;
   /** Destination of backups. */
@@ -72,6 +76,7 @@ export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
   if (!parsed.success) throw new Error(`the worker's environment is not right:\n${z.prettifyError(parsed.error)}`);
   const { SLIPWAY_STORE, SLIPWAY_HOST, SLIPWAY_METRICS_ADDRESS, SLIPWAY_SIMULATOR, SLIPWAY_WEB_UI: webUi, SLIPWAY_BACKUPS } = parsed.data;
   const home = slipwayHome(env);
+  const payloadKeys = readVariableFile('SLIPWAY_PAYLOAD_KEYS_FILE', env);
   return {
     store: parseStoreAddress(SLIPWAY_STORE ?? join(home, 'store'), 'SLIPWAY_STORE'),
     storeKey: keySourceOf(parsed.data) ?? { kind: 'file', path: join(home, 'keys', 'store.json'), create: true },
@@ -80,6 +85,7 @@ export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
       SLIPWAY_BACKUPS === undefined ? { kind: 'directory', path: join(home, 'backups'), create: true } : parseDestination(SLIPWAY_BACKUPS),
     simulatorAccess: SLIPWAY_SIMULATOR ?? join(home, 'run', 'simulator-access.json'),
     identity: `slipway@${hostname()}:${process.pid}`,
+    ...(payloadKeys === undefined ? {} : { payloadKeys: parsePayloadKeys(payloadKeys) }),
     ...webhookOf(parsed.data),
     ...alertsOf(parsed.data),
     ...(webUi === undefined ? {} : { webUi: webUi.replace(/\/+$/, '') }),

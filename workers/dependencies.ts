@@ -1,3 +1,4 @@
+import { log } from '@temporalio/activity';
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
 import { defined } from '../api/defined.ts';
@@ -94,7 +95,14 @@ export async function composeActivities(request: { readonly config: WorkerConfig
   });
 
   const control = {
-    ...createRecordActivities({ records, secrets, steps: createStepLookup(client.workflow), schedules: backups.schedules, now }),
+    ...createRecordActivities({
+      records,
+      secrets,
+      steps: createStepLookup(client.workflow),
+      schedules: backups.schedules,
+      now,
+      log: (message, facts) => log.info(message, facts),
+    }),
     ...backups.control,
     ...createRequestActivities({
       findMoved: (hostKey, before) => hosts.inventory.findMoved(hostKey, before),

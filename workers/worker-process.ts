@@ -1,23 +1,23 @@
-import { Client, Connection } from '@temporalio/client';
+import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
-import { NativeConnection, Runtime, Worker, type WorkerOptions, DefaultLogger, type LogEntry } from '@temporalio/worker';
-import pino from 'pino';
+import { Runtime, Worker, type WorkerOptions } from '@temporalio/worker';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
 import type { AlertTaker } from '../activities/alerts/take-alerts.ts';
 import { listenForEnds } from '../activities/watch/listen-for-ends.ts';
 import { keepWatching, type ControlPlaneWatch } from '../activities/watch/watch-control-planes.ts';
-import { compactPayloads } from '../api/compact-payloads.ts';
-import { scrub } from '../domain/secrets/scrub.ts';
+import { payloadConverter } from '../api/encrypted-payloads.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
-import { loadTemporalConfig } from '../node-image/temporal-config.mjs';
 import { controlTaskQueue, takeOverWorkflowId, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { ActivityGuard } from './activity-interceptor.ts';
 import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
 import { createHostWorkers } from './host-workers.ts';
+import { createLogger } from './logger.ts';
 import { watchBlocked } from './metrics.ts';
 import type { OpenStore } from './open-store.ts';
+import { runWorkers, stopWorkers } from './run-workers.ts';
+import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
 
 /** What a worker process runs. `control` and `host` are the activities of its two task queues. */
@@ -48,11 +48,19 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   // Programs that the worker starts inherit its environment, and must get neither the store's password nor its key.
   for (const name of ['SLIPWAY_STORE', 'SLIPWAY_STORE_KEY', 'SLIPWAY_STORE_KEY_COMMAND']) delete env[name];
   installRuntime(config);
-  const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
-  const connection = await Connection.connect(connectionOptions);
-  const client = new Client({ connection, namespace, dataConverter: compactPayloads });
+  const temporal = await connectTemporal();
+  const { connection, namespace } = temporal;
+  const dataConverter = payloadConverter(config.payloadKeys);
+  const client = new Client({ connection, namespace, dataConverter });
   const activities = await compose({ config, client });
-  await claimNamespace({ connection, namespace, store: activities.store, host: config.host, clusterHosts: activities.clusterHosts });
+  await claimNamespace({
+    connection,
+    namespace,
+    store: activities.store,
+    payloadKeys: config.payloadKeys,
+    host: config.host,
+    clusterHosts: activities.clusterHosts,
+  });
 
   const alerts =
     config.alerts === undefined
@@ -63,11 +71,10 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
         });
 
   const common = {
-    // No compression, because messages are small and mostly stay on this host.
-    connection: await NativeConnection.connect({ ...connectionOptions, grpcCompression: { codec: 'none' } }),
+    connection: temporal.native,
     namespace,
     identity: config.identity,
-    dataConverter: compactPayloads,
+    dataConverter,
     // Long enough for activities to stop. Commands on Machines continue without the worker.
     shutdownGraceTime: '5 seconds',
     // Cancellations arrive with heartbeats. The default throttle would delay them by up to eight seconds.
@@ -95,10 +102,13 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
 
   const stopped = new AbortController();
   const counting = config.metricsAddress === undefined ? undefined : watchBlocked(client.workflow, stopped.signal);
-  const watching = keepWatching(activities.watch, {
-    signal: stopped.signal,
-    failed: (reason) => Runtime.instance().logger.warn('control planes could not be watched', { reason }),
-  });
+  // The signal also ends queries, which would otherwise wait for the workers that have just stopped.
+  const watching = client.withAbortSignal(stopped.signal, () =>
+    keepWatching(activities.watch, {
+      signal: stopped.signal,
+      failed: (reason) => Runtime.instance().logger.warn('control planes could not be watched', { reason }),
+    }),
+  );
   const listening = activities.ends.map((ends) =>
     listenForEnds(activities.watch, {
       ends,
@@ -111,17 +121,14 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const keeping =
     config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal: stopped.signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${activities.store.id}, host ${config.host}\n`);
-  try {
-    await Promise.all(workers.map((worker) => worker.run()));
-  } finally {
-    stopped.abort();
-    alerts?.close();
-    alerts?.closeAllConnections();
-    await Promise.all([counting, watching, tending, keeping, ...listening]);
-    await activities.close();
-    await common.connection.close();
-    await connection.close();
-  }
+  const renewing = temporal.keepRenewing(workers, stopped.signal);
+  // After a failure the caller ends the process, because the calls below could wait for a Temporal that refuses them.
+  await runWorkers(workers).finally(() => stopped.abort());
+  alerts?.close();
+  alerts?.closeAllConnections();
+  await Promise.all([counting, watching, tending, keeping, renewing, ...listening]);
+  await activities.close();
+  await temporal.close();
 }
 
 /**
@@ -134,25 +141,12 @@ async function endWithoutKey(
 ): Promise<void> {
   if (!(await untilGone(file, { signal }))) return;
   Runtime.instance().logger.error("the store's key has been removed: this worker ends", { file });
-  for (const worker of workers) worker.shutdown();
+  stopWorkers(workers);
 }
 
 function installRuntime(config: WorkerConfig): void {
   const metrics = config.metricsAddress === undefined ? {} : { metrics: { prometheus: { bindAddress: config.metricsAddress } } };
-  Runtime.install({ logger: createLogger(), telemetryOptions: metrics, shutdownSignals: ['SIGINT', 'SIGTERM'] });
-}
-
-/** Creates a logger that writes one JSON line per event to standard error. Removes secrets, because users share logs. */
-function createLogger(): DefaultLogger {
-  const sink = pino({ base: null, timestamp: pino.stdTimeFunctions.isoTime }, pino.destination(2));
-  const write = { TRACE: 'trace', DEBUG: 'debug', INFO: 'info', WARN: 'warn', ERROR: 'error' } as const;
-  return new DefaultLogger('INFO', (entry: LogEntry) => {
-    const meta: unknown = JSON.parse(scrub(JSON.stringify(entry.meta ?? {}, describeErrors)));
-    sink[write[entry.level]]({ meta }, scrub(entry.message));
-  });
-}
-
-function describeErrors(_key: string, value: unknown): unknown {
-  if (value instanceof Error) return `${value.name}: ${value.message}`;
-  return typeof value === 'bigint' ? String(value) : value;
+  // Without `forward`, Temporal's native core would write its warnings as coloured text between the JSON lines.
+  const logging = { forward: {} };
+  Runtime.install({ logger: createLogger(), telemetryOptions: { ...metrics, logging }, shutdownSignals: ['SIGINT', 'SIGTERM'] });
 }

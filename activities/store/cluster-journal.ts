@@ -38,9 +38,10 @@ const SEARCHED_BYTES = 32 * 1024;
  * Appends entries, so that callers can repeat a call whose outcome they do not know. Skips entries that are at the
  * journal's end already, where a repeated call finds them. Older entries, and those that two workers append at the same
  * time, are stored twice; readJournal drops the duplicate.
+ * @returns the entries that it appended
  */
-export async function appendJournal(store: Store, uid: string, entries: readonly JournalEntry[]): Promise<void> {
-  if (entries.length === 0) return;
+export async function appendJournal(store: Store, uid: string, entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]> {
+  if (entries.length === 0) return [];
   const lines = entries.map((entry) => ({ id: entry.id, line: JSON.stringify(entrySchema.parse(entry)) }));
   const bytes = lines.reduce((sum, { line }) => sum + Buffer.byteLength(line), 0);
   const end = textOf(await store.getEnd(journalKey(uid), SEARCHED_BYTES + 2 * bytes));
@@ -50,6 +51,7 @@ export async function appendJournal(store: Store, uid: string, entries: readonly
     await store.appendLine(journalKey(uid), line);
     added.add(id);
   }
+  return entries.filter(({ id }) => added.has(id));
 }
 
 /** True if the text contains an entry with this ID. Only parses lines that contain the ID. */

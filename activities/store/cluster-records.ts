@@ -44,8 +44,8 @@ export type ClusterRecords = {
   listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
   markDeleted(uid: string, at: number): Promise<void>;
   isDeleted(uid: string): Promise<boolean>;
-  /** Appends entries. A call can be repeated, because readJournal returns each ID once. */
-  appendJournal(uid: string, ...entries: readonly JournalEntry[]): Promise<void>;
+  /** Appends entries and returns the new ones. A call can be repeated, because readJournal returns each ID once. */
+  appendJournal(uid: string, ...entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]>;
   readJournal(uid: string): Promise<readonly JournalEntry[]>;
 };
 

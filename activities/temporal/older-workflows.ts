@@ -2,7 +2,6 @@ import { WorkflowNotFoundError, type Client } from '@temporalio/client';
 import { defaultPayloadConverter, type Payload, type SearchAttributePair } from '@temporalio/common';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import { readPayload } from '../../api/compact-payloads.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { OlderWorkflow, OlderWorkflows } from '../seams/older-workflows.ts';
 
@@ -62,7 +61,7 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
       execution: { workflowId, runId },
       maximumPageSize: 1,
     });
-    return decode(history?.events?.[0]?.workflowExecutionStartedEventAttributes?.input?.payloads);
+    return decode(client, history?.events?.[0]?.workflowExecutionStartedEventAttributes?.input?.payloads);
   };
 
   return {
@@ -78,7 +77,7 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
       for await (const event of eventsBackwards(run)) {
         const payloads = recordedPayloads(event);
         if (payloads === undefined) continue;
-        const [recorded] = decode(payloads);
+        const [recorded] = await decode(client, payloads);
         const parsed = stateSchema.safeParse(recorded);
         if (parsed.success && isClusterState(parsed.data.state)) return parsed.data.state;
         // The cluster's first run started with only a name, so no state was recorded.
@@ -125,8 +124,10 @@ function recordedPayloads({
   return started ? (started.input?.payloads ?? []) : undefined;
 }
 
-function decode(payloads: readonly Payload[] | null | undefined): readonly unknown[] {
-  return (payloads ?? []).map((payload) => defaultPayloadConverter.fromPayload(readPayload(payload)));
+async function decode(client: Client, payloads: readonly Payload[] | null | undefined): Promise<readonly unknown[]> {
+  let decoded = [...(payloads ?? [])];
+  for (const codec of client.options.loadedDataConverter.payloadCodecs.toReversed()) decoded = await codec.decode(decoded);
+  return decoded.map((payload) => defaultPayloadConverter.fromPayload(payload));
 }
 
 /** A short check is enough, because stateSchema has checked the outer fields and a cluster's workflow wrote the rest. */

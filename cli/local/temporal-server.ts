@@ -82,6 +82,7 @@ async function startServer(request: { home: LocalHome; port: number; uiPort: num
       '--ip=127.0.0.1',
       `--port=${port}`,
       `--ui-port=${uiPort}`,
+      ...(process.env['TEMPORAL_CODEC_ENDPOINT'] ? [`--ui-codec-endpoint=${process.env['TEMPORAL_CODEC_ENDPOINT']}`] : []),
       `--db-filename=${home.database}`,
       // With WAL, SQLite writes to disk once for each transaction instead of several times, which is most of the time
       // that steps wait for Temporal. FULL keeps confirmed transactions after a power failure.

@@ -14,6 +14,7 @@ import {
   type ErrorFacts,
 } from '../errors.ts';
 import { noWorker, tooMany, tooSlow, type Attempt } from './no-answer.ts';
+import { grpcCode } from './refusal.ts';
 import { unreachable } from './session.ts';
 
 type ErrorClass = new (facts: ErrorFacts) => CliError;
@@ -127,14 +128,6 @@ function rootFailure(error: Error): Error {
     current = current.cause;
   }
   return current;
-}
-
-function grpcCode(error: unknown): number | undefined {
-  for (let current = error, depth = 0; current instanceof Error && depth < 5; current = current.cause, depth += 1) {
-    const code: unknown = 'code' in current ? current.code : undefined;
-    if (typeof code === 'number') return code;
-  }
-  return undefined;
 }
 
 function messageOf(error: unknown): string {

@@ -1,11 +1,13 @@
 import type { Connection, WorkflowClient, WorkflowClientInterceptor } from '@temporalio/client';
 import { defined } from '../../api/defined.ts';
-import { compactPayloads } from '../../api/compact-payloads.ts';
+import { payloadConverter } from '../../api/encrypted-payloads.ts';
 import { TemporalUnreachableError } from '../errors.ts';
 import { writeTrace } from '../terminal.ts';
 import { tryConnection, untilAnswered } from './listening.ts';
+import { loadPayloadKeys } from './payload-keys.ts';
 import { findProxy, hostOf, isThisHost } from './proxies.ts';
-import { resolveTarget, type TemporalTarget } from './target.ts';
+import { explainRefusal } from './refusal.ts';
+import { renewedToken, resolveTarget, type TemporalTarget } from './target.ts';
 
 /** Longest time to connect to a server on another host, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -46,6 +48,7 @@ export async function openSession(
   target: TemporalTarget,
   { patienceMs = BUSY_MAX_MS }: { readonly patienceMs?: number } = {},
 ): Promise<TemporalSession> {
+  const dataConverter = payloadConverter(loadPayloadKeys());
   // Tries a plain connection first, because gRPC would retry a refused one until its timeout.
   const isDirect = isReachedDirectly(target);
   const refusal = isDirect ? await tryConnection(target.address) : undefined;
@@ -55,6 +58,7 @@ export async function openSession(
   const { Connection, WorkflowClient } = await import('@temporalio/client');
   const connection = Connection.lazy({
     ...target.connection,
+    ...(target.connection.apiKey === undefined ? {} : { apiKey: renewedToken(target.connection.apiKey) }),
     connectTimeout: isDirect ? patienceMs : CONNECT_TIMEOUT_MS,
     ...(isThisHost(hostOf(target.address)) ? { channelArgs: { 'grpc.enable_http_proxy': 0 } } : {}),
   });
@@ -62,11 +66,13 @@ export async function openSession(
     await (isDirect ? untilAnswered(target.address, connection.ensureConnected()) : connection.ensureConnected());
   } catch (cause) {
     await connection.close();
+    const refused = explainRefusal(cause);
+    if (refused !== undefined) throw refused;
     const isBusy = isDirect && performance.now() - startedAt >= patienceMs && (await tryConnection(target.address)) === undefined;
     throw unreachable(target, cause, isBusy ? `: it accepts connections, and has said nothing for ${patienceMs / 1000} s` : '');
   }
   writeTrace(`connected to Temporal at ${target.address}, namespace ${target.namespace} (${target.origin}): ${sinceMs(startedAt)}`);
-  const options = { connection, namespace: target.namespace, interceptors: [tracingInterceptor], dataConverter: compactPayloads };
+  const options = { connection, namespace: target.namespace, interceptors: [tracingInterceptor], dataConverter };
   return {
     target,
     connection,
@@ -91,7 +97,7 @@ export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): 
       ...(proxy === undefined ? [] : [`where it can be reached without the proxy: export no_proxy="$no_proxy,${hostOf(target.address)}"`]),
       ...(target.origin === 'local'
         ? ['the same command again   (its process runs, and answers late on a busy host)', 'slipway down, then slipway up']
-        : ['check the address and the network, then run the command again']),
+        : [`check the address${target.connection.tls ? ', the certificates' : ''} and the network, then run the command again`]),
     ],
     ...defined({ cause }),
   });

@@ -46,6 +46,19 @@ export function resolveTarget(env: NodeJS.ProcessEnv = process.env): TemporalTar
   };
 }
 
+/** Returns a function that reads the token again for each call, because a command may follow its work for hours. */
+export function renewedToken(first: string): () => string {
+  let token = first;
+  return () => {
+    try {
+      token = loadTemporalConfig().connectionOptions.apiKey ?? token;
+    } catch {
+      // Another program is replacing the file. Temporal refuses the previous token once it has expired.
+    }
+    return token;
+  };
+}
+
 /** Returns whether Temporal's own configuration names a server. Slipway then neither starts nor looks for one. */
 export function isConfigured(): boolean {
   return loadConfig().connectionOptions.address !== undefined;
@@ -70,7 +83,7 @@ function loadConfig(): ClientConnectConfig {
     throw new SetupError({
       what: `Temporal's client configuration cannot be used: ${cause instanceof Error ? cause.message : String(cause)}`,
       unchanged: 'nothing was sent',
-      next: ['check TEMPORAL_PROFILE, TEMPORAL_CONFIG_FILE and the file that they name'],
+      next: ['check TEMPORAL_PROFILE, TEMPORAL_CONFIG_FILE and the files that the configuration names'],
       cause,
     });
   }

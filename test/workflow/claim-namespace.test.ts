@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { msToTs } from '@temporalio/common/time';
 import { expect, test } from 'vitest';
 import { openFileStore } from '../../activities/store/file-store.ts';
+import { parsePayloadKeys, PayloadKeyError } from '../../api/encrypted-payloads.ts';
 import { claimNamespace, ForeignHostError, ForeignStoreError } from '../../workers/claim-namespace.ts';
 import { temporaryDirectory } from '../integration/store/temporary-directory.ts';
 import { useTemporal } from './temporal.ts';
@@ -13,7 +14,13 @@ import { useTemporal } from './temporal.ts';
 const { env } = useTemporal();
 const worker = fileURLToPath(new URL('../../workers/main.ts', import.meta.url));
 
-type Claimant = { readonly host: string; readonly storeId?: string; readonly copiedAt?: number; readonly clusterHosts?: readonly string[] };
+type Claimant = {
+  readonly host: string;
+  readonly storeId?: string;
+  readonly copiedAt?: number;
+  readonly keys?: readonly string[];
+  readonly clusterHosts?: readonly string[];
+};
 
 /** Creates a namespace, and returns a function that claims it as a starting worker does. */
 async function newNamespace() {
@@ -22,8 +29,15 @@ async function newNamespace() {
   await connection.workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msToTs('1 day') });
   return {
     namespace,
-    claim: ({ host, storeId = 'store-1', copiedAt, clusterHosts = [] }: Claimant) =>
-      claimNamespace({ connection, namespace, store: { id: storeId, copiedAt }, host, clusterHosts }),
+    claim: ({ host, storeId = 'store-1', copiedAt, clusterHosts = [], keys }: Claimant) =>
+      claimNamespace({
+        connection,
+        namespace,
+        store: { id: storeId, copiedAt },
+        host,
+        clusterHosts,
+        payloadKeys: keys === undefined ? undefined : parsePayloadKeys(keys.join('\n')),
+      }),
   };
 }
 
@@ -45,6 +59,19 @@ test('after a worker has used a copy of the store, the original and older copies
   await claim({ host: 'local', copiedAt: 2_000 });
   await claim({ host: 'local', copiedAt: 3_000 });
   await expect(claim({ host: 'local', copiedAt: 2_000 })).rejects.toThrow(ForeignStoreError);
+});
+
+test('a worker needs the newest key with which a worker has encrypted payloads', async () => {
+  const { claim } = await newNamespace();
+  const [one, two] = [`${'A'.repeat(43)}=`, `${'B'.repeat(43)}=`];
+  await claim({ host: 'local', keys: ['plain', one] });
+  await claim({ host: 'local' });
+  await claim({ host: 'local', keys: [one] });
+  await expect(claim({ host: 'local' })).rejects.toThrow(PayloadKeyError);
+  await expect(claim({ host: 'local', keys: [two] })).rejects.toThrow(PayloadKeyError);
+  await claim({ host: 'local', keys: [two, one] });
+  await claim({ host: 'local', keys: ['plain', two, one] });
+  await expect(claim({ host: 'local', keys: [one] })).rejects.toThrow(PayloadKeyError);
 });
 
 test('a namespace without a recorded host belongs to the host that has clusters in it', async () => {

@@ -1,0 +1,16 @@
+import { parsePayloadKeys, type PayloadKeys } from '../../api/encrypted-payloads.ts';
+import { readVariableFile } from '../../node-image/temporal-config.mjs';
+import { SetupError } from '../errors.ts';
+
+/**
+ * Returns the keys of Temporal's payloads; undefined if SLIPWAY_PAYLOAD_KEYS_FILE is not set.
+ * @throws SetupError
+ */
+export function loadPayloadKeys(): PayloadKeys | undefined {
+  try {
+    const text = readVariableFile('SLIPWAY_PAYLOAD_KEYS_FILE');
+    return text === undefined ? undefined : parsePayloadKeys(text);
+  } catch (cause) {
+    throw new SetupError({ what: cause instanceof Error ? cause.message : String(cause), unchanged: 'nothing was sent', cause });
+  }
+}

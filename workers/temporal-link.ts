@@ -1,0 +1,85 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { Connection } from '@temporalio/client';
+import { NativeConnection, Runtime, type Worker } from '@temporalio/worker';
+import { loadTemporalConfig } from '../node-image/temporal-config.mjs';
+
+/** How often the worker reads its token and certificates again. */
+const RENEW_EVERY_MS = 5_000;
+/** How long a replaced connection stays open for its calls. A long poll takes 60 s. */
+const LINGER_MS = 90_000;
+
+type Options = ReturnType<typeof loadTemporalConfig>['connectionOptions'];
+type Pair = { readonly options: Options; readonly client: Connection; readonly native: NativeConnection };
+
+/** A worker process's connections to Temporal. */
+export type TemporalLink = {
+  readonly namespace: string;
+  /** For clients. It stays valid when certificates are renewed. */
+  readonly connection: Connection;
+  /** For creating Temporal's workers. */
+  readonly native: NativeConnection;
+  /** Gives the connections each new token and certificate of the configuration, until the signal aborts. */
+  readonly keepRenewing: (workers: readonly Worker[], signal: AbortSignal) => Promise<void>;
+  readonly close: () => Promise<void>;
+};
+
+/** Connects as Temporal's configuration says. */
+export async function connectTemporal(): Promise<TemporalLink> {
+  const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
+  let current = await connectPair(connectionOptions);
+  const { logger } = Runtime.instance();
+
+  const renew = async (workers: readonly Worker[]): Promise<void> => {
+    const { apiKey, tls } = loadTemporalConfig().connectionOptions;
+    if (apiKey !== undefined && apiKey !== current.options.apiKey) {
+      current.client.setApiKey(apiKey);
+      await current.native.setApiKey(apiKey);
+      current = { ...current, options: { ...current.options, apiKey } };
+      logger.info('the worker uses a new token for Temporal');
+    }
+    if (tls === undefined || isDeepStrictEqual(tls, current.options.tls)) return;
+    // A connection keeps its certificates, and could not reconnect after they have expired.
+    const before = current;
+    current = await connectPair({ ...before.options, tls });
+    for (const worker of workers) worker.connection = current.native;
+    setTimeout(() => void closePair(before).catch(() => undefined), LINGER_MS).unref();
+    logger.info('the worker uses new certificates for Temporal');
+  };
+
+  return {
+    namespace,
+    connection: new Proxy(current.client, { get: (_, name) => bound(current.client, name) }),
+    native: current.native,
+    async keepRenewing(workers, signal) {
+      for (;;) {
+        await delay(RENEW_EVERY_MS, undefined, { signal }).catch(() => undefined);
+        if (signal.aborted) return;
+        await renew(workers).catch((error: unknown) => logger.warn('the worker keeps its previous credentials for Temporal', { error }));
+      }
+    },
+    close: () => closePair(current),
+  };
+}
+
+async function connectPair(options: Options): Promise<Pair> {
+  const client = Connection.lazy(options);
+  try {
+    // First the native one, because its errors say why a TLS handshake failed. No compression, because messages are small.
+    const native = await NativeConnection.connect({ ...options, grpcCompression: { codec: 'none' } });
+    return { options, client, native };
+  } catch (error) {
+    await client.close();
+    throw error;
+  }
+}
+
+async function closePair({ client, native }: Pair): Promise<void> {
+  await native.close();
+  await client.close();
+}
+
+function bound(target: object, name: string | symbol): unknown {
+  const value: unknown = Reflect.get(target, name);
+  return typeof value === 'function' ? value.bind(target) : value;
+}
