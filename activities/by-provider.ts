@@ -26,6 +26,7 @@ export function byProvider<Name extends string>(
     machines: {
       ensure: on(({ machines }, ...args) => machines.ensure(...args)),
       install: on(async ({ machines }, ...args) => machines.install?.(...args)),
+      stage: on(async ({ machines }, ...args) => machines.stage?.(...args)),
       restart: on(({ machines }, ...args) => machines.restart(...args)),
       delete: on(({ machines }, ...args) => machines.delete(...args)),
       list: on(({ machines }, ...args) => machines.list(...args)),
@@ -39,6 +40,7 @@ export function byProvider<Name extends string>(
       allocate: on(({ addresses }, ...args) => addresses.allocate(...args)),
       claimPlaces: on(({ addresses }, ...args) => addresses.claimPlaces(...args)),
       restoreClaims: on(({ addresses }, ...args) => addresses.restoreClaims(...args)),
+      countFree: on(async ({ addresses }, ...args) => addresses.countFree?.(...args) ?? Number.MAX_SAFE_INTEGER),
       ensureNetwork: on(({ addresses }, ...args) => addresses.ensureNetwork(...args)),
     },
     images: {

@@ -117,6 +117,13 @@ export function createInfrastructureActivities(deps: {
         cancellationSignal(),
       );
     },
+    /** Copies the software of `version` to a Machine that is to be upgraded in place. Changes nothing that runs there. */
+    async stageSoftware({ cluster, allocation, machine, version }: MachineTask & { readonly version: string }): Promise<void> {
+      await provider.machines.stage?.(
+        { cluster, allocation, ...reference(machine), version, onProgress: tellInstalling },
+        cancellationSignal(),
+      );
+    },
     /** Loads the manifest's preLoadImages into the Machine. Runs before kubeadm, which may need them. */
     async loadImages(task: MachineTask): Promise<void> {
       const { cluster, allocation, machine } = task;

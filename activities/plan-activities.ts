@@ -7,6 +7,8 @@ import type { Drift } from '../domain/plan/find-drift.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { findNodeDrift } from '../domain/node/node-drift.ts';
 import type { PlanFacts } from '../domain/plan/plan-facts.ts';
+import type { HostRequests } from '../domain/hosts/choose-hosts.ts';
+import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
 import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
@@ -30,7 +32,7 @@ const patienceMs = 8000;
 /** Collects the facts that the planner needs. Reads only. */
 export function createPlanActivities(deps: {
   readonly clusters: ClusterLookup;
-  readonly provider: Pick<Provider, 'images' | 'machines'>;
+  readonly provider: Pick<Provider, 'addresses' | 'images' | 'machines'>;
   readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents' | 'readNodes'>;
   readonly members: Pick<EtcdMembers, 'observe'>;
   readonly bootstrapper: Pick<Bootstrapper, 'certificatesExpireAt'>;
@@ -40,26 +42,36 @@ export function createPlanActivities(deps: {
 }) {
   const { clusters, provider, workload, members, bootstrapper, secrets, box } = deps;
   const observe = createObserver({ now: deps.now, patienceMs });
+
+  const countFreeHosts = async (cluster: ClusterScope['cluster'], hosts: HostRequests, signal: AbortSignal): Promise<FreeHosts> => {
+    const counts = Object.entries(hosts).map(
+      async ([owner, host]) =>
+        [owner, (await provider.addresses.countFree?.({ cluster, host }, signal)) ?? Number.MAX_SAFE_INTEGER] as const,
+    );
+    return Object.fromEntries(await Promise.all(counts));
+  };
+
   return {
     async lookUpCluster(request: { readonly name: string }): Promise<{ readonly state?: ClusterState }> {
       const state = await clusters.find(request.name);
       return state === undefined ? {} : { state };
     },
 
-    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates if asked for. */
+    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates and free hosts if asked for. */
     async observePlanFacts(
-      request: ClusterScope & { readonly machines: readonly Machine[]; readonly certificates?: boolean },
+      request: ClusterScope & { readonly machines: readonly Machine[]; readonly certificates?: boolean; readonly hosts?: HostRequests },
     ): Promise<PlanFacts> {
-      const { cluster, machines } = request;
+      const { cluster, machines, hosts } = request;
       const access = apiAccess(request);
-      const [nodes, infrastructure, etcd, components, certificates] = await Promise.all([
+      const [nodes, infrastructure, etcd, components, certificates, freeHosts] = await Promise.all([
         observe((signal) => workload.listNodes(access, signal)),
         observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
         observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
         observe((signal) => workload.listComponents(access, signal)),
         request.certificates === true ? observe((signal) => readCertificates({ bootstrapper, cluster, machines, signal })) : undefined,
+        hosts === undefined ? undefined : observe((signal) => countFreeHosts(cluster, hosts, signal)),
       ]);
-      return { nodes, infrastructure, etcd, components, ...defined({ certificates }) };
+      return { nodes, infrastructure, etcd, components, ...defined({ certificates, freeHosts }) };
     },
 
     /**

@@ -1,9 +1,18 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { addonsConfigPath, uploadConfigPath, uploadKubeconfigPath } from '../domain/kubeadm/paths.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../domain/kubeadm/render-upgrade.ts';
-import { addonsRolledOut, upgradePartNames, type UpgradePart } from '../domain/kubeadm/upgrade-scripts.ts';
+import {
+  addonsRolledOut,
+  nodeOptions,
+  upgradePartNames,
+  type UpgradePart,
+  type UpgradeRequest,
+} from '../domain/kubeadm/upgrade-scripts.ts';
 import { clusterEndpoint } from '../domain/network/reach.ts';
+import type { ObservedComponent } from '../domain/plan/plan-facts.ts';
+import type { ObservedNode } from '../domain/state/observation.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { KubeadmFailedError } from './kubeadm/errors.ts';
 import { removeStaticPodsOfLostNodes } from './kubernetes/lost-static-pods.ts';
@@ -28,8 +37,22 @@ type UpgradeTask = MachineTask & {
 };
 
 const credentialHours = 0.25;
+/** Time for a Node to become Ready after its upgrade. Less than the timeout of the activity, so that the reason is reported. */
+const readyWithinMs = 4 * 60_000;
+const pollMs = 500;
 
-/** Runs the parts of kubeadm on one Machine that change the whole cluster's version or configuration. */
+type Seen = { readonly nodes: readonly ObservedNode[]; readonly components: readonly ObservedComponent[] };
+
+/** Returns what an upgraded Machine still waits for. Undefined: nothing. */
+function missingAfterUpgrade({ name, version }: { readonly name: string; readonly version: string }, seen: Seen): string | undefined {
+  const node = seen.nodes.find((each) => each.name === name);
+  if (node?.kubeletVersion !== version) return `a kubelet of ${version} to report`;
+  if (node.ready !== 'True') return `its Node to be Ready (${node.reason}: ${node.message})`;
+  const unhealthy = seen.components.find(({ machine, healthy }) => machine === name && !healthy);
+  return unhealthy === undefined ? undefined : `${unhealthy.type} (${unhealthy.message})`;
+}
+
+/** Runs the parts of kubeadm on one Machine that change the version or configuration of the cluster or of that Machine. */
 export function createUpgradeActivities(deps: {
   readonly bootstrapper: Bootstrapper;
   readonly credentials: Pick<ClusterCredentials, 'adminKubeconfig'>;
@@ -40,14 +63,14 @@ export function createUpgradeActivities(deps: {
 }) {
   const { bootstrapper, credentials } = deps;
 
-  const run = async (task: UpgradeTask, part: UpgradePart, addon?: string): Promise<void> => {
+  const run = async (task: UpgradeTask, part: UpgradePart, options: Pick<UpgradeRequest, 'addon' | 'node'> = {}): Promise<void> => {
     const { machine, version, step, generation, desired } = task;
     const phase = upgradePartNames[part];
     const { verbosity } = desired.controlPlane.bootstrap;
     reportProgress({ phase });
     const result = await bootstrapper.runUpgrade(
       sshTarget(task),
-      { part, version, step, generation: generation * 1000 + currentAttempt(), ...defined({ verbosity, addon }) },
+      { part, version, step, generation: generation * 1000 + currentAttempt(), ...defined({ verbosity }), ...options },
       { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase, waitingFor: line.slice(0, 200) }) },
     );
     if (result.exitCode === 0) return;
@@ -91,7 +114,37 @@ export function createUpgradeActivities(deps: {
         { path: addonsConfigPath, content: renderAddonsConfig({ desired, version }), mode: '0600' },
         signal,
       );
-      await run(task, 'addons', others.length === 0 ? addon : undefined);
+      await run(task, 'addons', others.length === 0 ? { addon } : {});
+    },
+
+    /**
+     * Checks or upgrades a Machine in place, with the software that stageSoftware has put there.
+     * @throws KubeadmFailedError
+     */
+    async upgradeNode(task: UpgradeTask & { readonly part: 'node-preflight' | 'node' }): Promise<void> {
+      await run(task, task.part, { node: nodeOptions(task.desired, task.machine) });
+    },
+
+    /**
+     * Waits until the Machine's Node is Ready with a kubelet of this version, and its static Pods are healthy. `missing`
+     * says what did not happen in time. Errors of the API server are ignored, because the Machine may run it.
+     */
+    async waitForUpgrade(task: MachineTask & { readonly version: string }): Promise<{ readonly missing?: string }> {
+      const signal = cancellationSignal();
+      const deadline = performance.now() + readyWithinMs;
+      for (;;) {
+        const limited = AbortSignal.any([signal, AbortSignal.timeout(10_000)]);
+        const missing = await Promise.all([
+          deps.workload.listNodes(apiAccess(task), limited),
+          deps.workload.listComponents(apiAccess(task), limited),
+        ]).then(
+          ([nodes, components]) => missingAfterUpgrade({ name: task.machine.name, version: task.version }, { nodes, components }),
+          () => 'the API server to answer',
+        );
+        if (missing === undefined || performance.now() > deadline) return defined({ missing });
+        reportProgress({ phase: 'Node ready', waitingFor: missing });
+        await sleep(pollMs, undefined, { signal });
+      }
     },
 
     /**

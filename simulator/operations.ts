@@ -48,6 +48,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
   },
   claimPorts: (cluster, { names, others }) =>
     claimPorts(others === undefined ? cluster : releaseOtherPorts(cluster, [...names, ...others]), names),
+  countFree: (cluster) => answer(cluster, cluster.freeMachines ?? Number.MAX_SAFE_INTEGER),
   ensureNetwork: (cluster) => done(cluster.network ? cluster : { ...cluster, network: true }),
   ensureLoadBalancer: (cluster, { apiServerPort }) =>
     done(cluster.loadBalancer === undefined ? { ...cluster, network: true, loadBalancer: { apiServerPort, backends: [] } } : cluster),
@@ -196,6 +197,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
     const others = cluster.etcd.alarms.filter((other) => other.memberId !== memberId || other.alarm !== alarm);
     return done({ ...cluster, etcd: { ...cluster.etcd, alarms: active ? [...others, { memberId, alarm }] : others } });
   },
+  'control/setFreeMachines': (cluster, { count }) => done({ ...cluster, freeMachines: count }),
   'control/setEtcdVersion': (cluster, { machine, version }) => onMachine(cluster, machine, (found) => ({ ...found, etcdVersion: version })),
   'control/setCondition': (cluster, { node, cluster: _cluster, ...condition }) =>
     onNode(cluster, node, (found) => ({

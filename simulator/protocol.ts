@@ -49,7 +49,7 @@ const node = { cluster, node: name };
 const pod = { cluster, namespace: name, name };
 /** Termination grace period in seconds. Undefined uses the Pod's own. */
 const graceSeconds = z.number().min(0).exactOptional();
-const stage = z.enum(['init', 'restore', 'join', 'prepare', 'etcd', 'serve', 'reset', 'upload-config', 'addons']);
+const stage = z.enum(['init', 'restore', 'join', 'prepare', 'etcd', 'serve', 'reset', 'upload-config', 'addons', 'node-preflight', 'node']);
 const taint = z.object({ key: name, value: z.string().exactOptional(), effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']) });
 const role = z.enum(['init', 'join-control-plane', 'join-worker']);
 
@@ -57,6 +57,7 @@ export const requests = {
   ping: z.object({}),
   allocate: z.object({ cluster, name, installation: name, avoid: z.array(z.string()) }),
   claimPorts: z.object({ cluster, names: z.array(name), others: z.array(name).exactOptional() }),
+  countFree: z.object({ cluster }),
   ensureNetwork: z.object({ cluster }),
   ensureLoadBalancer: z.object({ cluster, apiServerPort: z.number().int() }),
   setBackends: z.object({ cluster, backends: z.array(z.object({ name, address: name, port: z.number().int() })) }),
@@ -143,6 +144,8 @@ export const requests = {
   'control/stopKubelet': z.object(machine),
   'control/setUnreachable': z.object({ ...machine, unreachable: z.boolean() }),
   'control/setAlarm': z.object({ ...machine, alarm: z.enum(['NOSPACE', 'CORRUPT']), active: z.boolean() }),
+  /** Sets the number of free machines that Slipway is told. With 0 it upgrades in place, as on hosts without a spare one. */
+  'control/setFreeMachines': z.object({ cluster, count: z.number().int().min(0) }),
   'control/setEtcdVersion': z.object({ ...machine, version: name }),
   /** Sets a condition as a problem detector on the Machine would. */
   'control/setCondition': z.object({

@@ -34,6 +34,7 @@ const steps: { [Type in keyof Workflows as ReturnType<Workflows[Type]> extends P
   uncordonNode: true,
   updateNodes: true,
   upgradeAddons: true,
+  upgradeMachine: true,
   uploadConfig: true,
 };
 

@@ -25,6 +25,7 @@ export { takeBackup } from './steps/take-backup.ts';
 export { uncordonNode } from './steps/uncordon-node.ts';
 export { updateNodes } from './steps/update-nodes.ts';
 export { upgradeAddons } from './steps/upgrade-addons.ts';
+export { upgradeMachine } from './steps/upgrade-machine.ts';
 export { uploadConfig } from './steps/upload-config.ts';
 export { takeOverClusters } from './requests/take-over-clusters.ts';
 export { tellPeople } from './cluster/tell-people.ts';

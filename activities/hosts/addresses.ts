@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { defined } from '../../api/defined.ts';
-import { chooseHosts, describeLack, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
+import { chooseHosts, countHostsFor, describeLack, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import { networksOverlap, parseIpv4Network } from '../../domain/network/ipv4.ts';
 import type { MachinePlace } from '../../domain/network/reach.ts';
@@ -123,6 +123,7 @@ export function createHostAddresses(deps: {
         }
       }
     },
+    countFree: async ({ host }) => countHostsFor(host, await inventory.list()),
     ensureNetwork: async () => undefined,
   };
 }

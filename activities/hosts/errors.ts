@@ -112,3 +112,14 @@ export class OwnersEndpointError extends Error {
     super("the endpoint is its owner's: which API servers it leads to cannot be seen from here");
   }
 }
+
+/** An upgrade in place would overwrite packages and settings of the host's owner. */
+export class NotInstalledBySlipwayError extends Error {
+  override readonly name = 'NotInstalledBySlipwayError';
+
+  constructor(host: string, machine: string) {
+    super(
+      `Machine ${machine} cannot be upgraded in place, because Slipway has not installed Kubernetes on host ${host}. Nothing was changed there. Replace it: slipway delete machine ${machine}`,
+    );
+  }
+}

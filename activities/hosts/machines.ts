@@ -11,13 +11,14 @@ import {
   unpackScript,
 } from '../../domain/hosts/install-script.ts';
 import { admitClusterScript } from '../../domain/hosts/machine-scripts.ts';
+import { importStagedScript, lookForStagedScript, receiveStagedScript } from '../../domain/hosts/stage-script.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
 import { answers, answerTimeoutMs } from './answers.ts';
 import { cleanHost } from './clean-host.ts';
-import { HostPowerError } from './errors.ts';
+import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import { hostTarget } from './host-target.ts';
 import type { Inventory } from './inventory.ts';
@@ -104,6 +105,19 @@ export function createHostMachines(deps: {
         await runOn(host, what, installScript(), { signal, timeoutMs: installTimeoutMs });
       }
       await runOn(host, 'getting it ready', readyScript, { signal, timeoutMs: installTimeoutMs });
+    },
+    async stage({ cluster, machine, version, onProgress }, signal) {
+      const { host } = await requireHostOf(inventory, cluster, machine);
+      const id = `${await software.identify(version)}-${installRevision}`;
+      const { stdout } = await runOn(host, 'looking for software', lookForStagedScript, { signal, timeoutMs: changeTimeoutMs });
+      if (!stdout.includes('\ninstalled\n')) throw new NotInstalledBySlipwayError(host.name, machine);
+      onProgress(`Kubernetes ${version} and its images`);
+      const what = `copying Kubernetes ${version}`;
+      if (!stdout.includes(`staged=${id}\n`)) {
+        const input = await software.read(version, signal);
+        requireSuccess(host, what, await runner.send(hostTarget(host), receiveStagedScript({ id }), { signal, input }));
+      }
+      await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
     },
     async restart({ cluster, machine, since }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);

@@ -15,6 +15,8 @@ const filesTimeoutMs = 30_000;
 const readTimeoutMs = 10_000;
 const stopTimeoutMs = 30_000;
 const kubeadmTimeoutSeconds = 480;
+/** kubeadm waits up to five minutes for each of four static Pods, and must have the time to restore them after that. */
+const nodeUpgradeTimeoutSeconds = 30 * 60;
 const resetTimeoutSeconds = 120;
 const restartTimeoutSeconds = 45;
 const journalScript = 'journalctl --no-pager --output=short-iso --priority=warning --lines=30';
@@ -82,11 +84,8 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     async runUpgrade(target, { step, generation, ...command }, options) {
       const operation = `kubeadm-${command.part}-${step}`;
-      return runner.runDurable(
-        target,
-        { operation, generation, script: upgradeScript(command), timeoutSeconds: kubeadmTimeoutSeconds },
-        options,
-      );
+      const timeoutSeconds = command.part === 'node' ? nodeUpgradeTimeoutSeconds : kubeadmTimeoutSeconds;
+      return runner.runDurable(target, { operation, generation, script: upgradeScript(command), timeoutSeconds }, options);
     },
     async kubeletProblem(target, signal) {
       return readKubeletProblem((await runner.run(target, kubeletProblemScript, { signal, timeoutMs: readTimeoutMs })).stdout);

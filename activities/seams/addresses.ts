@@ -42,6 +42,11 @@ export interface Addresses {
    * @throws AllocationError if another cluster holds one of them
    */
   restoreClaims(request: ClusterScope & { readonly places: MachinePlaces }, signal: AbortSignal): Promise<void>;
+  /** Returns how many more Machines with these requirements could get a place now. Undefined for providers without a limit. */
+  readonly countFree?: (
+    request: { readonly cluster: ClusterIdentity; readonly host: HostRequests[string] },
+    signal: AbortSignal,
+  ) => Promise<number>;
   /** Creates the cluster's network, from which its addresses come, if it is missing. */
   ensureNetwork(scope: ClusterScope, signal: AbortSignal): Promise<void>;
 }

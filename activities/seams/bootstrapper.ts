@@ -55,8 +55,8 @@ export interface Bootstrapper {
   /** Resolves with any exit code. Rejects only if the command did not start or its outcome is unknown. */
   run(target: SshTarget, command: StageRequest & { readonly generation: number }, options: BootstrapOptions): Promise<CommandResult>;
   /**
-   * Runs a part of an upgrade that changes the whole cluster, with files written earlier. `step` identifies the
-   * workflow step: each step runs its part once.
+   * Runs a part of an upgrade, with files or software that were written earlier. `step` identifies the workflow
+   * step: each step runs its part once.
    */
   runUpgrade(
     target: SshTarget,

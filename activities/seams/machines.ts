@@ -51,6 +51,11 @@ export interface Machines {
     signal: AbortSignal,
   ) => Promise<void>;
   /**
+   * Puts the software of this version beside the one that the Machine runs, for an upgrade in place. Undefined for
+   * providers whose Machines need none.
+   */
+  readonly stage?: Machines['install'];
+  /**
    * Restarts the machine unless it has started after `since` (epoch milliseconds). Starts it if it is stopped; does
    * nothing if it is deleted.
    */

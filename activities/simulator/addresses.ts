@@ -39,6 +39,7 @@ export function createSimulatedAddresses({ client, host }: { readonly client: Si
         );
       }
     },
+    countFree: ({ cluster }, signal) => client.call('countFree', { cluster: cluster.uid }, { signal, answer: z.number() }),
     async ensureNetwork({ cluster }, signal) {
       await client.call('ensureNetwork', { cluster: cluster.uid }, { signal, answer: z.null() });
     },

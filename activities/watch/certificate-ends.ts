@@ -19,8 +19,8 @@ export type CertificateEnds = (request: Request, signal: AbortSignal) => readonl
 
 /**
  * Keeps the expiry times of a cluster's authorities and control-plane certificates. Reads them every six hours, and
- * whenever Machines are added or removed. Reading runs in the background, because the caller must notice a stopped
- * Machine within one or two seconds.
+ * whenever Machines are added, removed or upgraded. Reading runs in the background, because the caller must notice a
+ * stopped Machine within one or two seconds.
  */
 export function createCertificateEnds(deps: {
   readonly secrets: Pick<ClusterSecrets, 'loadPki'>;
@@ -62,7 +62,7 @@ export function createCertificateEnds(deps: {
   return (request, signal) => {
     const { uid } = request.cluster;
     const of = request.machines
-      .map((machine) => machine.uid)
+      .map((machine) => `${machine.uid}/${machine.version}`)
       .toSorted()
       .join(' ');
     const before = known.get(uid);

@@ -30,8 +30,8 @@ export const checkEndpoint = (resources: readonly Resource[]): readonly Manifest
 };
 
 /**
- * Warns that a cluster of hosts without an endpoint cannot be upgraded. Without the warning, the user would learn this
- * only at the first upgrade.
+ * Warns that the control plane of a cluster of hosts without an endpoint cannot be replaced. Without the warning, the
+ * user would learn this only at the first change of its settings.
  */
 export const findFixedControlPlanes = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   ofKind(resources, 'SSHCluster')
@@ -39,7 +39,8 @@ export const findFixedControlPlanes = (resources: readonly Resource[]): readonly
     .map(({ document }) =>
       problemAt(document, ['spec', 'controlPlaneEndpoint'], {
         reason: 'Stays so',
-        message: 'without it the cluster is reached at its only control plane, which can then never be replaced, and so not be upgraded',
+        message:
+          'without it the cluster is reached at its only control plane, which can then never be replaced: only its version can change',
         expected: 'write one now, with loadBalancer if Slipway is to run it: it cannot be added later',
       }),
     );

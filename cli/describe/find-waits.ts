@@ -1,6 +1,6 @@
 import { waitToCut, mayLeaveOutBlocked } from '../../domain/commands/resume.ts';
 import { operationServedBy } from '../../domain/state/operations-of.ts';
-import type { SkippedPhase, Step } from '../../domain/state/step.ts';
+import { draining, type SkippedPhase, type Step } from '../../domain/state/step.ts';
 import { ConflictError } from '../errors.ts';
 import { fetchProgress, type Progress } from '../follow/progress.ts';
 import type { TemporalSession } from '../temporal/session.ts';
@@ -31,7 +31,7 @@ export function selectWaits(
     (operationId === undefined || operationServedBy(state, step)?.id === operationId);
   const running = state.steps.filter((step) => step.state === 'Running' && isAsked(step));
   const waits = running.flatMap(({ id, kind }) => {
-    const phase = kind === 'RemoveMachine' ? waitToCut({ phases: steps[id]?.phases ?? [] }) : undefined;
+    const phase = draining.includes(kind) ? waitToCut({ phases: steps[id]?.phases ?? [] }) : undefined;
     return phase === undefined ? [] : [{ step: id, phase }];
   });
   if (machine === undefined || waits.length > 0) return waits;

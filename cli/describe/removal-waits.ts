@@ -1,6 +1,6 @@
 import { waitToCut } from '../../domain/commands/resume.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
-import type { Step } from '../../domain/state/step.ts';
+import { draining, type Step } from '../../domain/state/step.ts';
 import type { Waiting } from '../../domain/status/waiting.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { describeWaits } from '../follow/activity-text.ts';
@@ -22,7 +22,7 @@ export function removalWaits(progress: Progress): readonly Waiting[] {
   // Without quorum the removals wait for the API server, and skipping the wait for Pods would not help.
   if (state.health?.quorumLost !== undefined) return [];
   return state.steps.flatMap((step): readonly Waiting[] => {
-    const wait = step.kind === 'RemoveMachine' && step.state === 'Running' ? lastingWait(step, progress) : undefined;
+    const wait = draining.includes(step.kind) && step.state === 'Running' ? lastingWait(step, progress) : undefined;
     if (wait === undefined || step.machine === undefined) return [];
     const { phase: waitsIn, reason, since } = wait;
     const { limitMs = 0, person = false } = step.longWait?.phase === waitsIn ? step.longWait : {};
@@ -30,7 +30,7 @@ export function removalWaits(progress: Progress): readonly Waiting[] {
       {
         kind: 'Draining',
         subject: step.machine,
-        what: `the removal of Machine ${step.machine}`,
+        what: `the ${step.kind === 'UpgradeMachine' ? 'upgrade' : 'removal'} of Machine ${step.machine}`,
         why: [reason],
         since,
         ...(limitMs > 0 ? { until: since + limitMs } : {}),

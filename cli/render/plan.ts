@@ -74,6 +74,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
   TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
   UploadConfig: { mark: '~', style: 'yellow', verb: "upload kubeadm's configuration" },
+  UpgradeMachine: { mark: '~', style: 'yellow', verb: 'upgrade in place' },
   UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS and kube-proxy' },
   UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
   ConfigureDetector: { mark: '~', style: 'yellow', verb: 'set up node-problem-detector on Machines, or take it away' },

@@ -37,6 +37,8 @@ export function stepVerb({ kind }: Pick<Step, 'kind'>): string {
       return 'backup';
     case 'UploadConfig':
       return 'upload configuration';
+    case 'UpgradeMachine':
+      return 'upgrade';
     case 'UpgradeAddons':
       return 'upgrade add-ons';
     case 'UpdateNodes':

@@ -10,6 +10,7 @@ const verbs: Readonly<Record<string, string>> = {
   RestoreControlPlane: 'restore',
   TakeBackup: 'back up',
   UploadConfig: 'upload',
+  UpgradeMachine: 'upgrade',
   UpgradeAddons: 'upgrade',
   UpdateNodes: 'update',
   ConfigureDetector: 'configure',

@@ -33,7 +33,7 @@ export function printFields(): string {
         ['kind', 'apiVersion'],
         KIND_NAMES.map((kind) => [code(kind), apiVersionsOf(kind).map(code).join(', ')]),
       ),
-      'The last column says what a change of the field does to a cluster that exists. *new Machines*: those that were made before are replaced, one after the other. *in place*: Machines and their Nodes take it as they are. ' +
+      'The last column says what a change of the field does to a cluster that exists. *new Machines*: those that were made before are replaced, one after the other; hosts can get a new version by [kubeadm upgrade](../upgrade.md#in-place-on-hosts) instead. *in place*: Machines and their Nodes take it as they are. ' +
         '*at once*: only what is read later changes. *never*: it is refused; delete the cluster and create it anew.\n',
       section('metadata of every object', rowsOf('Cluster', 'metadata'), () => ''),
       ...(['Cluster', 'DevCluster', 'KubeadmControlPlane'] as const).map(kindSection),

@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { sortRemovals, takeBack } from '../progress/take-back.ts';
+import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
@@ -29,6 +30,9 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (verb === 'delete' || verb === 'adopt' || previous === undefined) {
     return refuse('Conflict', `${id} has nothing to go back to. Use --retry`);
   }
+  const desired = withScopeOf(state.desired, previous, scope);
+  const against = noWayBackInPlace(state, desired);
+  if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);
   const reasons = [
     'back to what the cluster was before',
@@ -48,7 +52,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
     ),
   };
   const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope }) } as const;
-  return accept(startOperation(withDesired(before, withScopeOf(state.desired, previous, scope)), start), 'started', { reasons });
+  return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
 }
 
 export function refuseNotBlocked({ identity }: ClusterState, operation: Operation | undefined): Refusal {

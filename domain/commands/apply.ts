@@ -11,15 +11,7 @@ import type { AgreedPlan, OnFailure, Operation } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import type { PlanOrder } from '../state/plan-order-lanes.ts';
 import type { Scope } from '../state/scope.ts';
-import {
-  scopeOfChanges,
-  changeDesired,
-  mayChange,
-  mayReplaceFor,
-  describeChange,
-  describeImpossible,
-  describeValue,
-} from './change-cluster.ts';
+import { scopeOfChanges, changeDesired, mayChange, mayReach, describeChange, describeImpossible, describeValue } from './change-cluster.ts';
 import { bump } from '../state/update-state.ts';
 import { checkCoreDns } from '../version/check-coredns.ts';
 import { decideClusterVersions } from '../version/decide-cluster-versions.ts';
@@ -58,8 +50,8 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   if (taken.length > 0 && !force) return refuse('Conflict', ...taken);
   const tooLarge = checkGrowth(state, desired);
   if (tooLarge !== undefined) return refuse('ChangeNotSupported', `${tooLarge} (replicas that the manifest leaves out stay as they are)`);
-  const irreplaceable = mayReplaceFor(changes, desired);
-  if (irreplaceable !== undefined) return irreplaceable;
+  const unreachable = mayReach(state, changes, desired);
+  if (unreachable !== undefined) return unreachable;
   const versions = decideClusterVersions({ desired, machines: state.machines, known: knownReleases });
   if (versions.action === 'refuse') return refuse('ChangeNotSupported', ...versions.reasons);
   const coreDns = checkCoreDns({ current: state.desired, wanted: desired });

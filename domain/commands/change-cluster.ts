@@ -3,6 +3,8 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { publishedBefore } from '../rollout/published.ts';
+import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
+import { findObstacle } from '../rollout/upgrade-way.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState, type FieldOverride } from '../state/cluster-state.ts';
@@ -59,12 +61,22 @@ export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal 
   return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: its create has to end first`);
 }
 
-/** Refuses changes that need a new control-plane Machine if Slipway cannot replace this control plane. */
-export function mayReplaceFor(changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
+/** Refuses changes that the control plane can reach neither by new Machines nor by an upgrade in place. */
+export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
+  const against = noWayBackInPlace(state, desired);
+  if (against.length > 0) return refuse('Conflict', ...against);
   const owner: Owner = { role: 'control-plane', name: desired.controlPlane.name };
   const why = whyIrreplaceable(desired, owner);
   const fields = changes.filter(({ field, effect }) => effect === 'rollout' && touches(field, owner)).map(({ field }) => field);
-  return why === undefined || fields.length === 0 ? undefined : refuse('ChangeNotSupported', `${fields.join(', ')}: ${why}`);
+  if (why === undefined || fields.length === 0) return undefined;
+  const others = fields.filter((field) => field !== `${kindOf(owner.role)}/${owner.name}.spec.version`);
+  if (others.length > 0) {
+    return refuse('ChangeNotSupported', `${others.join(', ')}: an upgrade in place changes only the version, and ${why}`);
+  }
+  const obstacle = findObstacle({ ...state, desired }, owner);
+  return obstacle === undefined
+    ? undefined
+    : refuse('ChangeNotSupported', `${fields.join(', ')}: no upgrade in place, because ${obstacle}; and ${why}`);
 }
 
 /**
@@ -170,13 +182,14 @@ export function wholeBefore(state: ClusterState): Pick<ClusterState, 'previous' 
   return { previous: desired, previousSettings: defined({ overrides, backupSchedule }) };
 }
 
-/** Removes pauses of owners that no longer exist, and approvals of an earlier change. */
+/** Removes pauses of owners that no longer exist, and approvals and upgrade ways of an earlier change. */
 function wordsThatCount({ rollouts, desired }: Pick<ClusterState, 'rollouts' | 'desired'>): Pick<ClusterState, 'rollouts'> {
   if (rollouts === undefined) return {};
-  const { paused = [], approvals = [] } = rollouts;
+  const { paused = [], approvals = [], ways, ...others } = rollouts;
   return {
     rollouts: {
-      ...rollouts,
+      ...others,
+      ...(ways?.rollout === rolloutId(desired) ? { ways } : {}),
       paused: paused.filter(({ owner: name, role }) => findDesired(desired, { role, name }) !== undefined),
       approvals: approvals.filter(({ rollout }) => rollout === rolloutId(desired)),
     },

@@ -133,6 +133,9 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
     const busy = state.paused === undefined ? 'being made, brought back or deleted' : 'paused';
     return refuse('Conflict', `cluster ${state.identity.name} is ${busy}: nothing is repaired meanwhile`);
   }
+  if (isStepRunning(state, machine, ['UpgradeMachine'])) {
+    return refuse('Conflict', `Machine ${name} is being upgraded: try again when that has ended`);
+  }
   const running = runningRemediation(state, name);
   if (running !== undefined) {
     const reasons = [`Machine ${name} is being repaired: ${lastAction(running)}`];

@@ -3,7 +3,7 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
 import { operationServedBy, unfinishedOperations } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import type { PhaseRecord, SkippedPhase } from '../state/step.ts';
+import { draining, type PhaseRecord, type SkippedPhase } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
 import { abort, refuseNotBlocked } from './abort.ts';
 import { accept, refuse, type Caller, type Decision, type Refusal } from './command.ts';
@@ -98,7 +98,7 @@ function endWaits(
   if (running.length === 0) {
     return refuse('Conflict', `${id} is Running, and waits for nothing that can be left out; what can: ${waits.join(', ')}`);
   }
-  const removals = runningSteps(state).filter(({ kind }) => kind === 'RemoveMachine');
+  const removals = runningSteps(state).filter(({ kind }) => draining.includes(kind));
   const wrong = running.flatMap(({ step, phase }) => {
     if (!removals.some((removal) => removal.id === step)) return [`${step} is no removal that runs`];
     return waits.includes(phase) ? [] : [`${phase} cannot be left out; what can: ${waits.join(', ')}`];

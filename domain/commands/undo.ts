@@ -9,7 +9,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../state/owner.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import type { PlanOrder } from '../state/plan-order-lanes.ts';
-import { touches, mayReplaceFor, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
+import { touches, mayReach, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
 import { withRolloutPause } from './pause-rollout.ts';
 
 /** The revision to return to, as stored. It contains references instead of secrets. */
@@ -36,8 +36,8 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   if (changes.length === 0) return accept(state, 'unchanged', { reasons: [`${subject} is as in revision ${target.revision} already`] });
   const impossible = changes.filter(({ effect }) => effect === 'immutable');
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
-  const irreplaceable = mayReplaceFor(changes, desired);
-  if (irreplaceable !== undefined) return irreplaceable;
+  const unreachable = mayReach(state, changes, desired);
+  if (unreachable !== undefined) return unreachable;
   const against = [...skewed(desired, { owner, cluster: state.identity.name }), ...noWayBack(state, desired)];
   if (against.length > 0) return refuse('Conflict', ...against);
   // An undo ends the pause of the rollout, unlike in kubectl. A paused rollout that went wrong is usually undone next,

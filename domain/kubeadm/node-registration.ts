@@ -18,6 +18,10 @@ const containerPreflightErrors = [
   'SystemVerification',
 ];
 
+export function ignoredPreflightErrors({ ignorePreflightErrors }: NodeRegistration): readonly string[] {
+  return [...new Set([...containerPreflightErrors, ...ignorePreflightErrors])].toSorted();
+}
+
 export function nodeRegistration(request: {
   readonly machine: Machine;
   readonly registration: NodeRegistration;
@@ -32,7 +36,7 @@ export function nodeRegistration(request: {
     imagePullPolicy: registration.imagePullPolicy ?? 'IfNotPresent',
     ...defined({ imagePullSerial: registration.imagePullSerial }),
     kubeletExtraArgs: extraArgs({ 'node-ip': machine.address }, registration.kubeletExtraArgs, zoneLabel(machine, registration)),
-    ignorePreflightErrors: [...new Set([...containerPreflightErrors, ...registration.ignorePreflightErrors])].toSorted(),
+    ignorePreflightErrors: ignoredPreflightErrors(registration),
     ...defined({ taints }),
   };
 }

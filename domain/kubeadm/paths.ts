@@ -30,5 +30,9 @@ export const uploadConfigPath = `${upgradeFolder}/upload-config.yaml`;
 /** Kubeconfig with a client certificate that is valid for minutes, because kubeadm may run on a Machine that has not joined. */
 export const uploadKubeconfigPath = `${upgradeFolder}/upload-config.conf`;
 export const addonsConfigPath = `${upgradeFolder}/addons.yaml`;
+/** Folder with the software of a host's next version: its kubeadm, and a script that installs the rest. */
+export const stagedFolder = `${upgradeFolder}/staged`;
+export const stagedKubeadmPath = `${stagedFolder}/kubeadm`;
+export const stagedInstallPath = `${stagedFolder}/install.sh`;
 /** File with the credential that the kubelet uses to request its certificate. */
 export const kubeletBootstrapPath = '/etc/kubernetes/bootstrap-kubelet.conf';

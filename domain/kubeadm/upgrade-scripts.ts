@@ -1,13 +1,32 @@
-import { addonsConfigPath, uploadConfigPath, uploadKubeconfigPath } from './paths.ts';
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { Machine } from '../state/machine.ts';
+import { findOwner } from '../state/owner.ts';
+import { ignoredPreflightErrors } from './node-registration.ts';
+import {
+  addonsConfigPath,
+  kubeadmConfigPath,
+  patchesFolder,
+  stagedFolder,
+  stagedInstallPath,
+  stagedKubeadmPath,
+  uploadConfigPath,
+  uploadKubeconfigPath,
+} from './paths.ts';
 import { quote } from './quote.ts';
 
-/** Work of kubeadm on one Machine that updates the whole cluster after a change of version or configuration. */
-export type UpgradePart = 'upload-config' | 'addons';
+/**
+ * Work of kubeadm on one Machine after a change of version or configuration. `node` upgrades that Machine in place, and
+ * `node-preflight` checks it before. The other parts update the whole cluster.
+ */
+export type UpgradePart = 'upload-config' | 'addons' | 'node-preflight' | 'node';
 
 /** Names of the parts of an upgrade in timings, the live tree and errors. */
 export const upgradePartNames: Readonly<Record<UpgradePart, string>> = {
   'upload-config': 'kubeadm configuration',
   addons: 'kubeadm add-ons',
+  'node-preflight': 'kubeadm preflight',
+  node: 'kubeadm upgrade',
 };
 
 /** Name of the wait that follows `addons`, until Kubernetes has replaced the Pods. */
@@ -17,16 +36,38 @@ export type UpgradeRequest = {
   readonly part: UpgradePart;
   /** For `addons`: the only add-on that the cluster has; undefined: both. */
   readonly addon?: string;
+  /** For `node` and `node-preflight`. */
+  readonly node?: NodeOptions;
   /** Kubernetes version to upgrade to. */
   readonly version: string;
   /** Log level of kubeadm, its flag -v. */
   readonly verbosity?: number;
 };
 
+/** Settings that a Machine was bootstrapped with, and that `kubeadm upgrade node` must get again. */
+export type NodeOptions = {
+  readonly ignorePreflightErrors: readonly string[];
+  /** Folders of patches for a Machine that ran `kubeadm init`, and for one that joined. */
+  readonly patches: { readonly init?: string; readonly join?: string };
+};
+
+export function nodeOptions(desired: DesiredCluster, machine: Pick<Machine, 'role' | 'owner'>): NodeOptions {
+  const { controlPlane } = desired;
+  const owner = findOwner(desired, machine) ?? controlPlane;
+  if ('nodeRegistration' in owner) {
+    return { ignorePreflightErrors: ignoredPreflightErrors(owner.nodeRegistration), patches: defined({ join: owner.join?.patches }) };
+  }
+  return {
+    ignorePreflightErrors: ignoredPreflightErrors(owner.joinNodeRegistration),
+    patches: { init: owner.init?.patches ?? patchesFolder, join: owner.join?.patches ?? patchesFolder },
+  };
+}
+
 /** Returns the script that runs on the Machine as a transient unit. It contains only file names, no secrets. */
-export function upgradeScript({ part, addon = 'all', verbosity }: UpgradeRequest): string {
+export function upgradeScript(request: UpgradeRequest): string {
+  const { part, verbosity } = request;
   const detail = verbosity === undefined ? '' : ` -v=${verbosity}`;
-  return ['set -eu', ...commands[part](detail, addon), ''].join('\n');
+  return ['set -eu', ...commands[part](detail, request), ''].join('\n');
 }
 
 /**
@@ -42,17 +83,37 @@ const kubeletAccess = JSON.stringify({
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'kube-apiserver-kubelet-client' }],
 });
 
-const commands: Readonly<Record<UpgradePart, (detail: string, addon: string) => readonly string[]>> = {
+function ignoring({ node }: UpgradeRequest): string {
+  return `--ignore-preflight-errors=${quote(node?.ignorePreflightErrors.join(',') ?? '')}`;
+}
+
+const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRequest) => readonly string[]>> = {
   'upload-config': (detail) => [
     `trap 'rm -f ${uploadKubeconfigPath}' EXIT`,
     `kubeadm init phase upload-config all --config ${uploadConfigPath} --kubeconfig ${uploadKubeconfigPath}${detail}`,
     `printf '%s' ${quote(kubeletAccess)} | kubectl --kubeconfig ${uploadKubeconfigPath} apply -f -`,
   ],
-  addons: (detail, addon) => [
+  addons: (detail, { addon = 'all' }) => [
     `said=$(kubeadm upgrade apply phase addon ${addon} --config ${addonsConfigPath}${detail} 2>&1) && status=0 || status=$?`,
     `printf '%s\\n' "$said"`,
     // Exit code 3, because kubeadm reports success when it skips the add-ons due to a control plane of another version.
     `case "$said" in *'Skipping upgrade of addons'*) exit 3 ;; esac`,
     'exit "$status"',
+  ],
+  'node-preflight': (detail, request) => [`${stagedKubeadmPath} upgrade node phase preflight ${ignoring(request)}${detail}`],
+  // The old kubelet runs until the API server is upgraded, because a kubelet must never be newer than its API server.
+  node: (detail, request) => [
+    // A step that was terminated may have left its kubeadm running.
+    `exec 9<${stagedFolder}; flock 9`,
+    `patches=${quote(request.node?.patches.join ?? '')}`,
+    `if grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}; then patches=${quote(request.node?.patches.init ?? '')}; fi`,
+    '[ -d "$patches" ] || patches=',
+    `${stagedKubeadmPath} upgrade node --skip-phases=addon --patches="$patches" ${ignoring(request)}${detail}`,
+    // The installation stops the kubelet, which must run again even if the installation fails.
+    `trap 'systemctl start kubelet' EXIT`,
+    `sh ${stagedInstallPath}`,
+    'systemctl restart kubelet',
+    'systemctl try-restart node-problem-detector',
+    `rm -rf ${stagedFolder}`,
   ],
 };

@@ -9,6 +9,6 @@ export function whyIrreplaceable(
   if (role !== 'control-plane' || !isReachedAtMachine(desired)) return undefined;
   return (
     "the control plane's only Machine cannot be replaced: its address is the cluster's endpoint, and another Machine has another address. " +
-    'Leave the control plane as it is, or create the cluster anew with a controlPlaneEndpoint in its SSHCluster'
+    'Leave its settings as they are, or create the cluster anew with a controlPlaneEndpoint in its SSHCluster'
   );
 }

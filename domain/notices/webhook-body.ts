@@ -81,7 +81,7 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
     case 'HeldUp':
       return `a change of ${subject} waits`;
     case 'Draining':
-      return `the removal of Machine ${subject} waits for Pods or volumes`;
+      return `the drain of Machine ${subject} waits for Pods or volumes`;
     case 'NotManaged':
       return 'its workflow cannot do its work';
   }

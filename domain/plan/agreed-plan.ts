@@ -16,6 +16,7 @@ import { etcdReasons, outdatedControlPlanes, outdatedWorkers } from '../rollout/
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { AgreedStep, PlanOrder } from '../state/plan-order-lanes.ts';
+import { planUpgrade } from '../rollout/upgrade-way.ts';
 
 /**
  * Steps that have to follow the agreed order, because they remove something or change the cluster permanently. Joins
@@ -118,6 +119,8 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   // The replacement of this Machine is outdated too and will be removed later, so this removal does not use up an entry
   // of the plan.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
+  // The plan upgrades this Machine in place, so its removal belongs to a scale-down or a remediation.
+  if (planUpgrade(state, machine) !== undefined) return 'free';
   return deletion !== undefined || isHeld(state, machine, deployment) || like === 'for good' ? 'asked' : 'ordered';
 }
 

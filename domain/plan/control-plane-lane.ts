@@ -27,6 +27,7 @@ import { planLostMachines } from '../recovery/plan-recovery.ts';
 import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
 import { controlPlaneBootstraps } from '../state/step.ts';
+import { planControlPlaneUpgrade } from './control-plane-upgrade.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 
 /**
@@ -60,7 +61,8 @@ function planLane(
 ): LanePlan {
   const machines = state.machines.filter(({ role }) => role === 'control-plane');
   const { replicas } = state.desired.controlPlane;
-  const isGrowing = machines.every(isStaying) && machines.length <= replicas && rollout.outdated.size === 0;
+  const isGrowing =
+    machines.every(isStaying) && machines.length <= replicas && rollout.outdated.size === 0 && rollout.upgrades === undefined;
   if (isGrowing && !mustLookFirst(operation)) return joinNewControlPlanes(state, operation);
   // A Machine that has joined and only waits for its Node changes no membership, so nothing else has to wait for it.
   const upload = planUploadConfig(state, rollout);
@@ -103,7 +105,7 @@ function planLane(
   const prepare = free.flatMap(prepareStep);
   if (busy.length > 0) return { start: prepare, waiting };
   const discarded = free.flatMap((step) => discard(state, step));
-  const lane = takeStep(state, next, facts);
+  const lane = next.action === 'done' ? planControlPlaneUpgrade(state, view, rollout.upgrades ?? []) : takeStep(state, next, facts);
   return { ...lane, start: [...discarded, ...prepare, ...lane.start] };
 }
 
@@ -191,7 +193,7 @@ function join(machine: string): PlannedStep {
 
 /** True while a step on this Machine may change etcd's membership. Only one Machine may do this at a time. */
 function isChangingMembership(state: ClusterState, operation: Operation, machine: Machine): boolean {
-  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine'])) return true;
+  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine', 'UpgradeMachine'])) return true;
   if (mustLookFirst(operation)) return machine.phase === 'Bootstrapping' && isStepRunning(state, machine, controlPlaneBootstraps);
   return machine.phase === 'Bootstrapping' || (machine.phase === 'Provisioned' && isStepRunning(state, machine, controlPlaneBootstraps));
 }

@@ -41,7 +41,7 @@ const life: readonly Stage[] = [
   { after: apiServer, plan: installAddons },
   { after: apiServer, plan: updateRunningCluster },
   { after: infrastructure, plan: (state, operation) => [planRestarts(state, operation)] },
-  { after: apiServer, plan: joinAndReplaceControlPlanes },
+  { after: apiServer, plan: changeControlPlanes },
   { after: infrastructure, plan: planWorkerLanes },
 ];
 
@@ -151,8 +151,8 @@ function updateRunningCluster(state: ClusterState, operation: Operation): readon
   ];
 }
 
-/** Joins, replaces and removes further control planes: one change of etcd's members at a time. */
-function joinAndReplaceControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
+/** Joins, replaces, removes and upgrades control planes: one change of etcd's members at a time. */
+function changeControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   return [{ ...planControlPlaneLane(state, operation, facts), owner: ofControlPlane(state) }];
 }
 

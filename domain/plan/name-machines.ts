@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment, MachineInfrastructure } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isStaying, type Machine, type MachineRole } from '../state/machine.ts';
+import { isStaying, nameAlphabet, type Machine, type MachineRole } from '../state/machine.ts';
 import { findDesired, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
@@ -23,15 +23,12 @@ export type NamedMachine = {
 
 type Wanted = Pick<DesiredControlPlane | DesiredMachineDeployment, 'replicas' | 'rollout'> & { readonly role: MachineRole };
 
-/** The alphabet that Kubernetes uses for generated names. It has no vowels and no characters that look alike. */
-const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
-
 /** Returns five characters from the random bits of a UUID, as Kubernetes' generateName appends them. */
 export function nameSuffix(uuid: string): string {
   const digits = uuid.replaceAll('-', '');
   return Array.from({ length: 5 }, (_, index) => {
     const byte = Number.parseInt(digits.slice(index * 2, index * 2 + 2), 16);
-    return alphabet[byte % alphabet.length];
+    return nameAlphabet[byte % nameAlphabet.length];
   }).join('');
 }
 

@@ -19,6 +19,7 @@ import {
 import type { EtcdMember } from '../quorum/etcd-member.ts';
 import { joiningEtcd } from '../rollout/etcd-versions.ts';
 import { controlPlaneBootstraps } from '../state/step.ts';
+import type { FreeHosts } from '../rollout/upgrade-way.ts';
 
 /** Health of a static Pod on a control-plane Machine. */
 export type ObservedComponent = {
@@ -47,6 +48,8 @@ export type PlanFacts = {
   readonly components: Observed<readonly ObservedComponent[]>;
   /** Expiry of certificates. Undefined: not requested. Machines that did not answer are missing in the list. */
   readonly certificates?: Observed<readonly ObservedCertificates[]>;
+  /** Undefined: not requested, because no decision depends on it. */
+  readonly freeHosts?: Observed<FreeHosts>;
 };
 
 /**
@@ -84,6 +87,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
         outdated: outdated.has(machine.name),
         wayBack: kept.has(machine.name),
         sick: sick.has(machine.name),
+        halfUpgraded: machine.upgrading !== undefined,
       }),
     ),
     etcd: facts.etcd,
@@ -97,7 +101,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
 export function viewMachines(machines: readonly Machine[], facts: PlanFacts): ControlPlaneView {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   return {
-    machines: controlPlanes.map((machine) => viewMachine(machine, { facts })),
+    machines: controlPlanes.map((machine) => viewMachine(machine, { facts, halfUpgraded: machine.upgrading?.again === true })),
     etcd: facts.etcd,
     certificates: 'True',
     inFlight: [],
@@ -110,11 +114,12 @@ type SeenOfMachine = {
   readonly outdated?: boolean;
   readonly wayBack?: boolean;
   readonly sick?: boolean;
+  readonly halfUpgraded?: boolean;
 };
 
 function viewMachine(machine: Machine, seen: SeenOfMachine): ControlPlaneMachine {
   const { name, address, phase, createdAt, deletion, takenBack, madeInVain, failureDomain } = machine;
-  const { facts, prepared = false, outdated = false, wayBack = false, sick = false } = seen;
+  const { facts, prepared = false, outdated = false, wayBack = false, sick = false, halfUpgraded = false } = seen;
   return {
     name,
     address,
@@ -125,6 +130,7 @@ function viewMachine(machine: Machine, seen: SeenOfMachine): ControlPlaneMachine
     ...(outdated ? { outdated } : {}),
     ...(wayBack ? { wayBack } : {}),
     ...(sick ? { sick } : {}),
+    ...(halfUpgraded ? { halfUpgraded } : {}),
     ...(isToGoFirst(machine) ? { deleteFirst: true } : {}),
     ...(isGone(machine, facts) ? { gone: true } : {}),
     conditions: componentConditions.map((type) => componentCondition(machine, type, facts)),

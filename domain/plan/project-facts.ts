@@ -14,8 +14,9 @@ import { etcdOf } from '../version/etcd-upgrade.ts';
  */
 export function projectFacts(facts: PlanFacts, states: { readonly before: ClusterState; readonly now: ClusterState }): PlanFacts {
   const { machines } = states.now;
-  const left = new Set(machines.map(({ name }) => name));
-  const gone = states.before.machines.filter(({ name }) => !left.has(name));
+  // A Machine that was upgraded in place counts as removed and new, so that its facts have the new versions.
+  const left = new Map(machines.map(({ name, version }) => [name, version]));
+  const gone = states.before.machines.filter(({ name, version }) => left.get(name) !== version);
   const goneNames = new Set(gone.map(({ name }) => name));
   const isGone = (name: string): boolean => goneNames.has(name);
   const running = machines.filter(({ phase }) => phase === 'Running');

@@ -1,9 +1,11 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { mayHaveJoined, type Machine, type MachineRole } from '../state/machine.ts';
+import { isStaying, mayHaveJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { measure, type Membership } from '../quorum/membership.ts';
 import { controlPlaneBootstraps, type StepKind } from '../state/step.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { decideUpgradeWay } from '../rollout/upgrade-way.ts';
+import { findOwner } from '../state/owner.ts';
 
 /** Describes what a step would do, for the output of `plan` and for the order that a person confirms. */
 export function projectStep(state: ClusterState, planned: PlannedStep): Omit<ProjectedStep, 'round'> {
@@ -12,10 +14,18 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
   const voters = state.machines.filter((each) => isVoter(state, each)).length;
   return {
     kind: planned.kind,
-    reasons: planned.reasons,
+    reasons: [...planned.reasons, ...whyNotInPlace(state, planned, machine)],
     ...(machine === undefined ? {} : { machine: machine.name, owner: machine.owner, role: machine.role, ...templates(planned, machine) }),
     ...(change === 0 ? {} : { quorum: { before: healthy(voters), after: healthy(voters + change) } }),
   };
+}
+
+/** Returns why a host's Machine is replaced instead of upgraded in place. Empty unless the step replaces its version. */
+function whyNotInPlace(state: ClusterState, { kind }: PlannedStep, machine: Machine | undefined): readonly string[] {
+  if (kind !== 'RemoveMachine' || machine?.infrastructure.ssh === undefined || !isStaying(machine)) return [];
+  if (machine.version === (findOwner(state.desired, machine) ?? machine).version) return [];
+  const { action, reasons } = decideUpgradeWay(state, machine);
+  return action === 'replace' ? reasons.map((reason) => `not upgraded in place: ${reason}`) : [];
 }
 
 function healthy(voters: number): Membership {
@@ -34,8 +44,9 @@ function isVoter({ recovery }: ClusterState, machine: Machine): boolean {
 }
 
 /** Returns version and template hash of the Machine that the step adds or removes, for example "v1.34.4/0f3a52c1d7". */
-function templates({ kind }: PlannedStep, { version, template }: Machine): Pick<ProjectedStep, 'from' | 'to'> {
+function templates({ kind, upgrade }: PlannedStep, { version, template }: Machine): Pick<ProjectedStep, 'from' | 'to'> {
   const text = template === undefined ? version : `${version}/${template}`;
+  if (upgrade !== undefined) return { from: text, to: `${upgrade.version}/${upgrade.template}` };
   if (kind === 'RemoveMachine') return { from: text };
   return kind === 'RemoveEtcdMember' ? {} : { to: text };
 }
@@ -50,7 +61,7 @@ export type ProjectedStep = {
   readonly role?: MachineRole;
   /**
    * Version and template hash of the Machine that is removed (`from`) or added (`to`), for example
-   * "v1.33.13/4f0c9a1b22".
+   * "v1.33.13/4f0c9a1b22". An upgrade in place has both.
    */
   readonly from?: string;
   readonly to?: string;
@@ -62,12 +73,11 @@ export type ProjectedStep = {
 };
 
 /**
- * Returns the intermediate Kubernetes versions: control planes of these versions are created and replaced again before
- * the desired version is reached.
+ * Returns the intermediate Kubernetes versions: Machines have these versions before the desired version is reached.
  */
 export function versionsOnTheWay({ controlPlane }: DesiredCluster, steps: readonly ProjectedStep[]): readonly string[] {
   const made = steps
-    .filter(({ kind, role }) => kind === 'ProvisionMachine' && role === 'control-plane')
+    .filter(({ kind, role }) => kind === 'UpgradeMachine' || (kind === 'ProvisionMachine' && role === 'control-plane'))
     .flatMap(({ to }) => to?.split('/')[0] ?? []);
   return [...new Set(made)].filter((version) => version !== controlPlane.version);
 }

@@ -5,6 +5,7 @@ import type { ClusterPlan } from './cluster-plan.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
+import type { StepKind } from '../state/step.ts';
 import { nameMissingMachines } from './name-machines.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { runningSteps, type PlannedSurge } from '../state/plan-parts.ts';
@@ -14,6 +15,7 @@ import { projectFacts, settleFacts } from './project-facts.ts';
 import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
 import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
+import { recordUpgradeWays } from '../rollout/upgrade-way.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 
@@ -37,7 +39,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   const replaced = (): boolean => steps.some(({ from }) => from !== undefined);
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
-  let current = withGatesOpen(state);
+  let current = withGatesOpen(recordUpgradeWays(state, facts.freeHosts));
   for (let round = 1; round <= maximumRounds; round += 1) {
     let look = lookAhead(nameNewMachines(current), { before: state, facts: seen });
     if (look.plan.action === 'wait' && waits.length === 0) {
@@ -61,12 +63,18 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     for (const planned of plan.operations.get(operation)?.start ?? []) steps.push({ ...projectStep(current, planned), round });
     const started = plan.start.reduce((before, planned) => recordStarted(before, planned, 0), current);
     current = runningSteps(started).reduce((before, { id, kind, generation }) => {
-      // An uncordon counts as done only if it has ended after the removal was taken back.
-      const endedAt = kind === 'UncordonNode' ? Number.MAX_SAFE_INTEGER : 0;
-      return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, endedAt);
+      return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, endOf(kind, facts));
     }, started);
   }
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
+}
+
+/** Returns the time at which a projected step ends. It matters only where the planner compares it with other times. */
+function endOf(kind: StepKind, facts: PlanFacts): number {
+  // An uncordon counts as done only if it has ended after the removal was taken back.
+  if (kind === 'UncordonNode') return Number.MAX_SAFE_INTEGER;
+  // An upgrade in place renews certificates.
+  return kind === 'UpgradeMachine' ? facts.nodes.at : 0;
 }
 
 /** Plans the next round with predicted facts. */

@@ -91,11 +91,11 @@ function planRemovals(
       seenAt: facts.nodes.at,
     });
     const held = addonsFirst(state, deployment);
-    if (remove.length > 0 && held.length > 0) {
+    if ((remove.length > 0 || pool.start.length > 0) && held.length > 0) {
       return { ...pool, start, waiting: [...pool.waiting, { subject: owner, role: 'worker', reasons: held, turn: true }] };
     }
     const removals = removeUnlessBusy(state, remove);
-    return { ...pool, start: [...start, ...removals.start], waiting: [...pool.waiting, ...removals.waiting] };
+    return { ...pool, start: [...start, ...pool.start, ...removals.start], waiting: [...pool.waiting, ...removals.waiting] };
   }
   // A Node that has not been Ready for long enough counts as not Ready, so that it is removed before a Node that
   // serves.
@@ -144,11 +144,11 @@ function removeUnlessBusy(
   };
 }
 
-const joining: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'RestartMachine'];
+const joining: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'RestartMachine', 'UpgradeMachine'];
 
 /**
- * True while the Machine is being created, joined or restarted. Its removal waits, because an interrupted kubeadm
- * leaves more to clean up.
+ * True while the Machine is being created, joined, restarted or upgraded. Its removal waits, because an interrupted
+ * kubeadm leaves more to clean up.
  */
 export function isBusyJoining(state: ClusterState, machine: Machine): boolean {
   return isStepRunning(state, machine, joining);

@@ -12,11 +12,17 @@ import { isOfBefore } from './steps-to-stop.ts';
 import { passingErrors } from './outlast-failure.ts';
 import { forgetIfTooFar, keepMachine, takeBack } from './take-back.ts';
 import { blockOperation, bump, withOperation } from '../state/update-state.ts';
+import { recordUpgradeEnded } from './record-upgrade.ts';
 
 /** Applies a step's report to the state. Reports of an earlier generation or of a finished step change nothing. */
 export function applyReport(state: ClusterState, report: StepReport, now: number): ClusterState {
   const step = state.steps.find((candidate) => candidate.id === report.stepId);
   if (step === undefined || step.generation !== report.generation || step.state !== 'Running') return state;
+  const machines = recordUpgradeEnded(state.machines, step, { ...report, now });
+  return applyOutcome(machines === state.machines ? state : { ...state, machines }, step, report, now);
+}
+
+function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: number): ClusterState {
   const { outcome } = report;
   if (step.kind === 'RestartMachine') return recordRestart(endStep(state, step, report, now), step, outcome, now);
   const machines = report.joined === true ? advanceMachine(state.machines, { name: step.machine, phase: 'Joined', now }) : state.machines;

@@ -7,13 +7,15 @@ import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
 import { rememberWhereFrom } from './take-back.ts';
 import { bump } from '../state/update-state.ts';
+import { recordUpgradeStarted } from './record-upgrade.ts';
 
 /** Records that a step has started. The step gets a generation that its Machine has not seen yet. */
 export function recordStarted(state: ClusterState, planned: PlannedStep, now: number): ClusterState {
   const operation = servedBy(state, planned);
   if (operation === undefined) return state;
   const id = plannedId(state.identity.name, planned);
-  const machines = planned.kind === 'RemoveMachine' ? rememberWhereFrom(state.machines, planned.machine) : state.machines;
+  const machines =
+    planned.kind === 'RemoveMachine' ? rememberWhereFrom(state.machines, planned.machine) : recordUpgradeStarted(state.machines, planned);
   const earlier = state.steps.filter((step) => step.id === id || isPreparationOf(step, planned));
   const step: Step = {
     id,

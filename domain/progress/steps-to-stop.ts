@@ -5,6 +5,7 @@ import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts'
 import { isGivenUp } from '../remediation/late-starts.ts';
 import { isWellAgain } from '../remediation/well-again.ts';
 import type { Step, StepKind } from '../state/step.ts';
+import { planUpgrade } from '../rollout/upgrade-way.ts';
 
 /**
  * Returns the running steps that must be stopped before their operation can continue, because they are no longer wanted
@@ -18,7 +19,12 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter(
-      (step) => isOfBefore(state, step) || isInVain(state, step) || removesRecovered(state, step) || hasOldLimit(state, step),
+      (step) =>
+        isOfBefore(state, step) ||
+        isInVain(state, step) ||
+        removesRecovered(state, step) ||
+        hasOldLimit(state, step) ||
+        upgradesInVain(state, step),
     );
   });
 }
@@ -32,6 +38,12 @@ function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): bo
 
 function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): boolean {
   return kind === 'RemoveMachine' && isWellAgain(state, machine);
+}
+
+/** True if the step upgrades a Machine that is now to be removed, or to get another version. */
+function upgradesInVain(state: ClusterState, { kind, machine: name }: Step): boolean {
+  const machine = kind === 'UpgradeMachine' ? state.machines.find((each) => each.name === name) : undefined;
+  return machine !== undefined && (!isStaying(machine) || planUpgrade(state, machine)?.upgrade?.template !== machine.upgrading?.template);
 }
 
 const toBecomeNode: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'PrepareControlPlane', 'JoinControlPlane'];

@@ -40,6 +40,8 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   /** True if a health check says that the Machine needs a remediation, even if its components look healthy. */
   readonly sick?: boolean;
   /** One condition for each type in componentConditions. */
+  /** True if an upgrade in place has stopped after kubeadm started. */
+  readonly halfUpgraded?: boolean;
   readonly conditions: readonly Condition[];
 };
 

@@ -21,11 +21,13 @@ import { isMemberOf, type EtcdMember } from './etcd-member.ts';
 /**
  * scaleUp    `machine` is to join; `isMissed`: fewer Machines have joined than desired, so the join is a replacement
  * scaleDown  a healthy `machine` is to be removed
+ * upgrade    `machine` is to be upgraded in place, which restarts its etcd member and API server
  * remediate  an unhealthy `machine`, or one in Deleting, is to be removed
  */
 export type PreflightRequest =
   | { readonly kind: 'scaleUp'; readonly machine?: ControlPlaneMachine; readonly isMissed?: boolean }
   | { readonly kind: 'scaleDown'; readonly machine: ControlPlaneMachine }
+  | { readonly kind: 'upgrade'; readonly machine: ControlPlaneMachine }
   | { readonly kind: 'remediate'; readonly machine: ControlPlaneMachine };
 
 export type PreflightResult = {
@@ -92,6 +94,16 @@ const checksFor: Readonly<Record<PreflightRequest['kind'], Checks>> = {
         membersMatchMachines(view, machine?.name),
         ...removalChecks(view, machine, members),
       ]),
+    ];
+  },
+  upgrade: (view, machine) => {
+    // An upgrade that has stopped halfway may be the reason why its own Machine is unhealthy.
+    const needed = view.machines.filter((other) => hasJoined(other) && (other.name !== machine?.name || other.halfUpgraded !== true));
+    return [
+      noMachineDeleting(view),
+      oneChangeAtATime(view),
+      ...componentConditions.map((type) => componentHealthy(type, needed)),
+      ...etcdChecks(view, () => [etcdMemberHealthy(view, needed), membersMatchMachines(view)]),
     ];
   },
   remediate: (view, machine) => [

@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
-import { controlPlaneTemplate, workerTemplate } from '../rollout/machine-template.ts';
+import { templateHash } from '../rollout/machine-template.ts';
 
 /** One specification with the secret references of two stores: `before` with the old ones, `now` with the new ones. */
 export type Referenced = { readonly before: DesiredCluster; readonly now: DesiredCluster };
@@ -15,10 +15,4 @@ export function keepTemplates(machines: readonly Machine[], specifications: read
     const template = same === undefined ? undefined : templateHash(same.now, machine);
     return machine.template === undefined || template === undefined ? machine : { ...machine, template };
   });
-}
-
-function templateHash({ controlPlane, machineDeployments }: DesiredCluster, { role, owner, version }: Machine): string | undefined {
-  if (role === 'control-plane') return controlPlaneTemplate(controlPlane, version).hash;
-  const deployment = machineDeployments.find(({ name }) => name === owner);
-  return deployment === undefined ? undefined : workerTemplate(deployment, version).hash;
 }

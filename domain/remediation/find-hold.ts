@@ -8,6 +8,7 @@ import { describeOwner, findDesired, ownerOf } from '../state/owner.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, calmAt, type UnhealthyLimit } from './pool-health.ts';
+import { isStepRunning } from '../state/plan-parts.ts';
 
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
@@ -34,6 +35,8 @@ const usualRetries = 3;
 /** Returns what holds a remediation now. Undefined: it may start. */
 export function findHold(state: ClusterState, wanted: Wanted, now: number): Hold | undefined {
   const { asked } = wanted;
+  const upgrade = forUpgrade(state, wanted);
+  if (upgrade !== undefined) return upgrade;
   if (isStart(wanted)) return asked ? undefined : forMaxInFlight(state, wanted);
   const forMembers = forQuorum(state) ?? forAddress(state, wanted) ?? forControlPlane(state, wanted);
   if (forMembers !== undefined || asked) return forMembers;
@@ -57,6 +60,28 @@ function isGone(signal: Signal): boolean {
 /** True if the remediation only starts a stopped Machine. This is always safe, and may restore etcd's majority. */
 function isStart({ signal, rung }: Wanted): boolean {
   return signal === 'MachineStopped' && rung === 'restart';
+}
+
+/**
+ * Holds remediations of a Machine that is being upgraded in place, because the upgrade restarts its programs. Also holds
+ * restarts of other running control planes, which etcd needs meanwhile.
+ */
+function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
+  const { machine, asked, signal } = wanted;
+  const isNeeded = machine.role === 'control-plane' && !isStart(wanted) && !isGone(signal);
+  const upgraded = state.machines.find(
+    (other) =>
+      (other.name === machine.name || (isNeeded && other.role === 'control-plane')) && isStepRunning(state, other, ['UpgradeMachine']),
+  );
+  if (upgraded !== undefined) {
+    return { reasons: [`Machine ${upgraded.name} is being upgraded`], waitsFor: `the upgrade of ${upgraded.name} to end` };
+  }
+  if (machine.upgrading === undefined || asked || isStart(wanted)) return undefined;
+  return {
+    reasons: [`the upgrade of Machine ${machine.name} to ${machine.upgrading.version} has stopped halfway: ${goAhead(machine)}`],
+    waitsFor: 'a person to resume the upgrade',
+    person: true,
+  };
 }
 
 function forQuorum({ health, identity }: ClusterState): Hold | undefined {

@@ -9,13 +9,16 @@ import { etcdStuckReasons, etcdToBeSeen } from './etcd-versions.ts';
 import { noDetector, publishedBefore, wantedPublished } from './published.ts';
 import { outdatedControlPlanes, type Outdated } from './rollout-turn.ts';
 import { nextVersion, wantedTemplates } from './wanted-templates.ts';
+import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
 
 /** State of the control plane's rollout. */
 export type ControlPlaneRollout = {
   /** Machines that may be replaced now, with the reasons. Empty while the rollout is held. */
   readonly outdated: Outdated;
+  /** Upgrades in place that may start now, in their order. `outdated` does not contain their Machines. */
+  readonly upgrades?: readonly PlannedStep[];
   readonly heldUp?: Wait;
-  /** True if the rollout needs etcd's current versions before it can begin. */
+  /** True if the rollout needs etcd's current versions or the number of free hosts before it can begin. */
   readonly needsFacts?: true;
   /** Why no step leads to the desired state. */
   readonly stuck?: readonly string[];
@@ -28,27 +31,44 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const role = 'control-plane';
   const reasons = [...pauseReasons(state, { role, name: subject }), ...gateReasons(state, 'control-plane')];
   if (reasons.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons, person: true } };
-  const fixed = whyIrreplaceable(state.desired, { role });
+  const upgrades = controlPlanes(state)
+    .filter(({ name }) => outdated.has(name))
+    .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined))
+    .flatMap((machine) => planUpgrade(state, machine) ?? []);
+  const replaced = new Map([...outdated].filter(([name]) => !upgrades.some(({ machine }) => machine === name)));
+  const fixed = replaced.size === 0 ? undefined : whyIrreplaceable(state.desired, { role });
   const stuck = fixed === undefined ? etcdStuckReasons(state) : [fixed];
   if (stuck.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons: stuck }, stuck };
-  const unseen = etcdToBeSeen(state).map(({ name }) => `the etcd version of ${name} is not known, and a newer one is to join it`);
+  const unseen = [
+    ...etcdToBeSeen(state).map(({ name }) => `the etcd version of ${name} is not known, and a newer one is to join it`),
+    ...(needsHostCount(state, { role, name: subject }) ? [hostsNotCounted] : []),
+  ];
   return unseen.length === 0
-    ? { outdated }
+    ? { outdated: replaced, ...(upgrades.length === 0 ? {} : { upgrades }) }
     : { outdated: new Map(), heldUp: { subject, role, reasons: unseen, recheck: true }, needsFacts: true };
 }
 
-/** Plans a backup before the first control-plane Machine is replaced, once for each operation. A person may skip it. */
-export function planBackup(state: ClusterState, operation: Operation, { outdated }: ControlPlaneRollout): PlannedStep | undefined {
-  if (outdated.size === 0) return undefined;
+/**
+ * Plans a backup before the first control-plane Machine is replaced or upgraded, once for each operation. A person may
+ * skip it. An upgrade that has stopped halfway is finished without another backup.
+ */
+export function planBackup(
+  state: ClusterState,
+  operation: Operation,
+  { outdated, upgrades }: ControlPlaneRollout,
+): PlannedStep | undefined {
+  const isHalfway = controlPlanes(state).some(({ upgrading }) => upgrading !== undefined);
+  if (outdated.size === 0 && (upgrades === undefined || isHalfway)) return undefined;
+  const risk = outdated.size === 0 ? 'kubeadm upgrade' : 'the removal of the last old member';
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
-  return isTaken ? undefined : { kind: 'TakeBackup', reasons: ['what the removal of the last old member cannot take back, a backup can'] };
+  return isTaken ? undefined : { kind: 'TakeBackup', reasons: [`what ${risk} cannot take back, a backup can`] };
 }
 
 /**
  * Plans the upload of kubeadm's configuration before the first Machine of the new template joins, because kubeadm reads
  * it from the cluster there. A held rollout uploads nothing, unless a replacement creates such a Machine.
  */
-export function planUploadConfig(state: ClusterState, { heldUp }: ControlPlaneRollout): PlannedStep | undefined {
+export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: ControlPlaneRollout): PlannedStep | undefined {
   if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;
   const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
   // A running upload may write a configuration that is outdated by now. Planning another one keeps Machines from
@@ -57,10 +77,12 @@ export function planUploadConfig(state: ClusterState, { heldUp }: ControlPlaneRo
   if (publishedBefore(state).config === config && !isUnderWay) return undefined;
   if (heldUp !== undefined && controlPlanes(state).every(hasJoined)) return undefined;
   const { olderEtcd, reasons } = nextVersion(state);
+  const reader =
+    upgrades === undefined ? 'Machines of the new template read it when they join' : 'kubeadm upgrade reads the version from it';
   return {
     kind: 'UploadConfig',
     brings: config,
-    reasons: [...(olderEtcd === true ? reasons : []), 'Machines of the new template read it when they join'],
+    reasons: [...(olderEtcd === true ? reasons : []), reader],
   };
 }
 

@@ -30,8 +30,8 @@ export function etcdToBeSeen(state: ClusterState): readonly Machine[] {
 }
 
 /**
- * Stores the etcd versions that the members report, as far as a rollout needs them. The etcd version of a Machine never
- * changes.
+ * Stores the etcd versions that the members report, as far as a rollout needs them. The etcd version of a Machine changes
+ * only with an upgrade in place, which removes the stored one.
  */
 export function recordEtcdVersions(state: ClusterState, etcd: Observed<readonly EtcdMember[]>): ClusterState {
   const isAwaited = wantedTemplates(state).controlPlane.olderEtcd === true || etcdToBeSeen(state).length > 0;

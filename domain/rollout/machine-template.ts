@@ -1,4 +1,5 @@
-import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import type { Machine } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import { remember } from './remember.ts';
 
@@ -54,3 +55,10 @@ export const workerTemplate = remember((deployment: DesiredMachineDeployment, ve
   const { infrastructure, nodeRegistration, join, bootstrap, failureDomain } = deployment;
   return { version, hash: canonicalHash({ version, infrastructure, nodeRegistration, join, bootstrap, failureDomain }) };
 });
+
+/** Returns the hash of the owner's template at the Machine's version. Undefined: the manifest has no such owner. */
+export function templateHash({ controlPlane, machineDeployments }: DesiredCluster, { role, owner, version }: Machine): string | undefined {
+  if (role === 'control-plane') return controlPlaneTemplate(controlPlane, version).hash;
+  const deployment = machineDeployments.find(({ name }) => name === owner);
+  return deployment === undefined ? undefined : workerTemplate(deployment, version).hash;
+}

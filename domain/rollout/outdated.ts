@@ -18,13 +18,14 @@ export type OutdatedBy = {
   readonly asOf: number;
 };
 
-/** Returns why a Machine has to be replaced. Empty: it is up to date. */
+/** Returns why a Machine has to be replaced or upgraded. Empty: it is up to date. */
 export function outdatedReasons(machine: Machine, wanted: OutdatedBy): readonly string[] {
   return [...templateReasons(machine, wanted), ...ageReasons(machine, wanted)];
 }
 
 function templateReasons(machine: Machine, { template, infrastructure }: OutdatedBy): readonly string[] {
   if (machine.version !== template.version) return [`version ${machine.version} → ${template.version}`];
+  if (machine.upgrading !== undefined) return [`its upgrade to ${machine.upgrading.version} has begun`];
   if (machine.template === undefined) {
     // The record is from a version without template hashes, so only the infrastructure can be compared.
     return canonicalHash(machine.infrastructure) === canonicalHash(infrastructure) ? [] : ['its infrastructure template has changed'];
@@ -34,10 +35,14 @@ function templateReasons(machine: Machine, { template, infrastructure }: Outdate
 
 /**
  * Returns the epoch milliseconds from which the Machine's certificates expire within `days` days. They are made when
- * the Machine joins.
+ * the Machine joins, and renewed by an upgrade in place.
  */
-export function certificatesDueAt({ createdAt }: Pick<Machine, 'createdAt'>, days: number, validDays = CERTIFICATE_DAYS): number {
-  return createdAt + (validDays - days) * dayMs;
+export function certificatesDueAt(
+  { createdAt, upgradedAt = createdAt }: Pick<Machine, 'createdAt' | 'upgradedAt'>,
+  days: number,
+  validDays = CERTIFICATE_DAYS,
+): number {
+  return upgradedAt + (validDays - days) * dayMs;
 }
 
 /** Returns the validity of certificates for an owner's Machines in days. Undefined: kubeadm's default. */
@@ -45,13 +50,13 @@ export function certificateDaysOf(owner: DesiredControlPlane | DesiredMachineDep
   return 'clusterConfiguration' in owner ? owner.clusterConfiguration.certificateValidityPeriodDays : undefined;
 }
 
-function ageReasons({ createdAt }: Machine, { rollout = {}, asOf, certificateDays }: OutdatedBy): readonly string[] {
+function ageReasons(machine: Machine, { rollout = {}, asOf, certificateDays }: OutdatedBy): readonly string[] {
   const { after, certificatesExpiryDays: days } = rollout;
   const reasons: string[] = [];
-  if (after !== undefined && after <= asOf && createdAt < after) {
+  if (after !== undefined && after <= asOf && machine.createdAt < after) {
     reasons.push(`made before ${describeDateTime(after)}, from which on all are replaced`);
   }
-  if (days !== undefined && certificatesDueAt({ createdAt }, days, certificateDays) <= asOf) {
+  if (days !== undefined && certificatesDueAt(machine, days, certificateDays) <= asOf) {
     reasons.push(`its certificates expire within ${days} days`);
   }
   return reasons;

@@ -4,13 +4,14 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
-import type { LanePlan } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
 import { decideWorkerRollout, type PoolMachine, type PoolRollout, type PoolGoal } from './decide-worker-rollout.ts';
 import { gateReasons, pauseReasons } from './hold-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { laterReasons, turnReasons, type Outdated } from './rollout-turn.ts';
+import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
 
 type PoolRemoval = PoolRollout['remove'][number];
 
@@ -48,14 +49,19 @@ export function poolToComeLater(state: ClusterState, deployment: DesiredMachineD
   return reasons.length === 0 ? undefined : { subject: deployment.name, role: 'worker', reasons, turn: true };
 }
 
-/** Plans which Machines of a pool to create and to remove next, so that all get the new template. */
+/** Plans which Machines of a pool to create, to remove and to upgrade in place next, so that all get the new template. */
 export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly remove: readonly PoolRemoval[] } {
   const { deployment } = pool;
   const { name: owner, replicas, deletePolicy = 'Random', rollout = {} } = deployment;
+  if (needsHostCount(state, { role: 'worker', name: owner })) {
+    return { start: [], remove: [], waiting: [{ subject: owner, role: 'worker', reasons: [hostsNotCounted], recheck: true }] };
+  }
   const machines = pool.machines.map((machine) => viewMachine(machine, pool));
+  const upgrades = pool.machines.filter(({ name }) => pool.outdated.has(name)).flatMap((machine) => planUpgrade(state, machine) ?? []);
+  const amounts = resolveAmounts(replicas, upgrades.length === 0 ? rollout : { ...rollout, maxSurge: 0 });
   const isProven = machines.some(({ outdated, available }) => !outdated && available);
   const gate = isProven ? gateReasons(state, 'after-canary') : [];
-  const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...resolveAmounts(replicas, rollout) };
+  const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...amounts };
   if (gate.length > 0) {
     return {
       start: [],
@@ -64,12 +70,33 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
     };
   }
   const decision = decideWorkerRollout(machines, goal);
+  if (upgrades.length > 0) return upgradeInPlace(state, pool, { machines, upgrades, decision });
   if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(pool, decision.reasons) };
   const surge =
     decision.create === 0
       ? {}
       : { surge: { owner, role: 'worker' as const, count: decision.create, reasons: [...new Set([...pool.outdated.values()].flat())] } };
   return { start: [], remove: decision.remove, waiting: [], ...surge };
+}
+
+type InPlace = { readonly machines: readonly PoolMachine[]; readonly upgrades: readonly PlannedStep[]; readonly decision: PoolRollout };
+
+/**
+ * Upgrades the Machines that a rollout without surge would remove now, so that the same limits apply. Surplus Machines
+ * are still removed. An unhealthy Machine is left to remediation, unless its own upgrade has stopped halfway.
+ */
+function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, decision }: InPlace): ReturnType<typeof planPool> {
+  const surplus = machines.length - pool.deployment.replicas;
+  const remove = decision.remove.filter(({ machine }, index) => index < surplus || !upgrades.some((step) => step.machine === machine));
+  const due = decision.remove.filter((removal) => !remove.includes(removal)).map(({ machine }) => machine);
+  const begun = pool.machines.filter(({ upgrading }) => upgrading !== undefined).map(({ name }) => name);
+  const unwell = machines.filter(
+    ({ name, available, sick }) => due.includes(name) && !begun.includes(name) && (!available || sick === true),
+  );
+  const busy = new Set([...runningSteps(state).map(({ machine }) => machine), ...unwell.map(({ name }) => name)]);
+  const start = upgrades.filter(({ machine = '' }) => (due.includes(machine) || begun.includes(machine)) && !busy.has(machine));
+  const reasons = [...decision.reasons, ...unwell.map(({ name }) => `${name} is not available, and is upgraded only when it is`)];
+  return { start, remove, ...(reasons.length === 0 ? { waiting: [] } : waitFor(pool, reasons)) };
 }
 
 /**
@@ -103,7 +130,11 @@ function viewMachine(machine: Machine, { nodes, outdated, deployment, seenAt, si
 function waitFor({ operation, deployment, machines, seenAt }: Pool, reasons: readonly string[]): Pick<LanePlan, 'waiting' | 'stuck'> {
   const { name: subject, progressDeadlineSeconds = DEFAULT_ROLLOUT.progressDeadlineSeconds } = deployment;
   const decided = operation.decisions?.at(-1)?.at ?? 0;
-  const lastProgress = Math.max(decided, operation.startedAt, ...machines.map(({ phaseSince }) => phaseSince));
+  const lastProgress = Math.max(
+    decided,
+    operation.startedAt,
+    ...machines.map(({ phaseSince, upgradedAt = 0 }) => Math.max(phaseSince, upgradedAt)),
+  );
   if (seenAt - lastProgress <= progressDeadlineSeconds * 1000) return { waiting: [{ subject, role: 'worker', reasons, recheck: true }] };
   return { waiting: [], stuck: [`${subject}: no progress for ${progressDeadlineSeconds} s (progressDeadlineSeconds)`, ...reasons] };
 }

@@ -2,6 +2,10 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { compareVersions, parseVersion, type KubernetesVersion } from '../../api/validation/versions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
+import { whyIrreplaceable } from '../network/only-address.ts';
+import { runningSteps } from '../state/plan-parts.ts';
+import { readVersion } from '../version/minors.ts';
+import { older } from '../version/oldest-version.ts';
 
 /**
  * Returns why the control plane cannot change to the wanted version by replacing Machines. Empty: it can. A return to
@@ -13,7 +17,7 @@ export function noWayBack(state: ClusterState, wanted: Pick<DesiredCluster, 'con
   if (from === undefined || to === undefined) return [];
   const minors = (from.major - to.major) * 1000 + from.minor - to.minor;
   if (minors < -1) return [`from ${minor(from)} to ${minor(to)} is more than one minor version: the control plane goes up one at a time`];
-  if (minors <= 0 || members(state).some(({ version }) => isOf(version, to))) return [];
+  if (minors <= 0 || members(state).some((machine) => isOf(versionAhead(machine), to))) return [];
   return explain(state, from, to);
 }
 
@@ -32,6 +36,49 @@ export function waysBack(state: ClusterState): ReadonlySet<string> {
   );
 }
 
+/**
+ * Returns why the control plane cannot have the wanted version after an upgrade in place. Empty: it can. kubeadm does
+ * not downgrade, so the upgraded Machines must be replaced, beside an etcd member of the wanted minor version.
+ */
+export function noWayBackInPlace(state: ClusterState, wanted: Pick<DesiredCluster, 'controlPlane'>): readonly string[] {
+  const { version } = wanted.controlPlane;
+  const ahead = members(state).filter(
+    (machine) => (machine.upgrading ?? machine.upgradedAt) !== undefined && older(versionAhead(machine), version) !== versionAhead(machine),
+  );
+  const last = ahead.find(({ upgrading }) => upgrading !== undefined) ?? ahead.at(-1);
+  if (last === undefined || canReturn(state, members(state), version)) return [];
+  const step = runningSteps(state).find(({ kind, machine }) => kind === 'UpgradeMachine' && machine === last.name);
+  const start = `the control plane cannot go back to ${version}`;
+  if (step !== undefined && last.upgrading?.again !== true) {
+    return [
+      `${start} while Machine ${last.name} is being upgraded in place: slipway cancel ${step.operation} stops that, unless kubeadm has started`,
+    ];
+  }
+  return [
+    `${start}: the point of no return was the start of kubeadm upgrade to ${versionAhead(last)} on Machine ${last.name}`,
+    `still possible: finish the upgrade, by slipway apply of ${versionAhead(last)} or a later version`,
+    describeSnapshot(state),
+  ];
+}
+
+/** True if the control plane cannot return to this Machine's version once kubeadm has started to upgrade it to `next`. */
+export function endsWayBack(state: ClusterState, name: string, next: string): boolean {
+  const own = members(state).find((machine) => machine.name === name);
+  if (own === undefined || own.upgrading !== undefined) return false;
+  const after = members(state).map((machine) => (machine === own ? { ...machine, version: next } : machine));
+  return !canReturn(state, after, own.version);
+}
+
+function canReturn({ desired }: ClusterState, controlPlanes: readonly Machine[], version: string): boolean {
+  if (whyIrreplaceable(desired, { role: 'control-plane' }) !== undefined) return false;
+  return controlPlanes.some((machine) => isOf(versionAhead(machine), readVersion(version)));
+}
+
+/** Returns the newest version that the Machine may run. */
+function versionAhead({ version, upgrading }: Machine): string {
+  return upgrading?.version ?? version;
+}
+
 /** Returns the Machines that are certainly members. One in Deleting may lose its membership at any moment. */
 function members({ machines }: ClusterState): readonly Machine[] {
   return joinedControlPlanes(machines);
@@ -43,19 +90,22 @@ function isOf(text: string, { major, minor: wanted }: KubernetesVersion): boolea
 }
 
 function explain(state: ClusterState, from: KubernetesVersion, to: KubernetesVersion): readonly string[] {
-  const { identity, desired } = state;
-  const snapshot = state.operations.findLast((operation) => operation.snapshot !== undefined)?.snapshot;
-  const newer = desired.machineDeployments.filter(({ version }) => isNewer(version, to));
+  const newer = state.desired.machineDeployments.filter(({ version }) => isNewer(version, to));
   return [
     `the control plane cannot go back to ${minor(to)}: no member of etcd is of that version any more, and the point of no return was the removal of the last one`,
     `still possible: another patch of ${minor(from)}, by slipway apply`,
     ...newer.map(
       ({ name }) => `still possible: slipway rollout undo machinedeployment/${name}: kubelets may be older than the control plane`,
     ),
-    snapshot === undefined
-      ? `no snapshot of cluster ${identity.name} from before is on record: what was before can only be made anew`
-      : `the snapshot taken before is ${snapshot}: a cluster restored from it loses what was written since`,
+    describeSnapshot(state),
   ];
+}
+
+function describeSnapshot({ identity, operations }: ClusterState): string {
+  const snapshot = operations.findLast((operation) => operation.snapshot !== undefined)?.snapshot;
+  return snapshot === undefined
+    ? `no snapshot of cluster ${identity.name} from before is on record: what was before can only be made anew`
+    : `the snapshot taken before is ${snapshot}: a cluster restored from it loses what was written since`;
 }
 
 function isNewer(text: string, than: KubernetesVersion): boolean {

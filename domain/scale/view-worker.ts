@@ -29,15 +29,15 @@ export function viewWorker(
 }
 
 /**
- * True if the Machine is Running and its Node has been Ready for minReadySeconds. Every count of available Machines
- * uses this function.
+ * True if the Machine is Running, is not being upgraded, and its Node has been Ready for minReadySeconds. Every count of
+ * available Machines uses this function.
  */
 export function isAvailable(
-  { phase }: Pick<Machine, 'phase'>,
+  { phase, upgrading }: Pick<Machine, 'phase' | 'upgrading'>,
   node: ObservedNode | undefined,
   since: { readonly pool: Pool; readonly seenAt: number },
 ): boolean {
-  return phase === 'Running' && node !== undefined && isReadyLongEnough(node, since.pool, since.seenAt);
+  return phase === 'Running' && upgrading === undefined && node !== undefined && isReadyLongEnough(node, since.pool, since.seenAt);
 }
 
 /** The pool with its minReadySeconds. Undefined for a control plane, which has no such setting. */

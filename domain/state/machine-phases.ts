@@ -18,6 +18,7 @@ const phasesOf: Readonly<Record<StepKind, { readonly start?: MachinePhase; reado
   InstallAddons: {},
   TakeBackup: {},
   UploadConfig: {},
+  UpgradeMachine: {},
   UpgradeAddons: {},
   UpdateNodes: {},
   ConfigureDetector: {},

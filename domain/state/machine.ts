@@ -29,9 +29,14 @@ export type Machine = SshReach & {
   /** Kubernetes version of the Machine, for example "v1.34.4". */
   readonly version: string;
   /**
-   * Hash of the machine template that the Machine was created from. Undefined in records of versions without templates.
+   * Hash of the machine template that the Machine was created from or upgraded to. Undefined in records of versions
+   * without templates.
    */
   readonly template?: string;
+  /** Set from the start of an upgrade in place until it is done, or has stopped before kubeadm started. */
+  readonly upgrading?: MachineUpgrade;
+  /** When the last upgrade in place ended (epoch milliseconds, workflow time). kubeadm has renewed the certificates then. */
+  readonly upgradedAt?: number;
   readonly infrastructure: MachineInfrastructure;
   /**
    * Version of the Machine's etcd member, for example "3.5.35". Undefined for workers, and until a step has needed to
@@ -67,6 +72,9 @@ export type Machine = SshReach & {
   readonly madeInVain?: true;
 };
 
+/** Version and template hash that an upgrade in place gives a Machine. `again`: kubeadm may have run in an earlier step. */
+export type MachineUpgrade = { readonly version: string; readonly template: string; readonly again?: true };
+
 /** Who asked to remove a Machine, and when (epoch milliseconds, workflow time). */
 export type MachineDeletion = {
   readonly actor: string;
@@ -84,6 +92,16 @@ export type MachineDeletion = {
 /** True if the Machine counts towards the replicas of its owner. */
 export function isStaying(machine: Pick<Machine, 'deletion' | 'phase'>): boolean {
   return machine.deletion === undefined && machine.phase !== 'Deleting';
+}
+
+/** The alphabet that Kubernetes uses for generated names. It has no vowels and no characters that look alike. */
+export const nameAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
+
+const generatedSuffix = new RegExp(`^-[${nameAlphabet}]{5}$`);
+
+/** True if Slipway has named, and so made, the Machine. Machines of an adopted kubeadm cluster have their Nodes' names. */
+export function hasGeneratedName({ name, owner }: Pick<Machine, 'name' | 'owner'>): boolean {
+  return name.startsWith(owner) && generatedSuffix.test(name.slice(owner.length));
 }
 
 /** True once the Machine's infrastructure exists. */

@@ -1,10 +1,10 @@
 import type { ClusterState } from './cluster-state.ts';
 import { runningSteps } from './plan-parts.ts';
 import { standingOf } from './standing.ts';
-import type { StepKind } from './step.ts';
+import { draining, type StepKind } from './step.ts';
 
 /** Steps that may wait for days, for Pods or for people. */
-const patient: readonly StepKind[] = ['RemoveMachine', 'TakeBackup', 'UpgradeAddons'];
+const patient: readonly StepKind[] = [...draining, 'TakeBackup', 'UpgradeAddons'];
 
 /**
  * Decides whether the cluster workflow must save its state to the store at once. If Temporal's database is lost, the

@@ -1,6 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { Condition } from './conditions.ts';
-import type { Machine, MachineRole } from './machine.ts';
+import type { Machine, MachineRole, MachineUpgrade } from './machine.ts';
 import type { Owner } from './owner.ts';
 import { once } from './once.ts';
 import { stepId, type Step, type StepKind } from './step.ts';
@@ -15,6 +15,8 @@ export type PlannedStep = {
   readonly expectedMembers?: readonly string[];
   /** Hash of the content that the step writes into the cluster. */
   readonly brings?: string;
+  /** Target of an UpgradeMachine step. Undefined for other steps. */
+  readonly upgrade?: MachineUpgrade;
   /** `cluster`: the step runs inside the cluster workflow and not as a workflow of its own. */
   readonly runsIn?: 'cluster';
   readonly reasons: readonly string[];

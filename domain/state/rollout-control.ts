@@ -40,10 +40,15 @@ export type RolloutSaying = {
   readonly reason?: string;
 };
 
-/** People's decisions about rollouts, as the cluster state keeps them. */
+/** Decisions about rollouts, as the cluster state keeps them. */
 export type RolloutControl = {
   readonly paused?: readonly RolloutPause[];
   readonly approvals?: readonly RolloutApproval[];
+  /**
+   * Owners that are upgraded in place, for example "machinedeployment/demo-md-0", and the ID of the rollout that this
+   * was decided for. Undefined: free hosts have not been counted for the current templates.
+   */
+  readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[] };
   /** Total number of decisions, and those that are not in the journal yet. */
   readonly said?: { readonly count: number; readonly unsaved: readonly RolloutSaying[] };
 };

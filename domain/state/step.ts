@@ -10,6 +10,7 @@ const stepKinds = [
   'InstallAddons',
   'TakeBackup',
   'UploadConfig',
+  'UpgradeMachine',
   'UpgradeAddons',
   'UpdateNodes',
   'ConfigureDetector',
@@ -30,6 +31,9 @@ export type StepKind = (typeof stepKinds)[number];
 
 /** Steps that make a control-plane Machine a member of etcd. */
 export const controlPlaneBootstraps: readonly StepKind[] = ['InitControlPlane', 'RestoreControlPlane', 'JoinControlPlane'];
+
+/** Steps that drain a Node. A person may end their waits for Pods and volumes. */
+export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine'];
 
 export function isStepKind(text: string): text is StepKind {
   return stepKinds.some((kind) => kind === text);
@@ -185,6 +189,8 @@ export function stepId(cluster: string, kind: StepKind, subject?: string): strin
       return `cluster/${cluster}/machine/${subject}/remove`;
     case 'RestartMachine':
       return `cluster/${cluster}/machine/${subject}/repair`;
+    case 'UpgradeMachine':
+      return `cluster/${cluster}/machine/${subject}/upgrade`;
     case 'UncordonNode':
       return `cluster/${cluster}/machine/${subject}/uncordon`;
   }

@@ -58,6 +58,8 @@ export const phasesOf: Readonly<Record<KubeadmStage, readonly [KubeadmPhase, ...
   reset: ['reset'],
   'upload-config': ['upload-config'],
   addons: ['addons'],
+  'node-preflight': ['node-preflight'],
+  node: ['node-preflight', 'node'],
 };
 
 /** Same value as `etcdutl snapshot restore --bump-revision` gets. */
@@ -168,6 +170,20 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
     }
     const output = `[upgrade/addon] Skipping upgrade of addons because control plane instances [${others.join(' ')}] have not been upgraded`;
     return end(cluster, machine, { exitCode: 3, output });
+  },
+  'node-preflight': (cluster, machine) => {
+    if (!endpointAnswers(cluster)) return cluster;
+    const problem = configurationProblem(cluster, { ...machine, version: machine.run.version ?? machine.version });
+    return problem === undefined ? proceed(cluster, machine) : end(cluster, machine, { exitCode: 1, output: problem });
+  },
+  node: (cluster, { etcdVersion: _before, ...machine }) => {
+    const { version = machine.version } = machine.run;
+    const nodes = cluster.nodes.map((node) => (node.name === machine.name ? { ...node, version } : node));
+    const restarted = {
+      apiServer: { upAt: cluster.at + machine.timing.apiServer },
+      certificatesExpireAt: cluster.at + certificateLifetime,
+    };
+    return proceed({ ...cluster, nodes }, { ...machine, version, ...(machine.apiServer === undefined ? {} : restarted) });
   },
 };
 

@@ -18,6 +18,8 @@ export type SimulatedCluster = {
   readonly network: boolean;
   readonly loadBalancer?: LoadBalancer;
   readonly machines: readonly SimulatedMachine[];
+  /** Number of free machines that the simulator reports. Undefined: no limit. */
+  readonly freeMachines?: number;
   readonly etcd: Etcd;
   /** Kubernetes version of the uploaded kubeadm configuration, which joining Machines read. */
   readonly uploadedVersion?: string;
@@ -102,7 +104,18 @@ export type Timing = {
 };
 
 /** A kubeadm command. A control plane joins with three of them: prepare, etcd and serve. */
-export type KubeadmStage = 'init' | 'restore' | 'join' | 'prepare' | 'etcd' | 'serve' | 'reset' | 'upload-config' | 'addons';
+export type KubeadmStage =
+  | 'init'
+  | 'restore'
+  | 'join'
+  | 'prepare'
+  | 'etcd'
+  | 'serve'
+  | 'reset'
+  | 'upload-config'
+  | 'addons'
+  | 'node-preflight'
+  | 'node';
 
 export type KubeadmPhase =
   | 'preflight'
@@ -116,13 +129,15 @@ export type KubeadmPhase =
   | 'kubelet'
   | 'reset'
   | 'upload-config'
-  | 'addons';
+  | 'addons'
+  | 'node-preflight'
+  | 'node';
 
 export type KubeadmRun = {
   /** Name of the durable command, "kubeadm-join" or "kubeadm-reset-12". */
   readonly operation: string;
   readonly stage: KubeadmStage;
-  /** Kubernetes version to which upload-config or addons changes the cluster. */
+  /** Kubernetes version to which the command changes the cluster or the Machine. */
   readonly version?: string;
   /** ID of the backup that the command restores. */
   readonly backup?: string;

@@ -23,6 +23,7 @@ import type { Failures } from './failures.ts';
 import { proxyActivities, isCancellation } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
+import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import { continueOperation } from '../../domain/commands/continue-operation.ts';
@@ -88,7 +89,7 @@ async function planWithFacts(inbox: ClusterInbox): Promise<{ readonly plan: Clus
   const { machines } = inbox.current();
   const seen = await observePlanFacts(factsRequest(inbox.current(), allocation));
   const facts = withNewcomers(seen, machines, inbox.current().machines);
-  inbox.update((state) => recordEtcdVersions(state, facts.etcd));
+  inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts.freeHosts));
   // A command may have changed the state while the facts were being read. They are still valid, so the plan is made
   // again with them.
   return { plan: planSteps(inbox.current(), facts), facts };

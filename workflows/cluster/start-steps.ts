@@ -7,7 +7,7 @@ import { addonImageSources } from '../../domain/rollout/control-plane-rollout.ts
 import { recordStarted } from '../../domain/progress/record-started.ts';
 import { staysIfReady } from '../../domain/remediation/well-again.ts';
 import { hasPrepared, plannedId, type PlannedStep, runningSteps } from '../../domain/state/plan-parts.ts';
-import type { Step, StepOutcome, StepKind } from '../../domain/state/step.ts';
+import { draining, type Step, type StepOutcome, type StepKind } from '../../domain/state/step.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { StepInput } from '../contracts/contracts.ts';
@@ -45,7 +45,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
   const step = state.steps.find((candidate) => candidate.id === id);
   if (step === undefined) return;
   const skipped = (state.skipped ?? []).filter((skip) => skip.step === id).map(({ phase }) => phase);
-  const leaving = planned.kind === 'RemoveMachine' ? state.machines.find(({ name }) => name === planned.machine) : undefined;
+  const leaving = draining.includes(planned.kind) ? state.machines.find(({ name }) => name === planned.machine) : undefined;
   const imagesFrom = addonImageSources(state, planned.machine);
   const input: StepInput = {
     stepId: id,

@@ -32,6 +32,7 @@ import { takeBackup } from '../steps/take-backup.ts';
 import { uncordonNode } from '../steps/uncordon-node.ts';
 import { updateNodes } from '../steps/update-nodes.ts';
 import { upgradeAddons } from '../steps/upgrade-addons.ts';
+import { upgradeMachine } from '../steps/upgrade-machine.ts';
 import { uploadConfig } from '../steps/upload-config.ts';
 
 const workflowOf = {
@@ -44,6 +45,7 @@ const workflowOf = {
   InstallAddons: installAddons,
   TakeBackup: takeBackup,
   UploadConfig: uploadConfig,
+  UpgradeMachine: upgradeMachine,
   UpgradeAddons: upgradeAddons,
   UpdateNodes: updateNodes,
   ConfigureDetector: configureDetector,

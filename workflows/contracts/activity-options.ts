@@ -39,6 +39,7 @@ export const finalErrors: readonly string[] = [
   'HostInUseError',
   'HostOutOfReachError',
   'HostDiskFullError',
+  'NotInstalledBySlipwayError',
   'PkiUnreadableError',
   'DrainImpossibleError',
   'AddonsNotReadyError',

@@ -1,14 +1,31 @@
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { defined } from '../../api/defined.ts';
+import { needsHostCount } from '../../domain/rollout/upgrade-way.ts';
+import { describeOwner, findDesired, ownersIn } from '../../domain/state/owner.ts';
 
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
  * Returns the request for all facts that a plan may need. Certificates are read only if the manifest sets
- * certificatesExpiryDays.
+ * certificatesExpiryDays, and free hosts are counted only if the way of an upgrade depends on them.
  */
-export function factsRequest({ identity: cluster, machines, desired }: ClusterState, allocation: ClusterAllocation): FactsRequest {
+export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
+  const { identity: cluster, machines, desired } = state;
   const certificates = desired.controlPlane.rollout?.certificatesExpiryDays !== undefined;
-  return { cluster, allocation, machines, ...(certificates ? { certificates } : {}) };
+  const hosts = ownersIn(desired)
+    .filter((owner) => needsHostCount(state, owner))
+    .map((owner) => {
+      const wanted = findDesired(desired, owner);
+      const failureDomain = wanted !== undefined && 'failureDomain' in wanted ? wanted.failureDomain : undefined;
+      return [describeOwner(owner), { requirements: wanted?.infrastructure.ssh ?? {}, ...defined({ failureDomain }) }] as const;
+    });
+  return {
+    cluster,
+    allocation,
+    machines,
+    ...(certificates ? { certificates } : {}),
+    ...(hosts.length === 0 ? {} : { hosts: Object.fromEntries(hosts) }),
+  };
 }

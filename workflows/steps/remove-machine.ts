@@ -59,7 +59,7 @@ async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
  * Drains the Machine's Node. Does not wait for a Node that does not answer.
  * @returns true if no Pods or volumes are left on the Node
  */
-async function emptyNode(input: StepInput, run: StepRun): Promise<boolean> {
+export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean> {
   const task = machineTask(input);
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;

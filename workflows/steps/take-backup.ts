@@ -4,8 +4,8 @@ import type { StepInput } from '../contracts/contracts.ts';
 import { runStep } from './step-run.ts';
 
 /**
- * Takes a backup before the first control-plane Machine is replaced, because an upgrade can pass a point after which
- * only a backup helps.
+ * Takes a backup before the first control-plane Machine is replaced or upgraded, because an upgrade can pass a point
+ * after which only a backup helps.
  */
 export async function takeBackup(input: StepInput): Promise<StepReport> {
   return runStep(input, async (run) => {
@@ -17,7 +17,7 @@ export async function takeBackup(input: StepInput): Promise<StepReport> {
         uid,
         origin: 'manual',
         actor: 'slipway',
-        reason: 'before control-plane Machines are replaced',
+        reason: 'before control-plane Machines are replaced or upgraded',
       });
       backup = taken.backup.id;
     });

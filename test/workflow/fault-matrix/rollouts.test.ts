@@ -22,11 +22,23 @@ describeMatrix({
     await cluster.pauseRollout('control-plane');
     await cluster.apply((desired) => ofVersion(labelled(desired), to));
     await expectWords(cluster);
+    await upgradeInPlace(cluster);
     await cluster.undo('worker', before);
     await cluster.delete();
   },
   end: 'gone',
 });
+
+/** Upgrades to the next patch release without a free machine, and checks that no Machine was replaced. */
+async function upgradeInPlace(cluster: DrivenCluster): Promise<void> {
+  const version = to.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+  const { state: before } = await cluster.look();
+  await cluster.simulate('control/setFreeMachines', (uid) => ({ cluster: uid, count: 0 }));
+  await cluster.apply((desired) => ofVersion(labelled(desired), version));
+  const { state } = await cluster.look();
+  const odd = before.machines.filter(({ uid }) => !state.machines.some((machine) => machine.uid === uid && machine.version === version));
+  if (odd.length > 0) throw new Error(`not upgraded in place: ${odd.map(({ name }) => name).join(', ')}`);
+}
 
 /** Changes labels, which needs no new Machines. */
 function labelled(desired: DesiredCluster): DesiredCluster {

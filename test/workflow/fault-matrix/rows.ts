@@ -66,7 +66,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   waitForNode: everywhere,
 
   cordonNode: everywhere,
-  uncordonNode: { beside: 'after an abort of a removal, which comes by chance: test/workflow/take-back.test.ts' },
+  uncordonNode: { in: ['rollouts'] },
   drainNode: everywhere,
   waitForVolumesDetached: everywhere,
   moveEtcdLeader: { in: ['control plane', 'rollouts'] },
@@ -99,6 +99,9 @@ export const rows: Readonly<Record<Subject, Row>> = {
   deliverSnapshot: { not: 'a recovery: recovery.test.ts strikes it' },
   stopControlPlane: { not: 'a recovery: recovery.test.ts strikes it' },
   uploadConfig: { in: ['rollouts'] },
+  stageSoftware: { in: ['rollouts'] },
+  upgradeNode: { in: ['rollouts'] },
+  waitForUpgrade: { in: ['rollouts'] },
   upgradeAddons: { in: ['rollouts'] },
   waitForAddons: { in: ['rollouts'] },
   carryAddonImages: { in: ['rollouts'] },

@@ -13,7 +13,7 @@ import { controlPlaneOwner, madeFrom, poolOwner, rollTo, wholeCluster } from '..
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { now } from '../support/clusters.ts';
 
-/** A cluster of one control plane and one worker, both on SSH hosts. */
+/** A cluster of one control plane and one worker, both on SSH hosts. Slipway has not named them, so it upgrades neither in place. */
 function onHosts(endpoint?: DesiredEndpoint): ClusterState {
   const state = wholeCluster(1, 1);
   const { controlPlane, machineDeployments } = state.desired;
@@ -43,7 +43,7 @@ const applying = (state: ClusterState, desired: DesiredCluster) =>
 type Decide = (state: ClusterState) => { readonly action: string; readonly reasons: readonly string[] };
 
 const replacing: Readonly<Record<string, Decide>> = {
-  'an apply of another version': (state) => applying(state, withVersion(state, 'v1.34.5')),
+  'an apply of another version to an adopted cluster': (state) => applying(state, withVersion(state, 'v1.34.5')),
   'an undo': (state) => undo(state, { target: { revision: 1, desired: withVersion(state, 'v1.34.5') }, actor }, now),
   'a restart': (state) => restart(state, { owner: controlPlaneOwner, actor }, now),
   'a replacement': (state) => replace(state, { machine: 'cp-1', actor }, now),

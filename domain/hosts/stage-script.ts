@@ -1,0 +1,31 @@
+import { stagedFolder, stagedInstallPath, stagedKubeadmPath } from '../kubeadm/paths.ts';
+import { quote } from '../kubeadm/quote.ts';
+import { installScript, unpackScript } from './install-script.ts';
+import { hostFolder, softwarePath } from './machine-scripts.ts';
+
+/** Scripts that put the software of the next Kubernetes version beside the one that a host runs. */
+
+const archive = `${stagedFolder}/software.tgz`;
+/** File with the ID of the staged software. It exists only if the archive is complete. */
+const idPath = `${stagedFolder}/id`;
+
+/** Prints the ID of the staged software, and whether Slipway has installed the software that the host runs. */
+export const lookForStagedScript = `echo "staged=$(cat ${idPath} 2>/dev/null)"
+if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
+
+/** Stores the compressed tar archive from standard input. */
+export function receiveStagedScript({ id }: { readonly id: string }): string {
+  return `set -eu
+rm -rf ${stagedFolder}
+install -d -m 0700 ${stagedFolder}
+cat >${archive}
+tar --extract --gzip --file=${archive} --to-stdout usr/bin/kubeadm >${stagedKubeadmPath}
+chmod 0700 ${stagedKubeadmPath}
+printf '%s' ${quote(`set -eu\n{\n${unpackScript({ id })}} <${archive}\n${installScript()}`)} >${stagedInstallPath}
+printf '%s' '${id}' >${idPath}
+`;
+}
+
+/** Imports the staged images. Runs at each attempt, because a kubelet with a full disk deletes unused images. */
+export const importStagedScript = `tar --extract --gzip --file=${archive} --to-stdout ${hostFolder.slice(1)}/images.tar |
+  ctr --namespace k8s.io images import --no-unpack - >/dev/null`;

@@ -1,0 +1,39 @@
+import { upgradePartNames } from '../kubeadm/upgrade-scripts.ts';
+import type { Machine } from '../state/machine.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import type { Step, StepReport } from '../state/step.ts';
+
+/** Marks the Machine of an UpgradeMachine step that starts. A mark that is still there means that kubeadm may have run. */
+export function recordUpgradeStarted(machines: readonly Machine[], { machine: name, upgrade }: PlannedStep): readonly Machine[] {
+  if (upgrade === undefined) return machines;
+  return machines.map((machine) =>
+    machine.name === name
+      ? { ...machine, upgrading: { ...upgrade, ...(machine.upgrading === undefined ? {} : { again: true }) } }
+      : machine,
+  );
+}
+
+/**
+ * Records the end of an UpgradeMachine step. The Machine gets its new version if the step is done, and loses its mark
+ * if kubeadm has never started. Otherwise the mark stays, because the host may have parts of both versions.
+ */
+export function recordUpgradeEnded(
+  machines: readonly Machine[],
+  step: Pick<Step, 'kind' | 'machine'>,
+  { outcome, phases, now }: Pick<StepReport, 'outcome' | 'phases'> & { readonly now: number },
+): readonly Machine[] {
+  if (step.kind !== 'UpgradeMachine' || !['done', 'blocked', 'cancelled'].includes(outcome.kind)) return machines;
+  return machines.map((machine): Machine => {
+    const { upgrading, ...unmarked } = machine;
+    if (machine.name !== step.machine || upgrading === undefined) return machine;
+    if (outcome.kind === 'done') {
+      const { etcd: _before, ...upgraded } = unmarked;
+      return { ...upgraded, version: upgrading.version, template: upgrading.template, upgradedAt: now };
+    }
+    // A step that was terminated reports no phases.
+    const mayHaveRun = phases.length === 0 || phases.some(({ name }) => name === upgradePartNames.node);
+    if (mayHaveRun || upgrading.again === true) return machine;
+    // `takenBack` makes the planner start an UncordonNode step.
+    return phases.some(({ name, failed }) => name === 'uncordon' && failed === true) ? { ...unmarked, takenBack: true } : unmarked;
+  });
+}

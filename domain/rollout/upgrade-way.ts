@@ -1,0 +1,141 @@
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { knownReleases } from '../../api/kubernetes-releases.mjs';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { whyIrreplaceable } from '../network/only-address.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { hasGeneratedName, type Machine, type MachineUpgrade } from '../state/machine.ts';
+import type { Observed } from '../state/observation.ts';
+import { lastChange } from '../state/operations-of.ts';
+import { describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import { bump } from '../state/update-state.ts';
+import { decideVersionChange } from '../version/decide-version-change.ts';
+import { knownFor } from '../version/known-versions.ts';
+import { older } from '../version/oldest-version.ts';
+import { canonicalHash } from './canonical-hash.ts';
+import { templateHash } from './machine-template.ts';
+import { behindTemplate } from './rollout-turn.ts';
+import { rolloutId, wantedTemplates } from './wanted-templates.ts';
+
+/** Decides whether an outdated Machine is replaced, or upgraded in place by `kubeadm upgrade` (ADR 23). */
+
+export type UpgradeWay =
+  | { readonly action: 'upgrade'; readonly to: MachineUpgrade; readonly reasons: readonly string[] }
+  | { readonly action: 'replace'; readonly reasons: readonly string[] };
+
+/** Numbers of free hosts that Machines of an owner could get, by `describeOwner`. */
+export type FreeHosts = Readonly<Record<string, number>>;
+
+/** Returns how an outdated Machine reaches its next version. It is replaced if a host is free for that. */
+export function decideUpgradeWay(state: ClusterState, machine: Machine): UpgradeWay {
+  const { controlPlane, workers } = wantedTemplates(state);
+  const { version } = (machine.role === 'worker' ? workers.get(machine.owner) : controlPlane) ?? machine;
+  const why = whyInPlace(state, machine);
+  const possible = decideKubeadmUpgrade(state, machine, version);
+  if (possible.action === 'replace') return possible;
+  if (why !== undefined) return { ...possible, reasons: [...possible.reasons, why] };
+  return replace(findObstacle(state, ownerOf(machine)) ?? 'a host is free for a new Machine');
+}
+
+/** Plans the next upgrade in place of an outdated Machine. Undefined: the Machine is replaced. */
+export function planUpgrade(state: ClusterState, machine: Machine): PlannedStep | undefined {
+  const way = whyInPlace(state, machine) === undefined ? undefined : decideUpgradeWay(state, machine);
+  return way?.action === 'upgrade' ? { kind: 'UpgradeMachine', machine: machine.name, upgrade: way.to, reasons: way.reasons } : undefined;
+}
+
+/** Returns why a replacement is not an option for this Machine. Undefined: it is one. */
+function whyInPlace({ desired, rollouts }: ClusterState, machine: Machine): string | undefined {
+  if (whyIrreplaceable(desired, machine) !== undefined) {
+    return hasGeneratedName(machine) ? "its address is the cluster's endpoint" : undefined;
+  }
+  if (rollouts?.ways?.inPlace.includes(describeOwner(ownerOf(machine))) === true) return 'no host is free for a new Machine';
+  return machine.upgrading === undefined ? undefined : 'its upgrade has begun';
+}
+
+/**
+ * Decides whether `kubeadm upgrade` can bring the Machine closer to the wanted version. Only the version may differ
+ * from the Machine's template, because kubeadm applies no files, users, commands, kubelet flags or certificate names.
+ * Workers skip no minor version either, because each kubeadm migrates only the files of the version before it.
+ */
+function decideKubeadmUpgrade(state: ClusterState, machine: Machine, wanted: string): UpgradeWay {
+  const { desired } = state;
+  const { version: current, infrastructure, upgrading, createdAt } = machine;
+  if (abilitiesOf(infrastructure).upgradesInPlace !== true) return replace('its provider makes a new Machine for each change');
+  if (machine.template !== templateHash(desired, machine)) return replace('more than its version changes');
+  const after = findOwner(desired, machine)?.rollout?.after;
+  if (after !== undefined && createdAt < after && after <= lastChange(state, ownerOf(machine))) {
+    return replace('rollout.after asks for new Machines');
+  }
+  const { action, hops } = decideVersionChange({ current, wanted, known: knownFor(infrastructure, knownReleases) });
+  const [version] = hops;
+  const template = version === undefined ? undefined : templateHash(desired, { ...machine, version });
+  if (
+    version === undefined ||
+    template === undefined ||
+    (upgrading !== undefined && older(upgrading.version, version) !== upgrading.version)
+  ) {
+    return replace(action === 'keep' && upgrading === undefined ? 'its version stays' : 'kubeadm upgrades to newer versions only');
+  }
+  return { action: 'upgrade', to: { version, template }, reasons: [`version ${current} → ${version}`] };
+}
+
+function replace(reason: string): UpgradeWay {
+  return { action: 'replace', reasons: [reason] };
+}
+
+/** Returns why the owner's Machines cannot all reach the desired version in place. Undefined: they can. */
+export function findObstacle(state: ClusterState, owner: Owner): string | undefined {
+  const wanted = findDesired(state.desired, owner);
+  if (wanted === undefined) return 'its owner is removed';
+  const behind = behindTemplate(state, wanted);
+  for (const machine of state.machines.filter(({ name }) => behind.has(name))) {
+    const { action, reasons } = decideKubeadmUpgrade(state, machine, wanted.version);
+    if (action === 'replace') return reasons[0];
+    // Hosts of an adopted cluster have other packages, units and containerd settings than those that Slipway installs.
+    if (!hasGeneratedName(machine)) return `Slipway has not installed Kubernetes on ${machine.name}`;
+  }
+  return undefined;
+}
+
+export const hostsNotCounted = 'whether a host is free for a new Machine is not known yet';
+
+/** True if the owner's way depends on free hosts, and these have not been counted yet for the current templates. */
+export function needsHostCount(state: ClusterState, owner: Owner): boolean {
+  const wanted = findDesired(state.desired, owner);
+  if (wanted === undefined || abilitiesOf(wanted.infrastructure).upgradesInPlace !== true) return false;
+  if (state.rollouts?.ways !== undefined || whyIrreplaceable(state.desired, owner) !== undefined) return false;
+  return behindTemplate(state, wanted).size > 0 && findObstacle(state, owner) === undefined;
+}
+
+/**
+ * Records which owners are upgraded in place. This is decided once for a rollout, because the rollout itself takes and
+ * frees hosts, and the plan must stay true.
+ */
+export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts> | undefined): ClusterState {
+  if (free?.known !== true) return state;
+  const owners = ownersIn(state.desired).filter((owner) => needsHostCount(state, owner));
+  const counted = owners.flatMap((owner) => {
+    const count = free.value[describeOwner(owner)];
+    return count === undefined ? [] : [{ owner, spare: count + surplusBeside(state, owner) }];
+  });
+  // The manifest may have changed while the hosts were counted.
+  if (owners.length === 0 || counted.length < owners.length) return state;
+  const inPlace = counted.filter(({ spare }) => spare <= 0).map(({ owner }) => describeOwner(owner));
+  return bump({ ...state, rollouts: { ...state.rollouts, ways: { rollout: rolloutId(state.desired), inPlace } } });
+}
+
+/**
+ * Returns how many hosts the owners that use the same hosts will give back when they have their replicas. Negative:
+ * they will take that many more.
+ */
+function surplusBeside({ desired, machines }: ClusterState, owner: Owner): number {
+  const rivals = ownersIn(desired).filter((other) => hostsOf(desired, other) === hostsOf(desired, owner));
+  return rivals.reduce((sum, rival) => {
+    const own = machines.filter((machine) => machine.role === rival.role && machine.owner === rival.name);
+    return sum + own.length - (findDesired(desired, rival)?.replicas ?? 0);
+  }, 0);
+}
+
+function hostsOf(desired: DesiredCluster, owner: Owner): string {
+  return canonicalHash({ requirements: findDesired(desired, owner)?.infrastructure.ssh });
+}

@@ -1,0 +1,324 @@
+import { describe, expect, test } from 'vitest';
+import { defined } from '../../../../api/defined.ts';
+import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../../../api/desired-cluster.ts';
+import { apply } from '../../../../domain/commands/apply.ts';
+import { remediate } from '../../../../domain/commands/remediate.ts';
+import { resume } from '../../../../domain/commands/resume.ts';
+import { scale } from '../../../../domain/commands/scale.ts';
+import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
+import { nothingObserved, type PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import { projectFacts } from '../../../../domain/plan/project-facts.ts';
+import { versionsOnTheWay } from '../../../../domain/plan/project-step.ts';
+import { projectSteps } from '../../../../domain/plan/project-steps.ts';
+import { applyReport } from '../../../../domain/progress/apply-report.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
+import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
+import { findHold } from '../../../../domain/remediation/find-hold.ts';
+import { recordEtcdVersions } from '../../../../domain/rollout/etcd-versions.ts';
+import { certificatesDueAt } from '../../../../domain/rollout/outdated.ts';
+import { recordUpgradeWays } from '../../../../domain/rollout/upgrade-way.ts';
+import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { Machine } from '../../../../domain/state/machine.ts';
+import { describeOwner, ownersIn } from '../../../../domain/state/owner.ts';
+import { runningSteps } from '../../../../domain/state/plan-parts.ts';
+import type { StepOutcome } from '../../../../domain/state/step.ts';
+import { accepted, now } from '../support/clusters.ts';
+import { madeFrom, poolOwner, wholeCluster, withVersion } from './support/rolling.ts';
+
+const [oldest, from, to] = ['v1.35.12', 'v1.36.8', 'v1.37.3'];
+const actor = 'ada@laptop';
+const day = 24 * 60 * 60 * 1000;
+const later = now + 350 * day;
+
+type Shape = {
+  readonly controlPlanes?: number;
+  readonly workers?: number;
+  readonly version?: string;
+  /** True: the only control plane's address is the endpoint. */
+  readonly lone?: true;
+  /** True: the Machines keep names that Slipway has not generated. */
+  readonly adopted?: true;
+  readonly pool?: Partial<DesiredMachineDeployment>;
+  readonly controlPlane?: Partial<DesiredControlPlane>;
+};
+
+/** A cluster at rest on hosts. Its Machines are called OWNER-bbbbb, OWNER-ccccc and so on. */
+function onHosts({ controlPlanes = 1, workers = 1, version = from, lone, adopted, pool, controlPlane }: Shape = {}): ClusterState {
+  const state = wholeCluster(controlPlanes, workers, version);
+  const infrastructure = { ssh: {}, extraMounts: [] };
+  const desired = changed(
+    { ...state.desired, ...defined({ endpoint: lone ? undefined : { host: '192.0.2.10', port: 6443 } }) },
+    { controlPlane: { infrastructure, ...controlPlane }, pool: { infrastructure, ...pool } },
+  );
+  const nameOf = ({ name, owner }: Machine) => (adopted ? name : `${owner}-${('bcdfg'[Number(name.split('-')[1]) - 1] ?? '').repeat(5)}`);
+  return {
+    ...state,
+    desired,
+    machines: madeFrom(desired, state.machines).map((each) => ({ ...each, infrastructure, name: nameOf(each) })),
+  };
+}
+
+function changed(desired: DesiredCluster, { controlPlane, pool }: Pick<Shape, 'controlPlane' | 'pool'>): DesiredCluster {
+  const machineDeployments = desired.machineDeployments.map((deployment) => ({ ...deployment, ...pool }));
+  return { ...desired, controlPlane: { ...desired.controlPlane, ...controlPlane }, machineDeployments };
+}
+
+const applying = (state: ClusterState, desired: DesiredCluster) =>
+  apply(state, { desired, placement: { ...state.identity, host: state.host }, actor, onFailure: 'block' }, later);
+const upgraded = (state: ClusterState, change: Shape = {}) => accepted(applying(state, changed(withVersion(state.desired, to), change)));
+
+/** Facts of a healthy cluster with this many free hosts. */
+function factsOf(state: ClusterState, free = 0): PlanFacts {
+  const facts = projectFacts(nothingObserved, { before: state, now: state });
+  const value = Object.fromEntries(ownersIn(state.desired).map((owner) => [describeOwner(owner), free]));
+  return { ...facts, nodes: { ...facts.nodes, at: later }, freeHosts: { known: true, value, at: later } };
+}
+
+function planOf(state: ClusterState, free = 0) {
+  const { steps, waiting } = projectSteps(state, currentOperation(state)?.id ?? '', factsOf(state, free));
+  expect(waiting).toEqual([]);
+  return steps;
+}
+
+/** Starts the next steps as the cluster workflow does. */
+function pass(before: ClusterState, facts = factsOf(before)): ClusterState {
+  const state = recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts.freeHosts);
+  const plan = planSteps(state, facts);
+  return concludeOperations(
+    plan.start.reduce((each, planned) => recordStarted(each, planned, later), state),
+    plan,
+    later,
+  );
+}
+
+function end(state: ClusterState, outcome: StepOutcome, phases: readonly string[] = []): ClusterState {
+  const report = {
+    outcome,
+    phases: phases.map((name) => ({ name, startedAt: later, ...(name === 'uncordon' ? { failed: true as const } : {}) })),
+  };
+  return runningSteps(state).reduce(
+    (each, { id: stepId, generation }) => applyReport(each, { stepId, generation, ...report }, later),
+    state,
+  );
+}
+
+/** Lets all steps succeed until the upgrade of this many Machines has started. */
+function untilUpgrade(start: ClusterState, count = 1): ClusterState {
+  let state = pass(start);
+  for (let passes = 0; state.steps.filter(({ kind }) => kind === 'UpgradeMachine').length < count; passes += 1) {
+    if (passes === 50) throw new Error('the upgrade does not start');
+    state = pass(end(state, { kind: 'done' }));
+  }
+  return state;
+}
+
+const blocked: StepOutcome = { kind: 'blocked', evidence: { at: 'there', error: 'KubeadmFailedError', message: 'it failed', attempts: 3 } };
+const [beforeKubeadm, inKubeadm] = [
+  ['software', 'drain'],
+  ['software', 'drain', 'kubeadm upgrade'],
+];
+const marked = ({ machines }: ClusterState) => machines.filter(({ upgrading }) => upgrading !== undefined);
+const withFlag = ({ desired }: ClusterState): Shape => ({
+  controlPlane: { joinNodeRegistration: { ...desired.controlPlane.joinNodeRegistration, kubeletExtraArgs: { v: '4' } } },
+});
+
+describe('the way of each Machine', () => {
+  const [inPlace, noHost, spare] = ['UpgradeMachine', 'no host is free', 'not upgraded in place: a host is free'];
+  test.each<readonly [string, Shape, Shape, number, readonly [string, string], readonly [string, string]]>([
+    ['no free host', {}, {}, 0, [inPlace, noHost], [inPlace, noHost]],
+    ['a free host', {}, {}, 1, ['RemoveMachine', spare], ['RemoveMachine', spare]],
+    ['a free host and no endpoint', { lone: true }, {}, 1, [inPlace, "the cluster's endpoint"], ['RemoveMachine', spare]],
+    ['a free host that a scale-up takes', {}, { pool: { replicas: 2 } }, 1, [inPlace, noHost], [inPlace, noHost]],
+    ['another failure domain', {}, { pool: { failureDomain: 'north' } }, 0, [inPlace, noHost], ['RemoveMachine', 'more than its version']],
+    ['a restart of the pool', {}, { pool: { rollout: { after: now + day } } }, 0, [inPlace, noHost], ['RemoveMachine', 'rollout.after']],
+    [
+      'certificates that are due',
+      { lone: true, controlPlane: { rollout: { certificatesExpiryDays: 30 } } },
+      {},
+      0,
+      [inPlace, 'endpoint'],
+      [inPlace, noHost],
+    ],
+    ['an adopted cluster', { adopted: true }, {}, 0, ['RemoveMachine', 'has not installed'], ['RemoveMachine', 'has not installed']],
+  ])('with %s', (_what, shape, change, free, ...ways) => {
+    const state = onHosts(shape);
+    const steps = planOf(upgraded(state, change), free).filter(
+      ({ from: before, machine }) => before !== undefined && !machine?.includes('new'),
+    );
+    expect(steps.map(({ machine, kind, reasons }) => [machine, kind, reasons.join('; ')])).toEqual(
+      ways.map(([kind, reason], index) => [state.machines[index]?.name, kind, expect.stringContaining(reason)]),
+    );
+  });
+
+  test('Machines in Docker are replaced, whatever the facts say about hosts', () => {
+    const state = wholeCluster(1, 1, from);
+    const machines = state.machines.map((each) => ({ ...each, name: `${each.owner}-bbbbb` }));
+    expect(planOf(upgraded({ ...state, machines })).map(({ kind }) => kind)).not.toContain('UpgradeMachine');
+  });
+
+  test('nothing starts until the free hosts are counted, and a host that becomes free later does not change the way', () => {
+    const state = upgraded(onHosts({ controlPlanes: 3 }));
+    expect(planSteps(state)).toMatchObject({ action: 'observe' });
+    expect(pass(state, { ...factsOf(state), freeHosts: { known: false, reason: 'no store', at: later } }).steps).toEqual([]);
+    expect(planOf(end(untilUpgrade(state), { kind: 'done' }), 5).map(({ kind }) => kind)).not.toContain('RemoveMachine');
+  });
+
+  test('a change that kubeadm would not apply is refused for a control plane that cannot be replaced', () => {
+    const state = onHosts({ lone: true });
+    expect(applying(state, changed(withVersion(state.desired, to), withFlag(state)))).toMatchObject({
+      refusal: 'ChangeNotSupported',
+      reasons: [expect.stringMatching(/kubeletExtraArgs.*: an upgrade in place changes only the version/)],
+    });
+  });
+});
+
+describe('the order of an upgrade in place', () => {
+  test('is a backup, each minor version for the control plane, the add-ons, and each minor version for the workers', () => {
+    const state = upgraded(onHosts({ lone: true, version: oldest }));
+    const steps = planOf(state);
+    expect(steps.map(({ kind, role, to: target }) => [kind, role, target?.split('/')[0]].join(' ').trim())).toEqual([
+      'TakeBackup',
+      'UploadConfig',
+      `UpgradeMachine control-plane ${from}`,
+      'UploadConfig',
+      `UpgradeMachine control-plane ${to}`,
+      'UpgradeAddons',
+      `UpgradeMachine worker ${from}`,
+      `UpgradeMachine worker ${to}`,
+    ]);
+    expect(versionsOnTheWay(state.desired, steps)).toEqual([from]);
+  });
+
+  test('takes control planes one at a time, and names the last one as the point of no return', () => {
+    const steps = planOf(upgraded(onHosts({ controlPlanes: 3, workers: 0 }))).filter(({ kind }) => kind === 'UpgradeMachine');
+    expect(new Set(steps.map(({ round }) => round)).size).toBe(3);
+    expect(steps.map(({ reasons }) => reasons.join().includes('point of no return'))).toEqual([false, false, true]);
+  });
+
+  test.each<readonly [NonNullable<DesiredMachineDeployment['rollout']>, readonly number[]]>([
+    [{}, [1, 1, 1, 1, 1]],
+    [{ maxSurge: 3 }, [1, 1, 1, 1, 1]],
+    [{ maxUnavailable: 2 }, [1, 2, 2]],
+    [{ strategy: 'OnDelete' }, []],
+  ])('takes workers with %j in rounds of %j', (rollout, sizes) => {
+    const steps = planOf(upgraded(onHosts({ workers: 5, pool: { rollout } }))).filter(({ role }) => role === 'worker');
+    expect([...Map.groupBy(steps, ({ round }) => round).values()].map(({ length }) => length)).toEqual(sizes);
+  });
+
+  test('waits while another member of etcd does not answer', () => {
+    const state = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3 }))), { kind: 'done' });
+    const facts = factsOf(state);
+    const value = facts.etcd.known ? facts.etcd.value.map((member, index) => ({ ...member, healthy: index < 2 })) : [];
+    const plan = planSteps(recordEtcdVersions(state, facts.etcd), { ...facts, etcd: { known: true, value, at: later } });
+    expect(plan).toMatchObject({ action: 'wait', start: [] });
+    expect(plan.waiting[0]?.reasons.join()).toContain('ddddd: its member does not answer');
+  });
+
+  test('upgrades no worker while another one is not Ready', () => {
+    const state = end(untilUpgrade(upgraded(onHosts({ workers: 3 })), 2), { kind: 'done' });
+    const facts = factsOf(state);
+    const sick = state.machines.findLast(({ version }) => version === from)?.name;
+    const value = facts.nodes.known
+      ? facts.nodes.value.map((node) => (node.name === sick ? { ...node, ready: 'False' as const } : node))
+      : [];
+    const plan = planSteps(state, { ...facts, nodes: { known: true, value, at: later } });
+    expect(plan).toMatchObject({
+      action: 'wait',
+      start: [],
+      waiting: [{ reasons: [expect.stringContaining(`${sick} is not available`)] }],
+    });
+  });
+
+  test('removes the surplus of a scale-down instead of upgrading it', () => {
+    const state = end(untilUpgrade(upgraded(onHosts({ workers: 3 })), 2), { kind: 'done' });
+    const steps = planOf(accepted(scale(state, { owner: poolOwner, replicas: 2, actor }, later)));
+    expect(steps.map(({ kind }) => kind).toSorted()).toEqual(['RemoveMachine', 'UpgradeMachine']);
+  });
+});
+
+describe("the Machine's record", () => {
+  const running = untilUpgrade(upgraded(onHosts({ lone: true })));
+
+  test('has the new version, template and date of certificates when the step is done', () => {
+    const [machine] = end(running, { kind: 'done' }).machines;
+    const [made] = madeFrom(running.desired, onHosts({ lone: true }).machines);
+    expect(machine).toEqual({ ...made, upgradedAt: later });
+    expect(certificatesDueAt(machine ?? { createdAt: 0 }, 30)).toBe(later + 335 * day);
+  });
+
+  test.each<readonly [string, StepOutcome, readonly string[], number]>([
+    ['is blocked before kubeadm', blocked, beforeKubeadm, 0],
+    ['is cancelled before kubeadm', { kind: 'cancelled' }, beforeKubeadm, 0],
+    ['reports a long drain', { kind: 'waiting' }, beforeKubeadm, 1],
+    ['is blocked in kubeadm', blocked, inKubeadm, 1],
+    ['is terminated', blocked, [], 1],
+  ])('keeps its version if the step %s', (_what, outcome, phases, marks) => {
+    const state = end(running, outcome, phases);
+    expect(state.machines[0]?.version).toBe(from);
+    expect(marked(state)).toHaveLength(marks);
+  });
+
+  test('stays marked if a retry stops before kubeadm', () => {
+    const retried = pass(accepted(resume(end(running, blocked, inKubeadm), { how: 'retry', actor }, later)));
+    expect(runningSteps(retried).map(({ kind }) => kind)).toEqual(['UpgradeMachine']);
+    expect(marked(end(retried, blocked, beforeKubeadm))).toHaveLength(1);
+  });
+
+  test('asks for an UncordonNode step if the step could not uncordon the Node itself', () => {
+    expect(planSteps(end(running, blocked, [...beforeKubeadm, 'uncordon'])).start).toMatchObject([{ kind: 'UncordonNode' }]);
+  });
+});
+
+describe('the way back', () => {
+  test.each<readonly [string, Shape, number, readonly string[], string]>([
+    ['the only control plane, before kubeadm', { lone: true }, 1, beforeKubeadm, 'accept'],
+    ['the only control plane, in kubeadm', { lone: true }, 1, inKubeadm, 'refuse'],
+    ['a worker, after the control plane', { lone: true }, 2, beforeKubeadm, 'refuse'],
+    ['the second of three control planes, in kubeadm', { controlPlanes: 3 }, 2, inKubeadm, 'accept'],
+    ['the last of three control planes, before kubeadm', { controlPlanes: 3 }, 3, beforeKubeadm, 'accept'],
+    ['the last of three control planes, in kubeadm', { controlPlanes: 3 }, 3, inKubeadm, 'refuse'],
+  ])('from an upgrade that is blocked at %s', (_what, shape, count, phases, action) => {
+    const before = onHosts(shape);
+    const state = end(untilUpgrade(upgraded(before), count), blocked, phases);
+    const decision = resume(state, { how: 'abort', actor }, later);
+    expect(decision.action).toBe(action);
+    expect(decision.reasons.join().includes('point of no return')).toBe(action === 'refuse');
+    expect(applying(state, before.desired).reasons.join().includes('point of no return')).toBe(action === 'refuse');
+  });
+
+  test('replaces the control planes on which kubeadm has run, and no others', () => {
+    const state = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })), 2), blocked, inKubeadm);
+    const steps = planOf(accepted(resume(state, { how: 'abort', actor }, later))).filter(({ from: before }) => before !== undefined);
+    expect(steps.map(({ kind, machine }) => `${kind} ${machine?.slice(-5)}`).toSorted()).toEqual([
+      'RemoveMachine bbbbb',
+      'RemoveMachine ccccc',
+    ]);
+  });
+
+  test('stops a running upgrade that a newer manifest does not want', () => {
+    const state = untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })));
+    expect(stepsToStop(state)).toEqual([]);
+    expect(stepsToStop(upgraded(state, withFlag(state)))).toMatchObject([{ kind: 'UpgradeMachine' }]);
+  });
+});
+
+describe('remediation', () => {
+  const running = untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })));
+  const halfway = end(running, blocked, inKubeadm);
+
+  test.each<readonly [string, ClusterState, number, boolean, string]>([
+    ['a Machine that is being upgraded', running, 0, false, 'is being upgraded'],
+    ['another control plane meanwhile', running, 1, false, 'is being upgraded'],
+    ['a worker meanwhile', running, 3, false, 'is not held'],
+    ['a Machine whose upgrade has stopped halfway', halfway, 0, false, 'has stopped halfway'],
+    ['the same Machine if a person asks', halfway, 0, true, 'is not held'],
+  ])('of %s', (_what, state, index, asked, reason) => {
+    const holds = state.machines.map((machine) => findHold(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later));
+    expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
+  });
+
+  test('by a person is refused while the Machine is being upgraded', () => {
+    expect(remediate(running, { machine: marked(running)[0]?.name ?? '', actor }, later)).toMatchObject({ action: 'refuse' });
+  });
+});

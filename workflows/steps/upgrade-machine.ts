@@ -1,0 +1,107 @@
+import { ApplicationFailure, CancellationScope, CancelledFailure, isCancellation, sleep } from '@temporalio/workflow';
+import { upgradePartNames } from '../../domain/kubeadm/upgrade-scripts.ts';
+import { viewMachines } from '../../domain/plan/plan-facts.ts';
+import { preflight } from '../../domain/quorum/preflight.ts';
+import type { MachineUpgrade } from '../../domain/state/machine.ts';
+import type { StepReport } from '../../domain/state/step.ts';
+import type { StepInput } from '../contracts/contracts.ts';
+import type { PutOff, StepRun } from './perform-step.ts';
+import { emptyNode } from './remove-machine.ts';
+import { repeatKubeadm } from './repeat-kubeadm.ts';
+import { machineTask, malformed } from './step-context.ts';
+import { runStep } from './step-run.ts';
+
+/**
+ * Upgrades a Machine in place. If the step stops before `kubeadm upgrade` starts, the Machine is unchanged and its Node
+ * takes Pods again. From then on a cancel waits for the end, because kubeadm cannot go back.
+ */
+export async function upgradeMachine(input: StepInput): Promise<StepReport> {
+  return runStep(input, async (run): Promise<PutOff | undefined> => {
+    const { upgrading } = machineTask(input).machine;
+    if (upgrading === undefined) throw malformed(input, 'names no version to upgrade to');
+    let isPrepared = false;
+    try {
+      const holdUps = await prepare(input, run, upgrading);
+      if (holdUps.length > 0) return { putOff: holdUps };
+      isPrepared = true;
+    } finally {
+      if (!isPrepared && upgrading.again !== true) await takeBack(input, run);
+    }
+    await CancellationScope.nonCancellable(() => upgrade(input, run, upgrading));
+    await waitMinReady(input, run);
+    return undefined;
+  });
+}
+
+/** Does all that leaves the Machine's version unchanged. Returns why the control plane cannot do without the Machine now. */
+async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgrade): Promise<readonly string[]> {
+  const task = machineTask(input);
+  const { desired, generation: step } = input;
+  await run.phase('software', ({ delivery }) => delivery.stageSoftware({ ...task, version }));
+  // The Pods of a cluster's only Node have nowhere to go, and a PodDisruptionBudget would hold the drain for ever.
+  const hasOtherNodes = desired.controlPlane.replicas > 1 || desired.machineDeployments.some(({ replicas }) => replicas > 0);
+  if (hasOtherNodes) await emptyNode(input, run);
+  const holdUps = task.machine.role === 'control-plane' ? await preflightAgain(input, run) : [];
+  if (holdUps.length > 0) return holdUps;
+  await repeatKubeadm(input, ({ generation, suffix }) =>
+    run.phase(`${upgradePartNames['node-preflight']}${suffix}`, ({ remote }) =>
+      remote.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation }),
+    ),
+  );
+  // An activity that ends while it is being cancelled returns its result instead of the cancellation.
+  if (CancellationScope.current().consideredCancelled) throw new CancelledFailure('the upgrade was cancelled');
+  return [];
+}
+
+/** Checks etcd and the other control planes again, because the drain may have taken hours. */
+async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
+  const { cluster, allocation, machine: own } = machineTask(input);
+  const machines = input.machines.filter(({ role }) => role === 'control-plane');
+  const view = viewMachines(
+    machines,
+    await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines })),
+  );
+  const machine = view.machines.find(({ name }) => name === own.name);
+  if (machine === undefined) throw malformed(input, 'names no control-plane Machine');
+  const { action, reasons } = preflight(view, { kind: 'upgrade', machine });
+  return action === 'go' ? [] : reasons;
+}
+
+/** Uncordons the Node. If that fails, the cluster workflow finds the failed phase in the report and tries again. */
+async function takeBack(input: StepInput, run: StepRun): Promise<void> {
+  await CancellationScope.nonCancellable(() => run.phase('uncordon', ({ brief }) => brief.uncordonNode(machineTask(input)), 'none')).catch(
+    () => undefined,
+  );
+}
+
+async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgrade): Promise<void> {
+  const task = machineTask(input);
+  const { desired, generation: step } = input;
+  await repeatKubeadm(input, ({ generation, suffix }) =>
+    run.phase(`${upgradePartNames.node}${suffix}`, ({ remote }) =>
+      remote.upgradeNode({ ...task, part: 'node', desired, version, step, generation }),
+    ),
+  );
+  await run.skippable('Node ready', async ({ wait }) => {
+    const { missing } = await wait.waitForUpgrade({ ...task, version });
+    if (missing === undefined) return;
+    const message = `Machine ${task.machine.name} was upgraded to ${version}, and still waits for ${missing}. Its Node stays cordoned. Read the kubelet's log: slipway logs ${task.machine.name}`;
+    throw ApplicationFailure.nonRetryable(message, 'NodeNotReadyError');
+  });
+  // The provider keeps the Machine's version too, for an adoption after the loss of the store's record.
+  const upgraded = { ...task, machine: { ...task.machine, version }, serviceSubnets: [desired.network.serviceCIDR] };
+  await run.phase('infrastructure', ({ quick }) => quick.ensureMachine(upgraded));
+  await run.phase('uncordon', ({ quick }) => quick.uncordonNode(task));
+}
+
+/** Waits for the pool's minReadySeconds. The planner cannot, because a Node stays Ready while its kubelet restarts. */
+async function waitMinReady(input: StepInput, run: StepRun): Promise<void> {
+  const { role, owner } = machineTask(input).machine;
+  const seconds = role === 'worker' ? (input.desired.machineDeployments.find(({ name }) => name === owner)?.minReadySeconds ?? 0) : 0;
+  try {
+    if (seconds > 0) await run.phase('minReadySeconds', () => sleep(seconds * 1000));
+  } catch (error) {
+    // The upgrade is complete, so a cancel only ends the wait.
+    if (!isCancellation(error)) throw error;
+  }
+}
