@@ -1,19 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
+import { scratchOfFile } from '../../scratch.ts';
 import { describeDestination } from './destination.contract.ts';
 
 const { signal } = new AbortController();
 const quiet = { signal, onProgress: (): void => undefined };
-const root = mkdtempSync(join(tmpdir(), 'slipway-backups-'));
+const root = scratchOfFile();
 const object = (bytes = 1000) => Readable.from([randomBytes(bytes)]);
-
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 describe('backups in a directory', () => {
   describeDestination(async () => createDirectoryDestination({ path: join(root, 'contract'), create: true }));

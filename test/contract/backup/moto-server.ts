@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { partDir } from '../../../node-image/tool-paths.mjs';
+import { listen } from '../../listen.ts';
 
 const version = '5.2.5';
 
@@ -106,10 +107,8 @@ async function answers(endpoint: string): Promise<boolean> {
 }
 
 async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
+  const server = createServer();
+  const port = await listen(server);
   server.close();
-  if (address === null || typeof address === 'string') throw new Error('no TCP port is free');
-  return address.port;
+  return port;
 }

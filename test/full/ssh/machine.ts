@@ -14,8 +14,9 @@ import { createSshCommandRunner, type SshLimits } from '../../../activities/ssh/
 import { waitForSsh } from '../../../activities/ssh/wait-for-ssh.ts';
 import { nodeImage, versions } from '../../../node-image/versions.mjs';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
-import { createKeyPair, listen, type KeyPair } from '../../integration/ssh/in-process-server.ts';
+import { createKeyPair, type KeyPair } from '../../integration/ssh/in-process-server.ts';
 import { missingCapabilities } from '../../../activities/docker/capabilities.ts';
+import { listen } from '../../listen.ts';
 
 /** A real machine with systemd and an SSH server, in a network of its own. */
 export type TestMachine = AsyncDisposable & {

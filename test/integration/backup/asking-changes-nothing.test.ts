@@ -1,8 +1,6 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
 import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
@@ -11,6 +9,7 @@ import { createBackupRequestActivities } from '../../../activities/backup-reques
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { running } from '../../unit/domain/recovery/recoveries.ts';
 
 const run = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
@@ -18,8 +17,7 @@ const run = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironme
 const etcdTools = () => ({ etcd: '', etcdctl: '', etcdutl: '' });
 
 async function setUp() {
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-asking-'));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const folder = scratchOfTest();
   const box = createSecretBox(await loadStoreKey(join(folder, 'key.json')));
   const keys = createBackupKeys({ store: await openFileStore(join(folder, 'store')), box, now: () => 1 });
   const destination = createDirectoryDestination({ path: join(folder, 'backups'), create: true });

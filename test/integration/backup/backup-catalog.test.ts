@@ -1,11 +1,11 @@
-import { copyFile, mkdir, mkdtemp, rename, rm, symlink, truncate, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { copyFile, mkdir, rename, symlink, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { backupKeyOf, createBackupCatalog, type BackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { BackupCredentialsError } from '../../../activities/backup/errors.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { sampleObject, sampleParts, streamOf } from './sample-backup.ts';
 
 const { signal } = new AbortController();
@@ -23,10 +23,9 @@ const put = async (id: string, createdAt: number, cluster = demo): Promise<strin
 const ids = async () => (await catalog.list({ name: 'demo' }, signal)).backups.map(({ id }) => id);
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-catalog-'));
+  folder = scratchOfTest();
   catalog = createBackupCatalog(createDirectoryDestination({ path: folder, create: true }));
 });
-afterEach(() => rm(folder, { recursive: true, force: true }));
 
 describe('the catalog of backups', () => {
   test('lists the backups of a cluster name with the newest first, including those of earlier clusters', async () => {
@@ -75,15 +74,11 @@ describe('the catalog of backups', () => {
 
   test('finds backups that were moved to another disk and replaced with symbolic links', async () => {
     await put('20261121-100000-aaaaaa', 1);
-    const other = await mkdtemp(join(tmpdir(), 'slipway-other-disk-'));
-    try {
-      await rename(join(folder, 'demo/uid-demo'), join(other, 'uid-demo'));
-      await symlink(join(other, 'uid-demo'), join(folder, 'demo/uid-demo'));
-      await symlink(folder, join(folder, 'demo/back'));
-      expect(await ids()).toEqual(['20261121-100000-aaaaaa']);
-    } finally {
-      await rm(other, { recursive: true, force: true });
-    }
+    const other = scratchOfTest();
+    await rename(join(folder, 'demo/uid-demo'), join(other, 'uid-demo'));
+    await symlink(join(other, 'uid-demo'), join(folder, 'demo/uid-demo'));
+    await symlink(folder, join(folder, 'demo/back'));
+    expect(await ids()).toEqual(['20261121-100000-aaaaaa']);
   });
 
   test('lists backups beside an unreadable one, and fails only if none can be read', async () => {

@@ -1,21 +1,20 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { createBackupKeys, type BackupKeys } from '../../../activities/backup/backup-keys.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;
 let keys: BackupKeys;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-backup-keys-'));
+  folder = scratchOfTest();
   const [store, key] = [await openFileStore(join(folder, 'store')), await loadStoreKey(join(folder, 'key.json'))];
   keys = createBackupKeys({ store, box: createSecretBox(key), now: () => 1000 });
 });
-afterEach(() => rm(folder, { recursive: true, force: true }));
 
 test('simultaneous requests for the first backup key get the same one, and a rotation creates another', async () => {
   const asked = await Promise.all(Array.from({ length: 8 }, () => keys.ensureCurrent()));

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -13,6 +12,7 @@ import { createRecoveryRequestActivities } from '../../../activities/recovery-re
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
 
 const key = createBackupKey(1);
@@ -21,13 +21,8 @@ const [older, newest] = ['20261121-100000-aaaaaa', '20261121-120000-aaaaaa'] as 
 const { signal } = new AbortController();
 let folder: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-damaged-'));
-});
-afterEach(async () => {
-  vi.unstubAllEnvs();
-  await rm(folder, { recursive: true, force: true });
-});
+beforeEach(() => void (folder = scratchOfTest()));
+afterEach(() => void vi.unstubAllEnvs());
 
 /** etcd's programs on a host where all of them fail. */
 const etcdTools = () => ({ etcd: '/bin/false', etcdctl: '/bin/false', etcdutl: '/bin/false' });

@@ -1,9 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { backupKeyOf, createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import { createBackupKey, type BackupKey } from '../../../activities/backup/backup-key.ts';
 import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
@@ -13,6 +11,7 @@ import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { seal } from '../../../api/secrets/sealed-box.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { etcdSnapshot, sampleId, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
 
 const mine = createBackupKey(1);
@@ -20,10 +19,7 @@ const mine = createBackupKey(1);
 const anothers = createBackupKey(2);
 let folder: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-given-key-'));
-});
-afterEach(() => rm(folder, { recursive: true, force: true }));
+beforeEach(() => void (folder = scratchOfTest()));
 
 /** Creates a store without a key, and a backup sealed to the key `mine`. */
 async function setUp() {

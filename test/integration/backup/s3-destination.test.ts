@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createS3Destination } from '../../../activities/backup/s3-destination.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { s3Error, startS3Server, type S3Answer, type S3Request } from './s3-server.ts';
 
 const { signal } = new AbortController();
@@ -76,7 +76,7 @@ describe('an S3 server with a certificate of a private authority', () => {
   test('is accepted with AWS_CA_BUNDLE, and otherwise the error suggests this variable', async () => {
     const certificate = await createCertificateAuthority({ commonName: 'localhost', now: Date.now() });
     server = await startS3Server(() => noObjects, certificate);
-    const folder = await mkdtemp(join(tmpdir(), 'slipway-bundle-'));
+    const folder = scratchOfTest();
     const [bundle, empty] = [join(folder, 'ca.pem'), join(folder, 'empty.pem')];
     await writeFile(bundle, certificate.certificatePem);
     await writeFile(empty, '');
@@ -92,7 +92,6 @@ describe('an S3 server with a certificate of a private authority', () => {
         message: expect.stringContaining(message),
       });
     }
-    await rm(folder, { recursive: true });
   });
 });
 

@@ -1,7 +1,7 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { CertificateAndKey } from '../../../activities/pki/certificate-authority.ts';
+import { listen } from '../../listen.ts';
 
 export type S3Request = {
   readonly method: string;
@@ -24,20 +24,17 @@ export async function startS3Server(answer: (request: S3Request) => S3Answer, ce
     if (said === 'silence') return;
     response.writeHead(said.status, said.headers).end(message.method === 'HEAD' ? undefined : said.body);
   };
-  const listen = (message: IncomingMessage, response: ServerResponse): void => {
+  const handle = (message: IncomingMessage, response: ServerResponse): void => {
     // A client may stop while it is still sending; the request is then closed.
     respond(message, response).catch(() => response.destroy());
   };
   const server =
     certificate === undefined
-      ? createServer(listen)
-      : createSecureServer({ cert: certificate.certificatePem, key: certificate.privateKeyPem }, listen);
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('no TCP port is free');
+      ? createServer(handle)
+      : createSecureServer({ cert: certificate.certificatePem, key: certificate.privateKeyPem }, handle);
+  const port = await listen(server);
   return {
-    endpoint: certificate === undefined ? `http://127.0.0.1:${address.port}` : `https://localhost:${address.port}`,
+    endpoint: certificate === undefined ? `http://127.0.0.1:${port}` : `https://localhost:${port}`,
     requests,
     stop: () => {
       server.closeAllConnections();

@@ -1,21 +1,16 @@
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { restoreThrowaway } from '../../../activities/backup/throwaway-etcd.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { describeSample, sampleParts } from './sample-backup.ts';
 
 const { etcd: expected } = describeSample(sampleParts(0)).manifest;
 const { signal } = new AbortController();
 let folder: string;
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-throwaway-'));
-});
-afterEach(async () => {
-  vi.restoreAllMocks();
-  await rm(folder, { recursive: true, force: true });
-});
+beforeEach(() => void (folder = scratchOfTest()));
+afterEach(() => void vi.restoreAllMocks());
 
 const status = (hash = expected.hash, revision = expected.revision): string =>
   `echo '${JSON.stringify({ hash: Number.parseInt(hash, 16), revision, totalKey: 7 })}'`;

@@ -1,22 +1,21 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { hasCodeChangedSince } from '../../../cli/local/changed-code.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 const folders = ['activities', 'api', 'domain', 'node-image', 'simulator', 'workers', 'workflows'];
 let root: string;
 let started: number;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'slipway-code-'));
+  root = scratchOfTest();
   for (const folder of folders) {
     mkdirSync(join(root, folder, 'deeper'), { recursive: true });
     writeFileSync(join(root, folder, 'deeper', 'file.ts'), 'before');
   }
   started = Math.max(...folders.map((folder) => statSync(join(root, folder, 'deeper', 'file.ts')).ctimeMs));
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** Writes a file later than the file system's last timestamp, which has a limited resolution. */
 async function later(write: () => void): Promise<void> {

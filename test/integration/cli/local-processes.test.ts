@@ -15,6 +15,7 @@ import { processIdentity } from '../../../cli/local/process-identity.ts';
 import { isRunning, readRecord, runningRecord, writeRecord, type ProcessRecord } from '../../../cli/local/process-record.ts';
 import { lastLogLines, startProcess, type StartedProcess } from '../../../cli/local/start-process.ts';
 import { stopRecorded } from '../../../cli/local/stop-process.ts';
+import { listen } from '../../listen.ts';
 
 let home: LocalHome;
 const started: Pick<StartedProcess, 'pid' | 'identity'>[] = [];
@@ -139,11 +140,7 @@ describe('startProcess', () => {
 describe("ports of Temporal's server", () => {
   it('the error for a port in use names its purpose, and says how to choose another', async () => {
     const server = createServer();
-    await new Promise<void>((resolve) => {
-      server.listen(0, '127.0.0.1', resolve);
-    });
-    const address = server.address();
-    const port = typeof address === 'object' && address !== null ? address.port : 0;
+    const port = await listen(server);
     const use = { port, purpose: "Temporal's server", flag: '--port', variable: 'SLIPWAY_TEMPORAL_PORT' };
     try {
       const error = await requireFreePorts([use]).catch((reason: unknown) => reason);

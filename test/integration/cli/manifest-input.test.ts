@@ -1,14 +1,12 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { InvalidManifestError, UsageError } from '../../../cli/errors.ts';
 import { nameFiles, parseOrExplain, readManifests } from '../../../cli/change/manifest-input.ts';
+import { scratchOfFile } from '../../scratch.ts';
 
-let folder: string;
-beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'slipway-manifest-'))));
-afterAll(async () => rm(folder, { recursive: true }));
+const folder = scratchOfFile();
 
 async function write(name: string, content: string | Buffer): Promise<string> {
   const path = join(folder, name);

@@ -1,16 +1,14 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { scratchOfFile } from '../../scratch.ts';
 
 /** Tests what only a separate process shows. The other tests run the command line in their own process. */
 
 const bin = fileURLToPath(new URL('../../../cli/bin.mjs', import.meta.url));
-const home = mkdtempSync(join(tmpdir(), 'slipway-process-'));
-
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = scratchOfFile();
 
 const environment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => {
   const { TEMPORAL_ADDRESS: _, NO_COLOR: __, FORCE_COLOR: ___, ...inherited } = process.env;

@@ -1,20 +1,17 @@
-import { mkdtempSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { once } from 'node:events';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createSshKey } from '../../../activities/store/ssh-keys.ts';
 import { runSsh } from '../../../cli/machine/ssh-session.ts';
+import { listen } from '../../listen.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;
 
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'slipway-ssh-test-'));
-});
+beforeEach(() => void (folder = scratchOfTest()));
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test.for(['my files', '100% of "it"', '$HOME ${HOME} ~', "Ben's"])(
@@ -36,10 +33,8 @@ test.for(['my files', '100% of "it"', '$HOME ${HOME} ~', "Ben's"])(
           stream.end();
         });
       });
-    }).listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const address: unknown = server.address();
-    const port = typeof address === 'object' && address !== null && 'port' in address ? Number(address.port) : 0;
+    });
+    const port = await listen(server);
     try {
       const access = { host: '127.0.0.1', port, user: 'root', privateKey: user.privateKey, hostKey: host.publicKey };
       expect(await runSsh(access, ['echo', 'two words'])).toBe(7);

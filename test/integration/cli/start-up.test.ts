@@ -1,16 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { scratchOfFile } from '../../scratch.ts';
 
 /** The unbundled program, because a bundle does not show which packages are loaded. */
 const program = fileURLToPath(new URL('../../../cli/main.ts', import.meta.url));
 const recorder = new URL('support/record-modules.mjs', import.meta.url).href;
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-start-'));
-
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = scratchOfFile();
 
 /** Packages that take too long to load for a short answer. */
 const heavy = [

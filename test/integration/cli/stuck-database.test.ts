@@ -1,7 +1,7 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasStuckDatabase } from '../../../cli/local/stuck-database.ts';
+import { listen } from '../../listen.ts';
 
 /** Starts a gRPC server that answers with these errors one by one, then repeats the last one. */
 async function serve(errors: readonly { readonly status: number; readonly message: string }[]): Promise<string> {
@@ -15,11 +15,9 @@ async function serve(errors: readonly { readonly status: number; readonly messag
       { endStream: true },
     );
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const port = await listen(server);
   onTestFinished(() => void server.close());
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('no port');
-  return `127.0.0.1:${address.port}`;
+  return `127.0.0.1:${port}`;
 }
 
 const interrupted = { status: 14, message: 'ListNamespaces operation failed. Failed to get namespace rows. Error: interrupted (9)' };

@@ -2,6 +2,7 @@ import { createServer } from 'node:net';
 import Docker from 'dockerode';
 import { expect, it, onTestFinished } from 'vitest';
 import { describeEngine } from '../../../activities/docker/describe-engine.ts';
+import { listen } from '../../listen.ts';
 
 it('returns the reason why no Docker engine answers instead of failing, because simulated clusters need none', async () => {
   const description = await describeEngine(new Docker({ socketPath: '/nowhere/docker.sock' }));
@@ -13,12 +14,7 @@ it('returns the reason why no Docker engine answers instead of failing, because 
 
 it('does not wait long for a Docker engine that hangs', async () => {
   const silent = createServer(() => undefined);
-  const port = await new Promise<number>((resolve) => {
-    silent.listen(0, '127.0.0.1', () => {
-      const address = silent.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : 0);
-    });
-  });
+  const port = await listen(silent);
   onTestFinished(() => void silent.close());
   const description = await describeEngine(new Docker({ host: '127.0.0.1', port }), 200);
   expect(description).toEqual({ dockerProblem: 'the Docker engine has not answered for 0.2 s', kubernetesVersions: [] });

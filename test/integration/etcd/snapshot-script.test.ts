@@ -1,17 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { parseSnapshotFacts } from '../../../activities/etcd/snapshot-facts.ts';
 import { takeSnapshotScript } from '../../../activities/etcd/snapshot-script.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'slipway-snapshot-'));
+  folder = scratchOfTest();
   for (const name of ['programs', 'operations']) mkdirSync(join(folder, name));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs the script on a simulated Machine with a working etcd, on which the named command fails. */
 function take(failing = 'nothing') {

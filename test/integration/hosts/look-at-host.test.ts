@@ -1,21 +1,19 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { lookAtHost } from '../../../activities/hosts/look-at-host.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import type { Host } from '../../../domain/hosts/host.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { createKeyPair, startInProcessServer, type InProcessServer } from '../ssh/in-process-server.ts';
 
 let folder = '';
 const servers: InProcessServer[] = [];
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-look-'));
-});
+beforeEach(() => void (folder = scratchOfTest()));
 afterEach(async () => {
   await Promise.all(servers.splice(0).map((server) => server.close()));
-  await rm(folder, { recursive: true });
 });
 
 /** Replaces these commands with scripts, and leaves the others of this machine. */

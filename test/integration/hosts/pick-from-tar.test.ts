@@ -1,12 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { pickFromTar } from '../../../activities/hosts/pick-from-tar.ts';
+import { scratchOfFile } from '../../scratch.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'slipway-tar-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchOfFile();
 const contents = { first: 'a'.repeat(1500), exact: 'b'.repeat(1024), empty: '', last: 'c' };
 for (const [name, content] of Object.entries(contents)) writeFileSync(join(folder, name), content);
 const archive = execFileSync('tar', ['-C', folder, '-cf', '-', ...Object.keys(contents)]);

@@ -8,7 +8,8 @@ import { testReachBetween } from '../../../activities/hosts/reach-between.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import type { SeenHost } from '../../../domain/hosts/judge-among-others.ts';
 import type { ClusterPorts } from '../../../domain/hosts/reach-between.ts';
-import { listen, startInProcessServer, type InProcessServer } from '../ssh/in-process-server.ts';
+import { listen } from '../../listen.ts';
+import { type InProcessServer, startInProcessServer } from '../ssh/in-process-server.ts';
 import { createFacts } from '../../unit/domain/hosts/example-facts.ts';
 
 async function isListening(host: string, port: number): Promise<boolean> {

@@ -2,7 +2,8 @@ import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { NoHostKeyError, readHostKey } from '../../../activities/hosts/read-host-key.ts';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
-import { createKeyPair, listen, startInProcessServer } from '../ssh/in-process-server.ts';
+import { listen } from '../../listen.ts';
+import { createKeyPair, startInProcessServer } from '../ssh/in-process-server.ts';
 
 const host = '127.0.0.1';
 

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';
 import { takeOverKubeadm } from '../../../activities/hosts/take-over-kubeadm.ts';
@@ -20,10 +19,10 @@ import { ownTools, readAuthoritiesScript } from '../../../domain/hosts/kubeadm-l
 import { decideAdoption } from '../../../domain/recovery/adopt-kubeadm/decide-adoption.ts';
 import { adoptedState } from '../../../domain/recovery/adopt.ts';
 import { planSteps } from '../../../domain/plan/plan-steps.ts';
+import { scratchOfFile } from '../../scratch.ts';
 import { now, sampleCluster, sampleFacts } from '../../unit/domain/recovery/adopt-kubeadm/sample-cluster.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'slipway-take-over-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = scratchOfFile();
 
 const pki = await createClusterPki(now);
 const files = {

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
@@ -11,6 +10,7 @@ import { createNodeMaintenance } from '../../../activities/kubernetes/node-maint
 import { createWorkloadCluster } from '../../../activities/kubernetes/workload-cluster.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
+import { listen } from '../../listen.ts';
 
 const { signal } = new AbortController();
 let server: Server;
@@ -30,10 +30,8 @@ beforeAll(async () => {
     now: Date.now,
   });
   server = createServer({ cert: pki.ca.certificatePem, key: pki.ca.privateKeyPem }, (request, response) => answer(request, response));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('no port');
-  access = { clusterUid: 'one', server: `https://127.0.0.1:${address.port}` };
+  const port = await listen(server);
+  access = { clusterUid: 'one', server: `https://127.0.0.1:${port}` };
 });
 beforeEach(() => void (sent = 0));
 afterAll(() => {

@@ -1,10 +1,9 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { z } from 'zod';
 import { createApiClients } from '../../../activities/kubernetes/api-client.ts';
 import { createNodeMaintenance } from '../../../activities/kubernetes/node-maintenance.ts';
+import { listen } from '../../listen.ts';
 
 const release = { metadata: { name: 'kube-controller-manager', resourceVersion: '7' }, spec: { holderIdentity: '' } };
 
@@ -27,9 +26,8 @@ test.each([
       .then(([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)))
       .catch(() => response.destroy());
   });
-  await once(api.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void api.close());
-  const server = `http://127.0.0.1:${z.object({ port: z.int() }).parse(api.address()).port}`;
+  const server = `http://127.0.0.1:${await listen(api)}`;
   const kubeconfig = JSON.stringify({
     clusters: [{ name: 'a', cluster: { server, 'insecure-skip-tls-verify': true } }],
     contexts: [{ name: 'a', context: { cluster: 'a' } }],

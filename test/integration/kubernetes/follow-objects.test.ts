@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';
 import type { ServerResponse } from 'node:http';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -6,6 +5,7 @@ import { createApiClients } from '../../../activities/kubernetes/api-client.ts';
 import { followObjects } from '../../../activities/kubernetes/follow-objects.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
+import { listen } from '../../listen.ts';
 
 type Pod = { readonly metadata: { readonly uid: string } };
 
@@ -43,14 +43,12 @@ beforeAll(async () => {
       }),
     );
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('no port');
+  const port = await listen(server);
   const clients = createApiClients({
     credentials: { ...credentials, adminKubeconfig: (uid, of) => credentials.adminKubeconfig(uid, { ...of, tlsServerName: 'kubernetes' }) },
     now: Date.now,
   });
-  connect = async () => (await clients({ clusterUid: 'one', server: `https://127.0.0.1:${address.port}` })).config;
+  connect = async () => (await clients({ clusterUid: 'one', server: `https://127.0.0.1:${port}` })).config;
 });
 afterAll(() => {
   server.closeAllConnections();

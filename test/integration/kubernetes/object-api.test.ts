@@ -1,10 +1,10 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { createConfiguration, ServerConfiguration } from '@kubernetes/client-node';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { readObjects } from '../../../api/delivered-objects.ts';
 import { ObjectApi, UnknownKindError, type Sending } from '../../../activities/kubernetes/object-api.ts';
+import { listen } from '../../listen.ts';
 
 /** Kinds for which the client library has other names, a field that it does not know, and a name with capital letters. */
 const policy = `
@@ -72,10 +72,8 @@ beforeAll(async () => {
     }
     remember(request, response).catch(() => response.destroy());
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('no port');
-  api = new ObjectApi(createConfiguration({ baseServer: new ServerConfiguration(`http://127.0.0.1:${address.port}`, {}) }));
+  const port = await listen(server);
+  api = new ObjectApi(createConfiguration({ baseServer: new ServerConfiguration(`http://127.0.0.1:${port}`, {}) }));
 });
 beforeEach(() => received.splice(0));
 afterAll(() => server.close());

@@ -1,13 +1,12 @@
 import { knownReleases, releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { findBrowser, requireInstallable, type BrowserFacts } from '../../../node-image/setup/browser.mjs';
 import { parseSetupArguments } from '../../../node-image/setup/arguments.mjs';
+import { scratchOfFile } from '../../scratch.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-browser-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = scratchOfFile();
 
 function program(folder: string, name: string, mode = 0o755): string {
   const path = join(scratch, folder, name);

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../node-image/setup/problems.mjs';
 import { downloadRelease, findChecksum, releasesReachable } from '../../../node-image/setup/releases.mjs';
+import { listen } from '../../listen.ts';
 
 const digest = (content: Buffer | string) => createHash('sha256').update(content).digest('hex');
 const quiet = () => undefined;
@@ -25,12 +26,8 @@ describe('downloads of official releases', () => {
       const content = served.get(request.url ?? '');
       response.writeHead(content === undefined ? 404 : 200).end(content);
     });
-    await new Promise<void>((resolve) => {
-      server.listen(0, '127.0.0.1', resolve);
-    });
-    const address = server.address();
-    if (address === null || typeof address === 'string') throw new Error('the server has no port');
-    site = `http://127.0.0.1:${address.port}`;
+    const port = await listen(server);
+    site = `http://127.0.0.1:${port}`;
   });
 
   afterEach(async () => {

@@ -1,12 +1,12 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { CommandError, runCommand, tryCommand } from '../../../node-image/setup/run-command.mjs';
+import { scratchOfTest } from '../../scratch.ts';
 
 describe('running programs', () => {
   test('returns standard output, and logs both outputs line by line', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'slipway-run-'));
+    const folder = scratchOfTest();
     const log = join(folder, 'logs', 'step.log');
     const lines: string[] = [];
     const onLine = (line: string) => lines.push(line);
@@ -14,7 +14,6 @@ describe('running programs', () => {
     expect(answer).toBe('out\n');
     expect(lines.toSorted()).toEqual(['err', 'out']);
     expect(await readFile(log, 'utf8')).toContain('$ sh -c echo out; echo err >&2');
-    await rm(folder, { recursive: true });
   });
 
   test('the error of a failed program has its status and last lines', async () => {

@@ -1,11 +1,10 @@
-import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { z } from 'zod';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 import { bundleWorker } from '../../../packaging/bundle-programs.mjs';
+import { listen } from '../../listen.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import type * as program from './list-nodes.ts';
 
@@ -16,9 +15,8 @@ test("the libraries for certificates and Kubernetes work when they are bundled a
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify({ items: [{ metadata: { name: 'one', creationTimestamp: '2026-01-01T00:00:00Z' } }] }));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const port = await listen(server);
   onTestFinished(() => void server.close());
-  const { port } = z.object({ port: z.number() }).parse(server.address());
 
   const to = await temporaryDirectory();
   await bundleWorker({ program: join(import.meta.dirname, 'list-nodes.ts'), to });

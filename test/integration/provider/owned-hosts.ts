@@ -4,7 +4,8 @@ import type { ObservedMachine } from '../../../activities/seams/machines.ts';
 import type { Infrastructure } from '../../../activities/seams/provider.ts';
 import { ClusterDeletedError } from '../../../activities/store/errors.ts';
 import type { MachinePlace } from '../../../domain/network/reach.ts';
-import { listen, startInProcessServer, type InProcessServer } from '../ssh/in-process-server.ts';
+import { listen } from '../../listen.ts';
+import { type InProcessServer, startInProcessServer } from '../ssh/in-process-server.ts';
 
 type Host = { readonly sshd: Server; readonly place: MachinePlace; running?: InProcessServer; machine?: ObservedMachine };
 

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +15,7 @@ import { describeMachines } from '../../contract/provider/machines.contract.ts';
 import { describeRunningCluster } from '../../contract/seams/running-cluster.contract.ts';
 import { describeUpgrade } from '../../contract/seams/upgrade.contract.ts';
 import { createContractWorld } from '../../contract/seams/world.ts';
+import { listen } from '../../listen.ts';
 import { unlessItHangs } from '../../workflow/simulator-calls.ts';
 
 const texts = z.record(z.string(), z.string());
@@ -39,10 +39,7 @@ describe('simulated machines', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'slipway-simulator-'));
     simulatorAccess = join(folder, 'access.json');
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const bound = server.address();
-    const port = typeof bound === 'object' && bound !== null ? bound.port : 0;
+    const port = await listen(server);
     writePrivately(simulatorAccess, JSON.stringify({ address: `http://127.0.0.1:${port}`, token, pid: process.pid }));
   });
   afterAll(async () => {

@@ -1,9 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomBytes } from 'node:crypto';
 import { getEventListeners } from 'node:events';
-import { access, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { access, readFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest';
 import type { CommandRunner, RunOptions } from '../../../activities/seams/command-runner.ts';
@@ -16,7 +15,9 @@ import {
   SshTimeoutError,
   SshUnreachableError,
 } from '../../../activities/ssh/errors.ts';
-import { createKeyPair, listen, startInProcessServer, type InProcessServer } from './in-process-server.ts';
+import { listen } from '../../listen.ts';
+import { scratchOfTest } from '../../scratch.ts';
+import { createKeyPair, type InProcessServer, startInProcessServer } from './in-process-server.ts';
 
 let server: InProcessServer;
 let runner: CommandRunner;
@@ -44,7 +45,7 @@ const options = (more: Partial<RunOptions> = {}): RunOptions => ({
 const eventually = <T>(work: () => T | Promise<T>): Promise<T> => vi.waitFor(work, { timeout: 180_000 });
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-ssh-'));
+  folder = scratchOfTest();
   server = await startInProcessServer();
   runner = makeRunner();
   warn.mockClear();
@@ -53,7 +54,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await runner.close();
   await server.close();
-  await rm(folder, { recursive: true });
 });
 
 describe('run', () => {

@@ -1,11 +1,11 @@
-import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { DurableCommandRefusedError, FencedAttemptError } from '../../../activities/ssh/command-errors.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { SshConnectionLostError, SshTimeoutError } from '../../../activities/ssh/errors.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { startInProcessServer, type InProcessServer } from './in-process-server.ts';
 
 /** Tests Machines whose systemd, disk or shell is broken. Other tests use a real Machine that works. */
@@ -19,7 +19,7 @@ let runner: CommandRunner;
 let impatient: CommandRunner;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-durable-'));
+  folder = scratchOfTest();
   await mkdir(join(folder, 'bin'));
   server = await startInProcessServer({ env: { PATH: `${folder}/bin:${process.env['PATH'] ?? ''}` } });
   const options = {
@@ -31,7 +31,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await Promise.all([runner.close(), impatient.close()]);
   await server.close();
-  await rm(folder, { recursive: true });
 });
 
 async function fakeProgram(name: string, script: string): Promise<void> {

@@ -1,16 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { INCOMPLETE, frameScript } from '../../../activities/ssh/framed-script.ts';
 import { isFull } from '../../how-many.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'slipway-framed-'));
-});
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = scratchOfTest()));
 
 function runFramed(command: string, stdin: Buffer): { status: number | null; stdout: string; stderr: string } {
   return spawnSync('sh', ['-c', command], { input: stdin, encoding: 'utf8' });

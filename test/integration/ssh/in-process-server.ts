@@ -1,8 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import ssh2, { type ServerChannel } from 'ssh2';
 import type { SshTarget } from '../../../activities/seams/command-runner.ts';
+import { listen } from '../../listen.ts';
 
 export type KeyPair = { readonly privateKey: string; readonly publicKey: string };
 
@@ -11,13 +11,6 @@ export function createKeyPair(type: 'ed25519' | 'ecdsa' = 'ed25519'): KeyPair {
   // ssh2's generator omits leading zero bytes of ed25519 keys, so about one key in a hundred is invalid.
   const isWhole = !(ssh2.utils.parseKey(made.private) instanceof Error);
   return isWhole ? { privateKey: made.private, publicKey: made.public } : createKeyPair(type);
-}
-
-/** Lets the server listen on a free port of 127.0.0.1, and returns the port. */
-export async function listen(server: Server): Promise<number> {
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return portOf(server);
 }
 
 function portOf(server: Server): number {

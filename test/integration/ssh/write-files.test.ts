@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { chmod, mkdir, mkdtemp, readFile, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir, userInfo } from 'node:os';
+import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CommandRunner, RemoteFile } from '../../../activities/seams/command-runner.ts';
 import { WriteFilesError } from '../../../activities/ssh/command-errors.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { startInProcessServer, type InProcessServer } from './in-process-server.ts';
 
 const owner = `${userInfo().uid}:${userInfo().gid}`;
@@ -14,7 +15,7 @@ let runner: CommandRunner;
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'slipway-files-'));
+  folder = scratchOfTest();
   server = await startInProcessServer();
   runner = createSshCommandRunner({
     keys: { clientKey: async () => server.clientKey.privateKey, hostKey: async () => server.hostKey.publicKey },
@@ -23,7 +24,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await runner.close();
   await server.close();
-  await rm(folder, { recursive: true });
 });
 
 const write = (...files: readonly RemoteFile[]): Promise<void> =>

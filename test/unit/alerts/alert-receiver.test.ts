@@ -1,23 +1,22 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { Server } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { receiveAlerts } from '../../../activities/alerts/alert-receiver.ts';
 import { createAlertTaker } from '../../../activities/alerts/take-alerts.ts';
 import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
 import { defined } from '../../../api/defined.ts';
 import type { AlertReport, MachineAlert } from '../../../domain/state/alert.ts';
 import { readWorkerConfig } from '../../../workers/config.ts';
+import { scratchOfFile } from '../../scratch.ts';
 import { wholeCluster } from '../domain/rollout/support/rolling.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-alerts-'));
+const scratch = scratchOfFile();
 const tokenFile = join(scratch, 'token');
 const servers: Server[] = [];
 const startsAt = '2026-11-20T13:00:00.123456789+01:00';
 
 afterEach(() => servers.splice(0).forEach((server) => server.close()));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 type Sent = { readonly status?: 'firing' | 'resolved'; readonly startsAt?: string; readonly labels: Readonly<Record<string, string>> };
 

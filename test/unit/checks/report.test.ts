@@ -1,17 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runCheck } from '../../run-check.mjs';
+import { scratchOfFile } from '../../scratch.ts';
 import { readReport } from '../../vitest-report.mjs';
 
 /** Runs Vitest as `npm test` does, on tests that must not count as passed. */
 
 const reporter = fileURLToPath(new URL('../../vitest-report.mjs', import.meta.url));
-const root = mkdtempSync(join(tmpdir(), 'slipway-report-'));
+const root = scratchOfFile();
 symlinkSync(fileURLToPath(new URL('../../../node_modules', import.meta.url)), join(root, 'node_modules'));
-afterAll(() => rmSync(root, { recursive: true }));
 
 async function runTests(name: string, files: Readonly<Record<string, string>>) {
   const folder = join(root, name);

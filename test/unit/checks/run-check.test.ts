@@ -1,21 +1,19 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createReadStream, existsSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { runCheck } from '../../run-check.mjs';
+import { scratchOfFile } from '../../scratch.ts';
 
 /** Shows how `npm test` judges the programs that it runs. */
 
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
-let root = '';
+const root = scratchOfFile();
 beforeAll(() => {
-  root = mkdtempSync(join(tmpdir(), 'slipway-checks-'));
   symlinkSync(join(checkout, 'node_modules'), join(root, 'node_modules'));
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 const hour = 3_600_000;
 const limits = (more = {}) => ({ root, deadline: Date.now() + hour, silentMs: hour, write: () => undefined, ...more });

@@ -1,16 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, test } from 'vitest';
+import { describe, expect, it, test } from 'vitest';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { otherNames } from '../../../cli/arguments/other-names.ts';
 import { verbs } from '../../../cli/verbs.ts';
+import { scratchOfFile } from '../../scratch.ts';
 import { slipwayIn } from './support/run-slipway.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-cli-'));
+const scratch = scratchOfFile();
 const home = join(scratch, 'home');
-
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 const slipway = slipwayIn(home);
 const nobody = { env: { TEMPORAL_ADDRESS: '127.0.0.1:1' } };

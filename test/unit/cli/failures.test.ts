@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { WorkflowFailedError, WorkflowUpdateFailedError } from '@temporalio/client';
@@ -9,6 +8,7 @@ import { translateFailure } from '../../../cli/temporal/failures.ts';
 import { untilAnswered } from '../../../cli/temporal/listening.ts';
 import { openSession, type TemporalSession } from '../../../cli/temporal/session.ts';
 import type { TemporalTarget } from '../../../cli/temporal/target.ts';
+import { listen } from '../../listen.ts';
 
 const target: TemporalTarget = { address: '127.0.0.1:7233', namespace: 'default', origin: 'local', connection: {} };
 // translateFailure uses only the target of a session.
@@ -31,11 +31,9 @@ function failedActivity(type: string): Error {
 
 /** Starts a server like an overloaded host: it accepts connections and never answers. */
 async function startSilentServer() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const at = server.address();
-  if (at === null || typeof at === 'string') throw new Error('no port');
-  return { address: `127.0.0.1:${at.port}`, stop: () => void server.close() };
+  const server = createServer();
+  const port = await listen(server);
+  return { address: `127.0.0.1:${port}`, stop: () => void server.close() };
 }
 
 describe('translateFailure', () => {

@@ -1,14 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { scratchOfFile } from '../../scratch.ts';
 import { slipwayIn } from './support/run-slipway.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-flags-'));
+const scratch = scratchOfFile();
 const slipway = slipwayIn(join(scratch, 'home'));
 const nobody = { env: { TEMPORAL_ADDRESS: '127.0.0.1:1' } };
-
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 describe('-v and -q, before and after the command', () => {
   it.each([[['-v', 'get', 'clusters']], [['get', 'clusters', '--verbose']]])('%j prints the causes of an error', async (args) => {

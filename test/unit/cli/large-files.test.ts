@@ -1,15 +1,15 @@
-import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { postToWebhook } from '../../../activities/webhook/webhook.ts';
 import { readKeyFile } from '../../../cli/backup/key-file.ts';
 import { parseKubeconfig, readKubeconfig } from '../../../cli/kubeconfig/document.ts';
 import { lastLogLines } from '../../../cli/local/start-process.ts';
+import { scratchOfFile } from '../../scratch.ts';
 
 /** Size of a sparse file that uses no disk space. It is longer than the longest string in Node, so reading it whole fails. */
 const tooLong = 3 * 1024 ** 3;
-const folder = mkdtempSync(join(tmpdir(), 'slipway-large-'));
+const folder = scratchOfFile();
 const path = join(folder, 'large');
 
 beforeAll(() => {
@@ -17,7 +17,6 @@ beforeAll(() => {
   truncateSync(path, tooLong);
   appendFileSync(path, '\nfirst\nsecond\nthird\n');
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 test('refuses a key file of more than 1 MiB', async () => {
   await expect(readKeyFile(path)).rejects.toThrow('is no key file: it is larger than 1 MiB');

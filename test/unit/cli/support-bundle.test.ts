@@ -1,19 +1,19 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync, mkdirSync, writeFileSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { extract } from 'tar-stream';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { GeneralError, NotFoundError, NoWorkerError } from '../../../cli/errors.ts';
 import { Bundle } from '../../../cli/support/bundle.ts';
 import { collectRemote } from '../../../cli/support/collect-remote.ts';
 import { renderManifest } from '../../../cli/support/manifest.ts';
 import { packArchive } from '../../../cli/support/write-archive.ts';
 import type { SupportAnswer, SupportPart } from '../../../domain/status/support.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { start } from './support/sample-cluster.ts';
 
 type Unpacked = Readonly<Record<string, { readonly mode: number | undefined; readonly content: string }>>;
@@ -162,8 +162,7 @@ describe('the bundle', () => {
 
 describe('slipway support-bundle', () => {
   test('without a Temporal server, writes the local files and exits with an error code', async () => {
-    const scratch = mkdtempSync(join(tmpdir(), 'slipway-bundle-'));
-    onTestFinished(() => rmSync(scratch, { recursive: true, force: true }));
+    const scratch = scratchOfTest();
     const home = join(scratch, 'home');
     mkdirSync(join(home, 'run'), { recursive: true });
     const log = join(scratch, 'worker.log');

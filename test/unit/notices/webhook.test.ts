@@ -1,19 +1,19 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { createNoticeActivities } from '../../../activities/notice-activities.ts';
 import type { Webhook } from '../../../activities/webhook/webhook.ts';
 import type { Notice } from '../../../domain/state/notice.ts';
 import { readWorkerConfig } from '../../../workers/config.ts';
+import { listen } from '../../listen.ts';
+import { scratchOfFile } from '../../scratch.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-webhook-'));
+const scratch = scratchOfFile();
 const servers: Server[] = [];
 
 afterEach(() => servers.splice(0).forEach((server) => server.close()));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 type Received = {
   readonly method: string;
@@ -24,7 +24,7 @@ type Received = {
 };
 
 /** Starts a local server that gives these answers one by one and records its requests. */
-async function listen(...answers: readonly ((response: ServerResponse) => void)[]) {
+async function startReceiver(...answers: readonly ((response: ServerResponse) => void)[]) {
   const received: Received[] = [];
   const server = createServer((request: IncomingMessage, response) => {
     let body = '';
@@ -37,12 +37,8 @@ async function listen(...answers: readonly ((response: ServerResponse) => void)[
     });
   });
   servers.push(server);
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', () => resolve());
-  });
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('no port');
-  return { received, url: `http://127.0.0.1:${address.port}/hooks/T0P-S3CRET` };
+  const port = await listen(server);
+  return { received, url: `http://127.0.0.1:${port}/hooks/T0P-S3CRET` };
 }
 
 const status =
@@ -75,7 +71,7 @@ function send(webhook: Webhook | undefined) {
 
 describe('the webhook', () => {
   test('receives what happened, where, since when, and a link, but no secret', async () => {
-    const { url, received } = await listen(status(204));
+    const { url, received } = await startReceiver(status(204));
     const tokenFile = join(scratch, 'token');
     writeFileSync(tokenFile, 'abc123\n');
     const { result, counted } = send({ url, tokenFile });
@@ -111,7 +107,7 @@ describe('the webhook', () => {
     [404, 'WebhookRefusedError'],
     [401, 'WebhookRefusedError'],
   ])('that answers %i is called again only if that may help, and the error does not show its address', async (code, name) => {
-    const { url } = await listen(status(code));
+    const { url } = await startReceiver(status(code));
     const { result, counted } = send({ url });
     const error = await result.then(
       () => undefined,
@@ -123,26 +119,26 @@ describe('the webhook', () => {
   });
 
   test('of a chat that refuses other keys receives the text alone', async () => {
-    const { url, received } = await listen(status(400), status(200));
+    const { url, received } = await startReceiver(status(400), status(200));
     expect(await send({ url }).result).toEqual({ delivery: 'delivered' });
     expect(received.map(({ body }) => body.includes('schemaVersion'))).toEqual([true, false]);
     expect(JSON.parse(received[1]?.body ?? '')).toEqual({ text: expect.stringContaining('demo-scale-2 is Blocked') });
   });
 
   test('that refuses a notice gives the reason in the error, without its address', async () => {
-    const { url } = await listen(refuseText, refuseText);
+    const { url } = await startReceiver(refuseText, refuseText);
     await expect(send({ url }).result).rejects.toThrow(/answered 400: no_text for …\. Nobody was told/);
   });
 
   test('is not followed to another address, because that would receive the token', async () => {
-    const other = await listen(status(200));
-    const { url } = await listen(status(307, { location: other.url }));
+    const other = await startReceiver(status(200));
+    const { url } = await startReceiver(status(307, { location: other.url }));
     await expect(send({ url }).result).rejects.toMatchObject({ name: 'WebhookRefusedError' });
     expect(other.received).toEqual([]);
   });
 
   test("that cannot be reached causes an error with the network's error code", async () => {
-    const { url } = await listen();
+    const { url } = await startReceiver();
     await new Promise((resolve) => servers.splice(0)[0]?.close(resolve));
     await expect(send({ url }).result).rejects.toMatchObject({
       name: 'WebhookFailedError',
@@ -151,7 +147,7 @@ describe('the webhook', () => {
   });
 
   test('is not called without its token if that cannot be read', async () => {
-    const { url, received } = await listen(status(200));
+    const { url, received } = await startReceiver(status(200));
     await expect(send({ url, tokenFile: join(scratch, 'missing') }).result).rejects.toThrow(/token could not be read from .*missing/);
     expect(received).toEqual([]);
   });

@@ -1,19 +1,18 @@
-import { mkdtempSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { readBundle, workflowsBundle, writeBundle } from '../../../packaging/kept-bundle.mjs';
+import { scratchOfTest } from '../../scratch.ts';
 
 let root: string;
 let source: string;
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'slipway-bundle-'));
+  root = scratchOfTest();
   source = join(root, 'main.ts');
   writeFileSync(source, 'one');
   writeBundle(root, workflowsBundle, { modules: [source], code: 'bundled' });
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 it('the stored bundle is used while its modules are unchanged', () => {
   expect(readBundle(root, workflowsBundle)?.code).toBe('bundled');

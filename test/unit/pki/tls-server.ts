@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:tls';
 import { onTestFinished } from 'vitest';
 import { z } from 'zod';
+import { listen } from '../../listen.ts';
 
 export type TlsIdentity = { readonly cert: string; readonly key: string };
 
@@ -30,13 +31,8 @@ export async function startTlsServer(ca: { readonly certificatePem: string; read
       socket.end(JSON.stringify({ refusal, subject: socket.getPeerCertificate().subject }));
     },
   );
-  listener.listen(0, '127.0.0.1');
-  onTestFinished(() => {
-    listener.close();
-  });
-  await once(listener, 'listening');
-  const address = listener.address();
-  return { port: typeof address === 'object' ? (address?.port ?? 0) : 0 };
+  onTestFinished(() => void listener.close());
+  return { port: await listen(listener) };
 }
 
 /** Calls the server as a client with a kubeconfig does: checks its certificate and presents its own. */

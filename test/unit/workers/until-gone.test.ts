@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { untilGone } from '../../../workers/until-gone.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 test('waits until a file is removed or the wait is aborted', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'slipway-until-gone-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = scratchOfTest();
   const file = join(folder, 'key');
   writeFileSync(file, '');
   const uninterested = new AbortController();

@@ -1,18 +1,17 @@
 import { execFile } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { shellScripts } from '../../../../cli/completion/scripts.ts';
+import { listen } from '../../../listen.ts';
+import { scratchOfFile } from '../../../scratch.ts';
 
 const run = promisify(execFile);
-const scratch = mkdtempSync(join(tmpdir(), 'slipway-completion-'));
+const scratch = scratchOfFile();
 const bin = fileURLToPath(new URL('../../../../cli/bin.mjs', import.meta.url));
-
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 const command = join(scratch, 'slipway');
 writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${bin}' "$@"\n`);
@@ -79,7 +78,7 @@ describe('completion in bash', () => {
   it('suggests nothing if Temporal does not answer, or not in time', async () => {
     expect(await bash(['describe', 'cluster', ''])).toEqual([]);
     const server = createServer();
-    const address = await listen(server);
+    const address = `127.0.0.1:${await listen(server)}`;
     try {
       expect(await bash(['describe', 'cluster', ''], { address })).toEqual([]);
     } finally {
@@ -87,12 +86,3 @@ describe('completion in bash', () => {
     }
   });
 });
-
-async function listen(server: Server): Promise<string> {
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
-  });
-  const address = server.address();
-  if (typeof address !== 'object' || address === null) throw new Error('a TCP server has a port');
-  return `127.0.0.1:${address.port}`;
-}

@@ -1,14 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { moveNodeScript } from '../../../../domain/hosts/move-node-script.ts';
+import { scratchOfTest } from '../../../scratch.ts';
 
 const withAddress = (address: string): string => `KUBELET_KUBEADM_ARGS="--node-ip=${address} --node-labels=a=b"\n`;
 
 test("changes the kubelet's node address and restarts it once, but leaves a kubelet without one as it is", () => {
-  const folder = mkdtempSync(join(tmpdir(), 'slipway-move-'));
+  const folder = scratchOfTest();
   const [flags, log] = [join(folder, 'flags.env'), join(folder, 'log')];
   writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho "$@" >>${log}\n`, { mode: 0o755 });
   writeFileSync(log, '');
@@ -22,5 +22,4 @@ test("changes the kubelet's node address and restarts it once, but leaves a kube
   expect(move(withAddress('192.0.2.1'))).toBe(withAddress('192.0.2.1'));
   expect(move('KUBELET_KUBEADM_ARGS=""\n')).toBe('KUBELET_KUBEADM_ARGS=""\n');
   expect(readFileSync(log, 'utf8')).toBe('restart kubelet\n');
-  rmSync(folder, { recursive: true });
 });

@@ -1,15 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { PackageRepository } from '../../../../api/host-pool.ts';
 import { packageSourcePath, renderPackageSource } from '../../../../domain/hosts/package-source.ts';
+import { scratchOfTest } from '../../../scratch.ts';
 
 /** Returns the apt source that the script writes for that system, run by a local shell. */
 function writeSource(repository: PackageRepository, system: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'slipway-source-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = scratchOfTest();
   const [source, release] = [join(folder, 'packages.sources'), join(folder, 'os-release')];
   writeFileSync(release, system);
   execFileSync('sh', [

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import {
   forEachNetwork,
   nameOwnersNetworks,
@@ -10,10 +9,10 @@ import {
   removeNetworks,
   setNetworksAside,
 } from '../../../../domain/hosts/pod-networks.ts';
+import { scratchOfTest } from '../../../scratch.ts';
 
 let folder: string;
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'slipway-networks-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = scratchOfTest()));
 
 const run = (script: string): string => execFileSync('/bin/sh', ['-eu', '-c', script], { encoding: 'utf8' });
 const write = (...names: readonly string[]): void => names.forEach((name) => writeFileSync(join(folder, name), '{}'));

@@ -1,6 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
@@ -17,6 +16,7 @@ import { kubeadmScript, resetScript, type KubeadmStage } from '../../../../domai
 import { renderAddonsConfig, renderUploadConfig } from '../../../../domain/kubeadm/render-upgrade.ts';
 import { upgradeScript } from '../../../../domain/kubeadm/upgrade-scripts.ts';
 import { releaseOf } from '../../../../node-image/versions.mjs';
+import { scratchOfTest } from '../../../scratch.ts';
 import { desired, machine, allocation } from '../support/clusters.ts';
 
 const unusedToken = 'abcdef.0123456789abcdef';
@@ -274,7 +274,7 @@ describe('kubeadm init, in three runs', () => {
     const [line = ''] = script('init', options)
       .split('\n')
       .filter((each) => each.includes('sed -i'));
-    const file = join(mkdtempSync(join(tmpdir(), 'slipway-kubelet-')), 'kubelet.conf');
+    const file = join(scratchOfTest(), 'kubelet.conf');
     writeFileSync(file, 'users:\n- name: default-auth\n  user:\n    client-certificate-data: QUJD\n    client-key-data: REVG\n');
     execFileSync('sh', ['-eu'], { input: line.replace('/etc/kubernetes/kubelet.conf', file) });
     const pem = `${folder}/kubelet-client-current.pem`;

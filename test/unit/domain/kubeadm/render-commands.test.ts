@@ -1,15 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { renderCommands } from '../../../../domain/kubeadm/render-commands.ts';
+import { scratchOfTest } from '../../../scratch.ts';
 
 let folder = '';
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'slipway-commands-'));
-});
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = scratchOfTest()));
 
 /** Runs the commands with the script that a Machine runs; `shell` is the program that acts as sh. */
 function run(commands: readonly string[], { shell = 'sh', hash = 'a' } = {}) {
