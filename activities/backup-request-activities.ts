@@ -148,9 +148,9 @@ export function createBackupRequestActivities(deps: {
       const signal = cancellationSignal();
       const { key: backupKey, backup } = await catalog.find(cluster, id, signal);
       const verified = await verifyBackup({
-        object: await catalog.open(cluster, id, signal),
         where: `backup ${id} of cluster ${cluster}`,
         keys: await keysFrom(request.key),
+        object: await catalog.open(cluster, id, signal),
         expected: { name: cluster, uid: backup.cluster.uid, id },
         bytes: backup.bytes,
         restore: restore ? deps.etcdTools : undefined,

@@ -42,11 +42,10 @@ export async function readWholeBackup({ catalog, destination, keys, box }: Backu
   const id = request.id ?? (await newest(catalog, { name: cluster, ...defined({ uid }) }, { signal, location: destination.location }));
   reportProgress({ phase: `reading and checking backup ${id}` });
   const where = `backup ${id} of cluster ${cluster}`;
-  const object = await catalog.open(cluster, id, signal);
   const read = await readBackup({
-    object,
     where,
     keys: [...(await keys.list()), ...given],
+    object: await catalog.open(cluster, id, signal),
     expected: { name: cluster, id, ...defined({ uid }) },
   });
   await keys.import(given, actor);
@@ -98,9 +97,9 @@ async function newest(
 export function createBackupReader({ catalog, keys }: Pick<BackupCheckDeps, 'catalog' | 'keys'>): BackupReader {
   return async ({ cluster, id, signal }): Promise<OpenedBackup> =>
     openBackup({
-      object: await catalog.open(cluster.name, id, signal),
       where: `backup ${id} of cluster ${cluster.name}`,
       keys: await keys.list(),
+      object: await catalog.open(cluster.name, id, signal),
       expected: { name: cluster.name, uid: cluster.uid, id },
     });
 }

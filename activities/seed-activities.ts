@@ -57,9 +57,9 @@ export function createSeedActivities(deps: {
       const where = `backup ${id} of cluster ${name}`;
       reportProgress({ phase: `reading and checking ${where}` });
       const read = await readBackup({
-        object: await catalog.open(name, id, signal),
         where,
         keys: await keys.list(),
+        object: await catalog.open(name, id, signal),
         expected: { name, uid, id },
       });
       const existing = await findRecord(request);

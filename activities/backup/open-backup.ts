@@ -27,6 +27,7 @@ export type OpenedBackup = {
 };
 
 export type OpenRequest = {
+  /** The backup's content. Callers open it after everything else that can fail, because only its reader closes it. */
   readonly object: Readable;
   /** Names the object in messages: "backup 20261121-144055-x7k2p9". */
   readonly where: string;
@@ -44,7 +45,7 @@ export async function openBackup(request: OpenRequest): Promise<OpenedBackup> {
   try {
     return await readManifest(request);
   } catch (error) {
-    // Closes the file, which nobody reads to its end now.
+    // Closes the file, because it is not read to its end now.
     request.object.destroy();
     throw error;
   }

@@ -29,6 +29,7 @@ export async function verifyBackup(
   if (restore === undefined) return toVerified(await readBackup(request), request.bytes, startedAt);
   // The worker's disk failed, for example because it is full. The backup itself may be fine.
   const failed = (error: unknown): never => {
+    request.object.destroy();
     throw new RestoreNotTriedError(where, error instanceof Error ? error.message : String(error));
   };
   // mkdtemp gives only the worker's user access, because the snapshot contains the cluster's Secrets.

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { backupKeyOf, createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
@@ -8,6 +9,7 @@ import { createBackupKey } from '../../../activities/backup/backup-key.ts';
 import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { createBackupRequestActivities } from '../../../activities/backup-request-activities.ts';
+import { verifyBackup } from '../../../activities/backup/verify-backup.ts';
 import { createRecoveryRequestActivities } from '../../../activities/recovery-request-activities.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
@@ -101,4 +103,12 @@ test('a backup that the host could not test keeps its earlier result', async () 
   await expect(verify(true)).rejects.toMatchObject({ name: 'RestoreNotTriedError', message: expect.stringContaining('ENOENT') });
   expect(await observe()).toMatchObject({ count: 2, newest: { id: newest } });
   expect(await choose()).toMatchObject({ id: newest });
+});
+
+test("a backup's file is closed if the host has no folder to restore it in", async () => {
+  vi.stubEnv('TMPDIR', join(folder, 'not-there'));
+  const object = Readable.from([]);
+  const request = { object, where: 'the backup', keys: [], bytes: 0, signal: new AbortController().signal, onPhase: () => undefined };
+  await expect(verifyBackup({ ...request, restore: () => expect.unreachable() })).rejects.toMatchObject({ name: 'RestoreNotTriedError' });
+  expect(object.destroyed).toBe(true);
 });
