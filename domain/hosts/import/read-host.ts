@@ -1,12 +1,10 @@
 import { defined } from '../../../api/defined.ts';
 import { looksSecret, showValue } from '../../../api/validation/hidden.ts';
-import { checkHostAddress, checkLogin } from '../../../api/validation/hosts.ts';
-import { checkFailureDomain } from '../../../api/validation/labels.ts';
+import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin, readHostKey } from '../../../api/validation/hosts.ts';
+import { checkFailureDomain, isLabelValue, isQualifiedName } from '../../../api/validation/labels.ts';
 import { findLookalike } from '../../../api/validation/lookalikes.ts';
 import { checkObjectName } from '../../../api/validation/names.ts';
 import type { Check, Wrong } from '../../../api/validation/wrong.ts';
-import { readHostKeyText } from './host-key-text.ts';
-import { readLabels } from './labels-text.ts';
 import type { HostField, ListedHost, ListProblem, Written, WrittenHost } from './listed-host.ts';
 
 const fieldNames: Readonly<Record<HostField, string>> = {
@@ -86,3 +84,43 @@ function readPort(text: string): number | { readonly wrong: Wrong } {
 
 const checkKeyFile: Check<string> = (text) =>
   looksSecret(text) ? { message: 'is a key itself', expected: 'give the path of its file: a list is no place for a secret' } : undefined;
+
+const hostKeyAdvice = 'run on the host: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub, and take what it prints';
+
+/**
+ * Reads a fingerprint or public host key from the texts that users copy: the output of `ssh-keygen -l`, a line of
+ * known_hosts, or the key file.
+ */
+function readHostKeyText(text: string): string | { readonly wrong: Wrong } {
+  const [, other] = /\((RSA|ECDSA|DSA)\)\s*$/.exec(text) ?? [];
+  if (other !== undefined)
+    return { wrong: { message: `is of type ${other}: Slipway knows hosts by their Ed25519 key`, expected: hostKeyAdvice } };
+  if (/(^|\s)(ssh|ecdsa)-\S+\s+AAAA/.test(text)) {
+    const wrong = checkHostKey(text);
+    return wrong === undefined ? readHostKey(text) : { wrong };
+  }
+  const fingerprint = /(?<=^|\s)SHA256:\S+/.exec(text)?.[0] ?? text;
+  return checkFingerprint(fingerprint) === undefined
+    ? fingerprint.replace(/=$/, '')
+    : { wrong: { message: 'is neither a fingerprint nor a public host key', expected: hostKeyAdvice } };
+}
+
+const labelsAdvice = "write them as rack=a;disk=ssd, by Kubernetes' rules for labels";
+
+/**
+ * Parses labels such as "rack=a;disk=ssd". Also accepts commas and spaces as separators, because labels cannot contain
+ * them.
+ */
+function readLabels(text: string): Readonly<Record<string, string>> | { readonly wrong: Wrong } {
+  const labels = new Map<string, string>();
+  for (const part of text.split(/[;,\s]+/).filter((each) => each !== '')) {
+    const at = part.indexOf('=');
+    const [key, value] = [part.slice(0, at), part.slice(at + 1)];
+    if (at < 1 || !isQualifiedName(key) || !isLabelValue(value)) {
+      return { wrong: { message: `has ${showValue([], part)}, which is no label`, expected: labelsAdvice } };
+    }
+    if (labels.has(key)) return { wrong: { message: `has ${key} twice`, expected: 'keep one of them' } };
+    labels.set(key, value);
+  }
+  return Object.fromEntries(labels);
+}
