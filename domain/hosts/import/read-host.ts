@@ -93,8 +93,9 @@ const hostKeyAdvice = 'run on the host: ssh-keygen -lf /etc/ssh/ssh_host_ed25519
  */
 function readHostKeyText(text: string): string | { readonly wrong: Wrong } {
   const [, other] = /\((RSA|ECDSA|DSA)\)\s*$/.exec(text) ?? [];
-  if (other !== undefined)
+  if (other !== undefined) {
     return { wrong: { message: `is of type ${other}: Slipway knows hosts by their Ed25519 key`, expected: hostKeyAdvice } };
+  }
   if (/(^|\s)(ssh|ecdsa)-\S+\s+AAAA/.test(text)) {
     const wrong = checkHostKey(text);
     return wrong === undefined ? readHostKey(text) : { wrong };
