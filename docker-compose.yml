@@ -1,30 +1,31 @@
-# Slipway for a team: Temporal on PostgreSQL, its Web UI, and a worker on this host.
+# Slipway for a team: PostgreSQL for Temporal and the store, Temporal with its Web UI, and two workers on this host.
 #
-# For one person `slipway up` is enough; this is the same code with a database that is backed up like any other.
-# Needs Docker Compose 2.17 or later. What machines run (images, kubectl) is made by `npm run setup`, once, on this
-# host, which carries them; then:
+# For one person `slipway up` is enough. Needs Docker Compose 2.17 or later. Run `npm run setup` once on this host, which
+# carries the machines: it makes their images. The first line below makes the passwords, and never replaces a .env.
 #
-#   printf 'SLIPWAY_POSTGRES_PASSWORD=%s\n' "$(openssl rand -hex 24)" > .env && chmod 600 .env
+#   (umask 077; set -C; for name in POSTGRES STORE; do echo "SLIPWAY_${name}_PASSWORD=$(openssl rand -hex 24)"; done > .env)
 #   docker compose up --detach --wait
 #   export TEMPORAL_ADDRESS=127.0.0.1:7233 TEMPORAL_NAMESPACE=slipway
 #   npx slipway get clusters
 #
 # Environment, in .env beside this file or in the shell:
-#   SLIPWAY_POSTGRES_PASSWORD  required. Set before the first start: PostgreSQL keeps the first one it sees.
-#   SLIPWAY_HOST               name of this host in task queues and on machines; "local" unless set. The first start
-#                              decides: a worker with another name is refused.
-#   SLIPWAY_TEMPORAL_PORT      port of 127.0.0.1 for Temporal, 7233 unless set (`slipway up` uses the same one)
-#   SLIPWAY_UI_PORT            port of 127.0.0.1 for the Web UI, 8080 unless set
-#   SLIPWAY_METRICS_PORT       port of 127.0.0.1 for the worker's Prometheus metrics, 9464 unless set
-#   DOCKER_SOCKET              the engine that carries the machines, /var/run/docker.sock unless set
+#   SLIPWAY_POSTGRES_PASSWORD    required; of Temporal's role. PostgreSQL keeps the one of its first start.
+#   SLIPWAY_STORE_PASSWORD       required; of the store's role
+#   SLIPWAY_HOST                 name of this host in task queues and on machines; "local" unless set. The first start
+#                                decides: a worker with another name is refused.
+#   SLIPWAY_TEMPORAL_PORT        port of 127.0.0.1 for Temporal, 7233 unless set (`slipway up` uses the same one)
+#   SLIPWAY_UI_PORT              port of 127.0.0.1 for the Web UI, 8080 unless set
+#   SLIPWAY_POSTGRES_PORT        port of 127.0.0.1 for PostgreSQL, 5433 unless set
+#   SLIPWAY_METRICS_PORT         port of 127.0.0.1 for the first worker's Prometheus metrics, 9464 unless set
+#   SLIPWAY_SECOND_METRICS_PORT  the same for the second worker, 9465 unless set
+#   DOCKER_SOCKET                the engine that carries the machines, /var/run/docker.sock unless set
 #
-# What to back up: the volume slipway-home (the store and, in keys/, the key that its secrets are encrypted with: keep
-# a copy of the key apart from the rest) and the database. With the store alone `slipway adopt` brings clusters back;
-# without the key nothing does. `docker compose down` keeps the volumes, `docker compose down --volumes` deletes them.
+# What to back up: PostgreSQL, and the volume slipway-home, which has the clusters' backups and keys/store.json. Keep a
+# copy of that key apart from the rest, because nobody can read the store's secrets without it. `docker compose down`
+# keeps the volumes, `docker compose down --volumes` deletes them.
 #
-# Nothing is published beyond 127.0.0.1: whoever reaches Temporal here may do anything to the clusters, and whoever
-# reaches the engine's socket is root on this host. For access from elsewhere put TLS and authorization before
-# Temporal (docs.temporal.io/self-hosted-guide/security).
+# Nothing is published beyond 127.0.0.1: a user who reaches Temporal may do anything to the clusters, and one who reaches
+# the engine's socket is root on this host. For access from elsewhere, see docs/production.md.
 name: slipway
 
 x-temporal: &temporal
@@ -37,8 +38,9 @@ x-temporal: &temporal
 services:
   postgresql:
     <<: *temporal
-    image: postgres:16.10
+    image: &postgres postgres:16.10
     restart: unless-stopped
+    mem_limit: 2g
     # It changes its user as it starts.
     security_opt: []
     shm_size: 256m
@@ -46,10 +48,14 @@ services:
     environment:
       POSTGRES_USER: temporal
       POSTGRES_PASSWORD: &password ${SLIPWAY_POSTGRES_PASSWORD:?set it in .env, see the head of docker-compose.yml}
+    # The workers use this host's network.
+    ports:
+      - 127.0.0.1:${SLIPWAY_POSTGRES_PORT:-5433}:5432
     volumes:
       - postgresql-data:/var/lib/postgresql/data
     healthcheck:
-      test: ['CMD', 'pg_isready', '--quiet', '--username=temporal']
+      # Asks over TCP, because at the first start a temporary server answers on the socket.
+      test: ['CMD', 'pg_isready', '--quiet', '--host=127.0.0.1', '--username=temporal']
       interval: 5s
       timeout: 5s
       retries: 12
@@ -60,6 +66,7 @@ services:
     <<: *temporal
     image: temporalio/admin-tools:1.29.1-tctl-1.18.4-cli-1.5.0
     restart: on-failure:5
+    mem_limit: 512m
     depends_on:
       postgresql: { condition: service_healthy }
     environment:
@@ -82,6 +89,7 @@ services:
     <<: *temporal
     image: temporalio/server:1.29.1
     restart: unless-stopped
+    mem_limit: 4g
     depends_on:
       temporal-schema: { condition: service_completed_successfully }
     environment:
@@ -93,7 +101,7 @@ services:
       BIND_ON_IP: 0.0.0.0
       LOG_LEVEL: warn
       # Fixed for the life of the database.
-      NUM_HISTORY_SHARDS: '128'
+      NUM_HISTORY_SHARDS: '512'
     ports:
       - 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}:7233
     healthcheck:
@@ -108,6 +116,7 @@ services:
     <<: *temporal
     image: temporalio/admin-tools:1.29.1-tctl-1.18.4-cli-1.5.0
     restart: on-failure:10
+    mem_limit: 512m
     depends_on:
       temporal: { condition: service_healthy }
     environment:
@@ -133,6 +142,7 @@ services:
     <<: *temporal
     image: temporalio/ui:2.42.1
     restart: unless-stopped
+    mem_limit: 256m
     depends_on:
       temporal: { condition: service_healthy }
     environment:
@@ -147,35 +157,63 @@ services:
       retries: 12
       start_period: 10s
 
-  # Runs workflows, keeps the store, and reaches this host's machines. Another host is another installation, with a
-  # store and a namespace of its own: workers of several hosts cannot share these (docs/adr/0004-two-task-queues.md).
-  worker:
+  # Creates the store's role and database, sets the role's password, and ends. The first worker creates the tables.
+  store-database:
+    <<: *temporal
+    image: *postgres
+    restart: on-failure:5
+    mem_limit: 128m
+    depends_on:
+      postgresql: { condition: service_healthy }
+    environment:
+      PGHOST: postgresql
+      PGUSER: temporal
+      PGPASSWORD: *password
+      STORE_PASSWORD: &store-password ${SLIPWAY_STORE_PASSWORD:?set it in .env, see the head of docker-compose.yml}
+    entrypoint: ['/bin/sh', '-euc']
+    command:
+      - |
+        psql --quiet --set=ON_ERROR_STOP=1 postgres <<'SQL'
+        \getenv password STORE_PASSWORD
+        select 'create role slipway login' where not exists (select from pg_roles where rolname = 'slipway') \gexec
+        alter role slipway password :'password';
+        select 'create database slipway owner slipway' where not exists (select from pg_database where datname = 'slipway') \gexec
+        SQL
+
+  # Runs workflows, and reaches this host's machines. Another host is another installation, with a store and a namespace
+  # of its own (docs/adr/0004-two-task-queues.md).
+  worker: &worker
     build:
       context: .
+      # Builds what an npm package runs, so that the worker writes nothing beside its code and starts without bundling.
       dockerfile_inline: |
-        FROM node:24-bookworm-slim
+        FROM node:24-bookworm-slim AS build
         WORKDIR /opt/slipway
         COPY package.json package-lock.json ./
-        RUN npm install --omit=dev --ignore-scripts --no-save --no-audit --no-fund
-        COPY api api
-        COPY domain domain
-        COPY workflows workflows
-        COPY activities activities
-        COPY workers workers
-        COPY node-image node-image
-        COPY packaging packaging
-        COPY simulator simulator
-        CMD ["node", "--import", "./workers/no-call-stacks.mjs", "workers/main.ts"]
-    image: slipway/worker
+        RUN npm install --ignore-scripts --no-save --no-audit --no-fund
+        COPY . .
+        RUN npm exec --call 'node packaging/build.mjs' && npm prune --omit=dev --ignore-scripts --no-save --no-audit --no-fund
+        RUN rm -rf node_modules/node-linux-* node_modules/.bin/node
+
+        FROM node:24-bookworm-slim
+        WORKDIR /opt/slipway
+        COPY --from=build /opt/slipway/node_modules node_modules
+        COPY --from=build /opt/slipway/package.json ./
+        COPY --from=build /opt/slipway/dist dist
+        CMD ["node", "--import", "./dist/workers/no-call-stacks.mjs", "dist/workers/main.js"]
+    # Part of the worker's identity in Temporal. Both workers have the same process ID.
+    hostname: worker
     init: true
     restart: unless-stopped
-    # It lets go of activities in five; commands on machines go on without it.
+    mem_limit: 2g
+    # A worker stops its activities within five seconds; commands on machines continue without it.
     stop_grace_period: 20s
     # Machines answer on ports of this host's 127.0.0.1, and new networks must avoid this host's routes.
     network_mode: host
     depends_on:
       temporal-namespace: { condition: service_completed_successfully }
-    environment:
+      store-database: { condition: service_completed_successfully }
+    environment: &worker-environment
       TEMPORAL_ADDRESS: 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}
       TEMPORAL_NAMESPACE: slipway
       SLIPWAY_HOST: ${SLIPWAY_HOST:-local}
@@ -183,13 +221,18 @@ services:
       MALLOC_ARENA_MAX: "2"
       MALLOC_MMAP_THRESHOLD_: "131072"
       SLIPWAY_HOME: /var/lib/slipway
-      SLIPWAY_STORE: /var/lib/slipway/store
+      SLIPWAY_CACHE: /var/cache/slipway
+      SLIPWAY_STORE: postgres://slipway@127.0.0.1:${SLIPWAY_POSTGRES_PORT:-5433}/slipway
+      PGPASSWORD: *store-password
+      SLIPWAY_WEB_UI: http://127.0.0.1:${SLIPWAY_UI_PORT:-8080}
       SLIPWAY_METRICS_ADDRESS: 127.0.0.1:${SLIPWAY_METRICS_PORT:-9464}
     volumes:
       - slipway-home:/var/lib/slipway
+      # Each worker has these two for itself: software that it has packed for hosts, and snapshots that it verifies.
+      - /var/cache/slipway
+      - /tmp
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
     read_only: true
-    tmpfs: ['/tmp']
     security_opt: ['no-new-privileges:true']
     logging: *logging
     healthcheck:
@@ -208,6 +251,13 @@ services:
       timeout: 5s
       retries: 4
       start_period: 60s
+
+  second-worker:
+    <<: *worker
+    hostname: second-worker
+    environment:
+      <<: *worker-environment
+      SLIPWAY_METRICS_ADDRESS: 127.0.0.1:${SLIPWAY_SECOND_METRICS_PORT:-9465}
 
 volumes:
   postgresql-data:

@@ -12,9 +12,11 @@ const text = readFileSync(new URL('../../../docker-compose.yml', import.meta.url
 
 /** The part of Compose's specification that the file uses. It is strict, so that a misspelt key is an error. */
 const service = z.strictObject({
-  image: z.string(),
+  image: z.string().default(''),
   build: z.strictObject({ context: z.literal('.'), dockerfile_inline: z.string() }).optional(),
   restart: z.string(),
+  hostname: z.string().optional(),
+  mem_limit: z.string(),
   networks: z.array(z.string()).optional(),
   network_mode: z.literal('host').optional(),
   ports: z.array(z.string()).default([]),
@@ -25,7 +27,6 @@ const service = z.strictObject({
     .record(z.string(), z.strictObject({ condition: z.enum(['service_healthy', 'service_completed_successfully']) }))
     .default({}),
   volumes: z.array(z.string()).default([]),
-  tmpfs: z.array(z.string()).optional(),
   read_only: z.boolean().optional(),
   init: z.boolean().optional(),
   shm_size: z.string().optional(),
@@ -92,38 +93,53 @@ describe.each(services)('$name', (each) => {
   });
 });
 
-describe('the worker service', () => {
+describe('the workers', () => {
+  const workers = services.filter(({ build }) => build !== undefined);
   const worker = serviceNamed('worker');
-  const env = Object.fromEntries(Object.entries(worker.environment).map(([name, value]) => [name, fillIn(value)]));
+  const environments = workers.map(({ environment }) =>
+    Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, fillIn(value)])),
+  );
 
-  test('has valid settings, and keeps store and key in its volume', () => {
-    const { metricsAddress, ...config } = readWorkerConfig(env);
-    expect(config).toMatchObject({
+  test('share the store on PostgreSQL and its key, but neither port nor name', () => {
+    const shared = {
       host: 'local',
-      store: { path: '/var/lib/slipway/store' },
+      store: { kind: 'postgres', shown: 'postgres://slipway@127.0.0.1:5433/slipway' },
       storeKey: { path: '/var/lib/slipway/keys/store.json' },
-    });
-    expect(env).toMatchObject(allocatorSettings);
-    expect(metricsAddress).toBe('127.0.0.1:9464');
-    expect(worker.volumes).toContain('slipway-home:/var/lib/slipway');
+    };
+    expect(environments.map((env) => readWorkerConfig(env))).toMatchObject([
+      { ...shared, metricsAddress: '127.0.0.1:9464' },
+      { ...shared, metricsAddress: '127.0.0.1:9465' },
+    ]);
+    expect(environments).toMatchObject([allocatorSettings, allocatorSettings]);
+    expect(serviceNamed('postgresql').ports.map(fillIn)).toEqual(['127.0.0.1:5433:5432']);
+    expect(new Set(workers.map(({ hostname }) => hostname)).size).toBe(2);
   });
 
-  test('is healthy when it polls the task queue of its host', () => {
+  test('have a volume for every folder that they write', () => {
+    const { SLIPWAY_HOME, SLIPWAY_CACHE } = worker.environment;
+    for (const { volumes } of workers) {
+      expect(volumes).toEqual(expect.arrayContaining([`slipway-home:${SLIPWAY_HOME}`, SLIPWAY_CACHE, '/tmp']));
+    }
+  });
+
+  test('are healthy when they poll the task queue of their host', () => {
     const script = worker.healthcheck?.test.at(-1)?.replaceAll('$$', '$') ?? '';
     expect(script).toContain(waitingTaskQueue('${process.env.SLIPWAY_HOST}'));
     expect(() => execFileSync(process.execPath, ['--input-type=module', '--check'], { input: script, stdio: 'pipe' })).not.toThrow();
   });
 
-  test('copies every folder that the worker imports', () => {
-    const copied = [...(worker.build?.dockerfile_inline ?? '').matchAll(/^COPY (\S+) \1$/gm)].map(([, folder = '']) => folder);
+  test('are built from every folder that worker and CLI import, and not from .env', () => {
     const root = new URL('../../../', import.meta.url).href;
-    const modules = new Set([`${root}workers/main.ts`, `${root}workflows/all.ts`]);
+    const rules = readFileSync(new URL('.dockerignore', root), 'utf8').split('\n');
+    const modules = new Set(['workers/main.ts', 'workflows/all.ts', 'cli/main.ts'].map((path) => `${root}${path}`));
     for (const module of modules) {
       for (const [, path = ''] of readFileSync(new URL(module), 'utf8').matchAll(/ from '(\.[^']+\.(?:ts|mjs))'/g)) {
         modules.add(new URL(path, module).href);
       }
     }
-    expect(new Set(copied)).toEqual(new Set([...modules].map((module) => module.slice(root.length).split('/')[0])));
+    const folders = new Set([...modules].map((module) => `!${module.slice(root.length).split('/')[0]}`));
+    expect(rules).toEqual(expect.arrayContaining(['*', ...folders]));
+    expect(rules).not.toContain('!.env');
   });
 });
 
