@@ -1,3 +1,4 @@
+import { howToFree } from '../../domain/hosts/match-host.ts';
 import type { HostClaim } from '../../domain/hosts/host.ts';
 
 export class HostNotFoundError extends Error {
@@ -11,9 +12,10 @@ export class HostNotFoundError extends Error {
 export class HostInUseError extends Error {
   override readonly name = 'HostInUseError';
 
-  constructor(host: string, { cluster, machine }: HostClaim) {
+  constructor(host: string, claim: HostClaim) {
+    const { cluster, machine } = claim;
     const use = machine === undefined ? `the endpoint of cluster ${cluster.name}` : `Machine ${machine} of cluster ${cluster.name}`;
-    super(`host ${host} is ${use}. Nothing was changed. Take it out of use first: slipway host drain ${host}`);
+    super(`host ${host} is ${use}. Nothing was changed. ${howToFree(host, claim)}`);
   }
 }
 

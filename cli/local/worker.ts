@@ -149,9 +149,14 @@ function endedWorker(log: string, how?: string): SetupError {
   return new SetupError({
     what: `the worker ended as it started${how === undefined ? '' : ` (${how})`}`,
     where: `log: ${log}`,
-    evidence: lastLogLines(log, 12),
+    evidence: withoutNoise(lastLogLines(log, 12)),
     next: ['mend what the log says, then: slipway up'],
   });
+}
+
+/** Drops stack frames and log entries of the level info, between which users would have to search for the error. */
+function withoutNoise(lines: string): string {
+  return lines.replaceAll(/^(\s+at |\{"level":30,).*\n?/gm, '');
 }
 
 /**

@@ -10,6 +10,8 @@ import { writeTrace } from '../terminal.ts';
 import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
 import { requestsDivision, clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
 import { currentActor } from '../actor.ts';
+import { localHome } from '../local/home.ts';
+import { isRunning, readRecord } from '../local/process-record.ts';
 
 const POLLER_CHECK_MS = 1_000;
 /** Milliseconds after which a worker counts as gone. A poll lasts up to a minute. */
@@ -121,9 +123,13 @@ export async function hasWorker(session: TemporalSession, pid?: number): Promise
   ).catch((error: unknown) => {
     throw unreachable(session.target, error);
   });
+  // Temporal still lists a worker that was killed. Without this check, commands would wait a minute and call it slow.
+  const local = readRecord(localHome(), 'worker');
+  const ended = local === undefined || isRunning(local) ? undefined : local.pid;
   return (answer.pollers ?? []).some(({ identity, lastAccessTime }) => {
     const seenAt = Number(lastAccessTime?.seconds ?? 0) * 1000;
-    const isMeant = pid === undefined || (identity ?? '').endsWith(`:${pid}`);
+    const poller = Number(identity?.split(':').at(-1));
+    const isMeant = pid === undefined ? poller !== ended : poller === pid;
     return isMeant && Date.now() - seenAt < POLLER_GONE_MS;
   });
 }

@@ -2,7 +2,7 @@ import { DEFAULT_HOST } from '../../api/defaults.ts';
 import { defined } from '../../api/defined.ts';
 import { nameHost, type PackageRepository } from '../../api/host-pool.ts';
 import { checkObjectName } from '../../api/validation/names.ts';
-import type { Host, HostEntry } from './host.ts';
+import type { Host, HostClaim, HostEntry } from './host.ts';
 import type { ListedHost } from './import/listed-host.ts';
 
 /** Why a host was not added to the inventory. Nothing was changed. */
@@ -59,7 +59,7 @@ export function matchHost(
     const what = isFixed ? 'these cannot be changed now, for other machines of the cluster know it by them' : 'these cannot be changed now';
     return refuse(
       `host ${own} is in use by cluster ${known.claim.cluster.name}, which reaches it by ${before?.user} at ${before?.address} port ${before?.port}: ${what}`,
-      [`slipway host drain ${own}   (takes it out of use)`],
+      [howToFree(own, known.claim)],
     );
   }
   return {
@@ -75,6 +75,13 @@ export function matchHost(
     },
     ...defined({ known }),
   };
+}
+
+/** Returns advice on how to take a host out of use. A drain is refused for the hosts that a cluster's endpoint depends on. */
+export function howToFree(host: string, { cluster, machine, made }: HostClaim): string {
+  if (machine === undefined) return `It is free again when cluster ${cluster.name} is deleted`;
+  const unless = made?.role === 'control-plane' ? ", unless its address is the cluster's endpoint" : '';
+  return `Take it out of use first${unless}: slipway host drain ${host}`;
 }
 
 /**

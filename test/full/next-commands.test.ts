@@ -1,7 +1,12 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { createSimulatorClient } from '../../activities/simulator/client.ts';
+import type { CliOptions } from '../e2e/harness/cli.ts';
+import { killProcess, requireProcess } from '../e2e/harness/local-processes.ts';
+import { followSuggestions, suggestionsOf, wordsOf } from '../e2e/harness/suggestions.ts';
 import { untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../e2e/harness/views.ts';
@@ -12,31 +17,23 @@ const installed = useInstallation('next');
 const example = join(import.meta.dirname, '../../examples/in-memory.yaml');
 const pool = 'machinedeployment/in-memory-md-0';
 
-/**
- * Runs a command that fails, and returns the commands that it suggests. Leaves out those with a placeholder or a
- * condition.
- */
-async function suggestedBy(line: string): Promise<readonly string[]> {
-  const { code, stderr } = await installed().run(line.split(' '));
-  expect(code).not.toBe(0);
-  const found = stderr.matchAll(/(?:^ {2}next: +|^ {13}|Run: )(?:npx slipway|slipway|node \S+) (.*?)(?: {3}\(.*)?$/gm);
-  return [...found].map(([, command = '']) => command).filter((command) => !/[A-Z]{3}/.test(command));
-}
-
-async function succeed(command: string): Promise<string> {
-  const words = command.match(/"[^"]*"|\S+/g) ?? [];
-  return installed().succeed(words.map((word) => word.replaceAll('"', '')));
-}
+const suggestedBy = async (line: string) => suggestionsOf(await installed().run(wordsOf(line)));
+const succeed = (line: string) => installed().succeed(wordsOf(line));
+const follow = (line: string, options?: CliOptions) => followSuggestions(installed(), line, options);
+const simulator = () => createSimulatorClient({ accessFile: join(installed().home.run, 'simulator-access.json') });
+const anyAnswer = () => ({ signal: AbortSignal.timeout(60_000), answer: z.unknown() });
+const untilDraining = () =>
+  untilTrue('a drain', async () => (await getMachines(installed(), 'in-memory')).some(({ phase }) => phase === 'Deleting'));
 
 async function holdDrains(held: boolean): Promise<void> {
-  const client = createSimulatorClient({ accessFile: join(installed().home.run, 'simulator-access.json') });
+  const client = simulator();
   const { uid } = await getCluster(installed(), 'in-memory');
   const [names, labels] = [{ namespace: 'shop', name: 'web' }, { app: 'web' }];
   const objects = [
     { kind: 'Deployment', ...names, replicas: 9, labels, emptyDir: false, graceSeconds: 1 } as const,
     { kind: 'PodDisruptionBudget', ...names, selector: labels, maxUnavailable: held ? 0 : 9 } as const,
   ];
-  await client.call('apply', { cluster: uid, objects }, { signal: AbortSignal.timeout(60_000), answer: z.unknown() });
+  await client.call('apply', { cluster: uid, objects }, anyAnswer());
   client.close();
 }
 
@@ -66,17 +63,24 @@ test.each([
   'backup verify cluster/in-memory',
   'backup schedule cluster/in-memory --pause',
   'recover cluster/in-memory --backup 20261121-144055-x7k2p9 --yes',
+  'rollout undo cluster/in-memory --to-revision 99 --yes',
+  'scale kubeadmcontrolplane/in-memory-control-plane --replicas 2 --yes',
+  'host describe nope',
+  'host remove nope',
 ])('the commands succeed that are suggested after: %s', async (line) => {
-  const commands = await suggestedBy(line);
-  expect(commands).not.toEqual([]);
-  for (const command of commands) await succeed(command);
+  expect(await follow(line)).not.toEqual([]);
+});
+
+test('a simulated Machine has no shell, and the suggested command describes it', async () => {
+  const [machine] = await getMachines(installed(), 'in-memory');
+  expect(await follow(`ssh ${machine?.name}`)).toEqual([`describe machine ${machine?.name}`]);
 });
 
 test('the commands succeed that are suggested after a cancelled scale', async () => {
   await holdDrains(true);
   for (const [index, replicas] of [2, 1].entries()) {
     await succeed(`scale ${pool} --replicas ${replicas} --yes --detach`);
-    await untilTrue('a drain', async () => (await getMachines(installed(), 'in-memory')).some(({ phase }) => phase === 'Deleting'));
+    await untilDraining();
     await succeed(`cancel ${(await getCluster(installed(), 'in-memory')).operation?.id}`);
     await holdDrains(false);
     const commands = await suggestedBy('rollout status cluster/in-memory');
@@ -87,8 +91,84 @@ test('the commands succeed that are suggested after a cancelled scale', async ()
   }
 });
 
+test.each([
+  ['its --timeout', '--timeout 1s'],
+  ['Ctrl-C', ''],
+])('a command that stops following after %s suggests how to watch and how to cancel', async (_how, flag) => {
+  const cli = installed().start(wordsOf(`scale ${pool} --replicas 1 --yes ${flag}`));
+  await untilDraining();
+  if (flag === '') cli.kill('SIGINT');
+  const [watch = '', cancel = ''] = suggestionsOf(await cli.ended);
+  expect(await follow('rollout status cluster/in-memory --timeout 1s')).toEqual(['describe cluster in-memory']);
+  const watching = installed().start(wordsOf(watch));
+  await untilTrue('the watch to show the drain', () => watching.story().includes('drain'));
+  await succeed(cancel);
+  expect(suggestionsOf(await watching.ended)).toContain('resume cluster in-memory --abort');
+  await succeed('resume cluster in-memory --abort --yes');
+});
+
+test('a command whose operation is superseded suggests watching the newer one', async () => {
+  const first = installed().run(wordsOf(`scale ${pool} --replicas 1 --yes`));
+  await untilDraining();
+  await succeed(`scale ${pool} --replicas 2 --yes --detach`);
+  const commands = suggestionsOf(await first);
+  await holdDrains(false);
+  expect(commands).toEqual(['watch cluster in-memory']);
+  await succeed(commands.join());
+});
+
+test.each(['--retry', '--abort'])('a Blocked operation suggests %s, which ends it', async (flag) => {
+  const [client, { uid: cluster }] = [simulator(), await getCluster(installed(), 'in-memory')];
+  const fault = { cluster, id: 'join', operation: 'kubeadm/discovery', effect: { kind: 'fail' }, times: 'always' } as const;
+  await client.call('control/addFault', fault, anyAnswer());
+  const commands = await suggestedBy(`scale ${pool} --replicas ${flag === '--retry' ? 3 : 4} --yes`);
+  expect(await suggestedBy('rollout status cluster/in-memory')).toEqual(commands);
+  await client.call('control/clearFaults', { cluster }, anyAnswer());
+  client.close();
+  expect(commands).toEqual(['describe cluster in-memory', 'resume cluster in-memory --retry', 'resume cluster in-memory --abort']);
+  await succeed('describe cluster in-memory');
+  await succeed(`resume cluster in-memory ${flag} --yes`);
+});
+
+test('a recovery that is refused suggests commands that succeed', async () => {
+  await succeed('backup create cluster/in-memory');
+  const [inPlace] = await suggestedBy('recover cluster/in-memory --from cluster/in-memory');
+  await succeed(`${inPlace} --yes`);
+  await succeed('recover cluster/copy --from cluster/in-memory --allow-clone --yes');
+  expect(await follow('recover cluster/in-memory --from cluster/copy --yes')).toEqual(['describe cluster in-memory']);
+  await succeed('backup create cluster/copy');
+  await succeed('delete cluster copy --yes');
+  const { stderr } = await installed().run(wordsOf('recover cluster/copy --yes'));
+  expect(stderr).toContain('recover cluster/NEW --from cluster/copy');
+  await succeed('recover cluster/second --from cluster/copy --yes');
+  await succeed('delete cluster second --yes');
+});
+
+test.each(['worker', 'temporal'] as const)('without the process "%s", the suggested commands bring it back', async (name) => {
+  await killProcess(requireProcess(installed().home, name));
+  expect((await follow('backup list cluster/in-memory'))[0]).toBe('up');
+  await succeed('backup list cluster/in-memory');
+});
+
+test('a port that is in use is replaced by the suggested one', async () => {
+  const [, port] = requireProcess(installed().home, 'temporal').address.split(':');
+  await succeed('down');
+  const holder = createServer().listen(Number(port), '127.0.0.1');
+  onTestFinished(() => void holder.close());
+  await once(holder, 'listening');
+  expect(await follow('up')).toEqual([expect.stringMatching(/^up --port \d+$/)]);
+});
+
 test('a delete without a terminal suggests the command that deletes', async () => {
   const [command = ''] = await suggestedBy('delete cluster in-memory');
   await succeed(command);
   expect(await succeed('get machines -o name')).toBe('');
+});
+
+test('a worker of another store is replaced by the suggested commands', async () => {
+  const env = { SLIPWAY_STORE: join(installed().home.root, 'other-store') };
+  expect(await follow(`store copy --to ${env.SLIPWAY_STORE}`)).toEqual(['down']);
+  await succeed(`store copy --to ${env.SLIPWAY_STORE}`);
+  await succeed('up');
+  expect(await follow('up', { env })).toEqual(['down', 'up']);
 });

@@ -1,0 +1,26 @@
+import { expect } from 'vitest';
+import type { CliOptions, CliResult } from './cli.ts';
+import type { Installation } from './installation.ts';
+
+/** Matches a command after "next:", on the lines below it, or at the end of a sentence such as "Run: …". */
+const suggestion = /(?:^ {13}|: +|, then )(?:npx slipway|slipway|node \S+) (.*?)(?= {3}\(|, then |$)/gm;
+
+/** Returns the commands that a failed command suggests. Leaves out those with a placeholder or with the condition of a lost database. */
+export function suggestionsOf({ code, stdout, stderr }: CliResult): readonly string[] {
+  expect(code).not.toBe(0);
+  const commands = [...`${stdout}${stderr}`.matchAll(suggestion)].map(([, command = '']) => command);
+  return [...new Set(commands)].filter((command) => !/[A-Z]{3}|^adopt /.test(command));
+}
+
+/** Splits a command line into words as a shell does, for lines whose only quoting is double quotes. */
+export function wordsOf(line: string): readonly string[] {
+  return (line.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ''));
+}
+
+/** Runs a command that fails, and then each command that it suggests, which must succeed. Returns those commands. */
+export async function followSuggestions(installation: Installation, line: string, options?: CliOptions): Promise<readonly string[]> {
+  const commands = suggestionsOf(await installation.run(wordsOf(line), options));
+  expect(commands).not.toEqual([]);
+  for (const command of commands) await installation.succeed(wordsOf(command), options);
+  return commands;
+}

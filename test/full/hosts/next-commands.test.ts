@@ -1,0 +1,76 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readInside } from '../../e2e/harness/docker.ts';
+import { followSuggestions, suggestionsOf, wordsOf } from '../../e2e/harness/suggestions.ts';
+import { untilTrue } from '../../e2e/harness/until.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { getCluster } from '../../e2e/harness/views.ts';
+import { startTestHosts, type TestHosts } from './test-hosts.ts';
+
+/** Runs the commands that errors about hosts suggest. Each test continues where the one before it has ended. */
+
+const installed = useInstallation('next-hosts');
+let lent: TestHosts;
+const keyFile = () => join(installed().home.root, 'owner-key');
+beforeAll(async () => {
+  lent = await startTestHosts({ count: 3, label: 'next' });
+  await writeFile(keyFile(), lent.key.privateKey, { mode: 0o600 });
+});
+afterAll(() => lent.remove());
+
+const succeed = (line: string) => installed().succeed(wordsOf(line));
+const follow = (line: string) => followSuggestions(installed(), line);
+const add = (index: number, name: string) =>
+  `host add ${lent.hosts[index]?.address} --name ${name} --user ${lent.user} --key-file ${keyFile()}`;
+const onFirstHost = (script: string) => readInside(lent.hosts[0]?.name ?? '', script);
+
+test('a host that is not known is added with the suggested fingerprint', async () => {
+  const { stderr } = await installed().run(wordsOf(add(0, 'old')));
+  const [, compare = ''] = /on the host itself: (.*)/.exec(stderr) ?? [];
+  const [, fingerprint = ''] = /again with --fingerprint (\S+)/.exec(stderr) ?? [];
+  expect(await onFirstHost(compare)).toContain(` ${fingerprint} `);
+  await succeed(`${add(0, 'old')} --fingerprint ${fingerprint}`);
+  expect(await follow('host check')).toEqual(['host check --all']);
+});
+
+test('a host gets another name after the suggested removal', async () => {
+  expect(await follow(`${add(0, 'a')} --trust-on-first-use`)).toEqual(['host remove old']);
+  await succeed(`${add(0, 'a')} --trust-on-first-use`);
+});
+
+test('a host that was installed anew is added again after the suggested removal', async () => {
+  await onFirstHost('rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh');
+  expect(suggestionsOf(await installed().run(wordsOf('host check a')))).toEqual(['host remove a']);
+  expect(await follow(add(0, 'a'))).toEqual(['host remove a']);
+  await succeed(`${add(0, 'a')} --trust-on-first-use`);
+});
+
+test("another cluster's network is removed by the suggested command", async () => {
+  await onFirstHost(`mkdir -p /etc/cni/net.d; echo '{"name":"old","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
+  const commands = suggestionsOf(await installed().run(wordsOf('host check a')));
+  expect(commands).toEqual(['host check a --clean']);
+  await succeed(`${commands.join()} --yes`);
+  await succeed('host check a');
+});
+
+test('a cluster that lacks a host, and a host that is in use, suggest commands that succeed', async () => {
+  const cluster = installed().clusterName('next');
+  const manifest = join(installed().home.root, 'cluster.yaml');
+  await writeFile(manifest, await succeed(`generate cluster ${cluster} --infrastructure ssh --worker-machine-count 0`));
+  await succeed(`apply -f ${manifest} --yes`);
+  const commands = suggestionsOf(await installed().run(wordsOf(`scale machinedeployment/${cluster}-md-0 --replicas 1 --yes`)));
+  expect(commands).toContain('host list');
+  await succeed('host list');
+  await succeed(`${add(1, 'b')} --trust-on-first-use`);
+  await untilTrue('the scale to go on', async () => (await getCluster(installed(), cluster)).operation?.phase === 'Succeeded');
+
+  for (const subject of ['node/nope', 'pod/shop/nope']) {
+    expect(await follow(`autoscaler explain cluster/${cluster} ${subject}`)).toEqual([`autoscaler status cluster/${cluster}`]);
+  }
+  expect((await installed().run(wordsOf('host remove a'))).stderr).toContain("unless its address is the cluster's endpoint");
+  await succeed(`${add(2, 'c')} --trust-on-first-use`);
+  const [drain] = suggestionsOf(await installed().run(wordsOf('host remove b')));
+  await succeed(`${drain} --yes`);
+  await succeed('host remove b');
+});
