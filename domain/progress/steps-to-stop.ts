@@ -1,4 +1,4 @@
-import { deletionPolicy, limitOfPhase } from '../plan/deletion-policy.ts';
+import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';

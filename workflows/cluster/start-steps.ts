@@ -1,7 +1,7 @@
 import { proxyActivities, workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
-import { deletionPolicy } from '../../domain/plan/deletion-policy.ts';
+import { deletionPolicy } from '../../domain/state/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { addonImageSources } from '../../domain/rollout/control-plane-rollout.ts';
 import { recordStarted } from '../../domain/progress/record-started.ts';

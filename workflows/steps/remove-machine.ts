@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DeletionPolicy } from '../../api/desired-cluster.ts';
-import { limitOfPhase } from '../../domain/plan/deletion-policy.ts';
+import { limitOfPhase } from '../../domain/state/deletion-policy.ts';
 import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { planRemoval } from '../../domain/scale/plan-removal.ts';
 import type { LongWait, StepReport } from '../../domain/state/step.ts';

@@ -5,7 +5,7 @@ import { replace } from '../../../../domain/commands/replace.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { deletionPolicy } from '../../../../domain/plan/deletion-policy.ts';
+import { deletionPolicy } from '../../../../domain/state/deletion-policy.ts';
 import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { concludeOperation } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';

@@ -1,7 +1,7 @@
 import type { DeletionPolicy } from '../../api/desired-cluster.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
-import type { LongWait } from '../state/step.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { Machine } from './machine.ts';
+import type { LongWait } from './step.ts';
 
 /**
  * Returns the deletion settings of the Machine's owner. If the owner was removed from the manifest, uses the
