@@ -40,7 +40,7 @@ export function parsePayloadKeys(text: string): PayloadKeys {
       throw new PayloadKeyError(`line ${index + 1} of SLIPWAY_PAYLOAD_KEYS_FILE is no key: make one with "openssl rand -base64 32"`);
     }
     const key = createSecretKey(word, 'base64');
-    const id = createHmac('sha256', key).update('slipway payload key ID').digest('hex').slice(0, 16);
+    const id = createHmac('sha256', key).update('slipway payload key id 1').digest('hex').slice(0, 16);
     all.set(id, key);
     ids.push(id);
   }
