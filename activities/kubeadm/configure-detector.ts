@@ -1,8 +1,8 @@
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
+import { makeDetectorFolder, removeDetector } from '../../domain/kubeadm/detector-folder.ts';
 import {
   lookAtDetector,
   lookForContainer,
-  removeDetector,
   renderProblemDetector,
   stopDetector,
   withoutMissing,
@@ -36,6 +36,7 @@ export async function configureDetector(
   if (told.length > 0) await forget(told);
   await run(removeDetector);
   if (setup === undefined) return [];
+  await run(makeDetectorFolder);
   await runner.writeFiles(target, setup.files, options);
   await run(setup.start);
   return leftOut;

@@ -1,3 +1,4 @@
+import { removeDetector } from '../kubeadm/detector-folder.ts';
 import { restoreContainerd, restoreImagesTimer } from './containerd-scripts.ts';
 import { dismissClusterScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
@@ -55,8 +56,7 @@ ${nameOwnersNetworks()}
 ${forgetNetwork}
 rm -rf --one-file-system ${folders.join(' ')} 2>/dev/null
 rmdir /var/lib/etcd 2>/dev/null
-# Only Slipway writes the list of conditions.
-[ ! -e /etc/node-problem-detector/conditions ] || rm -rf /etc/node-problem-detector
+${removeDetector}
 ${removeLeases()}
 ${removeNetworks()}
 ${restoreContainerd}

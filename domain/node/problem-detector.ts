@@ -1,16 +1,14 @@
 import type { ProblemDetector, ProblemMonitor } from '../../api/problem-monitors.ts';
+import { conditionsFile, folder } from '../kubeadm/detector-folder.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { builtInMonitors } from './built-in-monitors.ts';
 
-const folder = '/etc/node-problem-detector';
 const unit = 'node-problem-detector.service';
 /**
  * File with the arguments of the systemd unit. It is written last, so its presence shows that all files are complete.
  */
 const argumentsFile = `${folder}/arguments`;
-/** File with the types of the Node conditions that node-problem-detector maintains, one for each line. */
-const conditionsFile = `${folder}/conditions`;
 const startSeconds = 30;
 
 type TextFile = { readonly path: string; readonly content: string; readonly mode: string };
@@ -82,9 +80,6 @@ export const lookAtDetector = `command -v node-problem-detector >/dev/null || ex
 
 /** Command that stops node-problem-detector and prints the types of the Node conditions that it maintained. */
 export const stopDetector = `set -e; if [ -e ${conditionsFile} ]; then systemctl disable --quiet --now ${unit}; cat ${conditionsFile}; fi`;
-
-/** Command that deletes node-problem-detector's configuration. It runs after its conditions were removed from the Node. */
-export const removeDetector = `rm -rf ${folder}`;
 
 /**
  * Command that prints the last error lines, without the configuration that they quote, because that is longer than the

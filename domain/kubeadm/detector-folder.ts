@@ -1,0 +1,16 @@
+export const folder = '/etc/node-problem-detector';
+/** File with the types of the Node conditions that node-problem-detector maintains, one for each line. */
+export const conditionsFile = `${folder}/conditions`;
+
+/** Where a configuration that the host's owner has written waits while Slipway's replaces it. */
+const ownersFolder = `${folder}.before-slipway`;
+
+/**
+ * Command that deletes Slipway's configuration of node-problem-detector, and restores the owner's. It runs after the
+ * conditions were removed from the Node. Only Slipway writes the list of conditions, which therefore marks its folder.
+ */
+export const removeDetector = `[ ! -e ${conditionsFile} ] || rm -rf ${folder}
+[ -e ${folder} ] || [ ! -e ${ownersFolder} ] || mv ${ownersFolder} ${folder}`;
+
+/** Command that sets the owner's configuration aside, and makes an empty folder for Slipway's. */
+export const makeDetectorFolder = `set -e; [ ! -e ${folder} ] || mv -T ${folder} ${ownersFolder}; install -D -m 0644 /dev/null ${conditionsFile}`;
