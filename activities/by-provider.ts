@@ -70,6 +70,8 @@ export function byProvider<Name extends string>(
       journal: on(({ bootstrapper }, ...args) => bootstrapper.journal(...args)),
       configureDetector: on(({ bootstrapper }, ...args) => bootstrapper.configureDetector(...args)),
       restartServices: on(({ bootstrapper }, ...args) => bootstrapper.restartServices(...args)),
+      findUpdates: on(({ bootstrapper }, ...args) => bootstrapper.findUpdates(...args)),
+      installUpdates: on(({ bootstrapper }, ...args) => bootstrapper.installUpdates(...args)),
       kubeletProblem: on(({ bootstrapper }, ...args) => bootstrapper.kubeletProblem(...args)),
       certificatesExpireAt: on(({ bootstrapper }, ...args) => bootstrapper.certificatesExpireAt(...args)),
       reset: on(({ bootstrapper }, ...args) => bootstrapper.reset(...args)),

@@ -46,8 +46,9 @@ export function createRemediationActivities(deps: {
       }
     },
 
-    async restartMachine({ cluster, allocation, machine, since }: MachineTask & { readonly since: number }): Promise<void> {
-      await provider.machines.restart({ cluster, allocation, machine: machine.name, machineUid: machine.uid, since }, cancellationSignal());
+    async restartMachine(task: MachineTask & { readonly since: number; readonly keepsPower?: true }): Promise<void> {
+      const { machine, ...request } = task;
+      await provider.machines.restart({ ...request, machine: machine.name, machineUid: machine.uid }, cancellationSignal());
     },
 
     /**

@@ -21,9 +21,7 @@ const isEvery = (field: string): boolean => field === '*' || field === '*/1';
 
 /** Returns the longest time between two runs of a cron expression, in milliseconds. */
 export const findLongestPause = (cron: string): number => {
-  const [minute = '*', hour = '*'] = cron.split(' ');
-  const minutes = valuesOf(minute, 0);
-  const times = valuesOf(hour, 1).flatMap((each) => minutes.map((one) => (each * 60 + one) * MINUTE));
+  const times = readTimes(cron);
   const isDue = toTemporalCron(cron).map(readDays);
   let longest = 0;
   let before: number | undefined;
@@ -37,6 +35,42 @@ export const findLongestPause = (cron: string): number => {
     before = day + (times.at(-1) ?? 0);
   }
   return longest;
+};
+
+/**
+ * Returns the first time after `after` (epoch milliseconds) at which a valid cron expression runs. If the clocks change,
+ * a time that exists twice runs once, and one that does not exist runs an hour later.
+ */
+export const findNextTime = ({ cron, timeZone = 'UTC' }: { readonly cron: string; readonly timeZone?: string }, after: number): number => {
+  const offsetAt = readOffsets(timeZone);
+  const isDue = toTemporalCron(cron).map(readDays);
+  const times = readTimes(cron);
+  const local = after + offsetAt(after);
+  for (let day = local - (local % DAY); day < local + DAYS * DAY; day += DAY) {
+    if (!isDue.some((isOn) => isOn(new Date(day)))) continue;
+    for (const wanted of times.map((time) => day + time).filter((time) => time > local)) {
+      const [early, late] = [wanted - offsetAt(wanted - DAY), wanted - offsetAt(wanted + DAY)];
+      const at = [early, late].find((each) => each + offsetAt(each) === wanted) ?? early;
+      if (at > after) return at;
+    }
+  }
+  throw new RangeError(`the schedule "${cron}" never comes`);
+};
+
+/** Returns a function that gives the milliseconds by which the zone's clocks are ahead of UTC at a time. */
+const readOffsets = (timeZone: string): ((at: number) => number) => {
+  const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+  return (at) => {
+    const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(format.format(at)) ?? [];
+    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * MINUTE;
+  };
+};
+
+/** Returns the times of a day at which a cron expression runs, in milliseconds after midnight. */
+const readTimes = (cron: string): readonly number[] => {
+  const [minute = '*', hour = '*'] = cron.split(' ');
+  const minutes = valuesOf(minute, 0);
+  return valuesOf(hour, 1).flatMap((each) => minutes.map((one) => (each * 60 + one) * MINUTE));
 };
 
 const readDays = (cron: string): ((date: Date) => boolean) => {

@@ -13,6 +13,8 @@ export type ProviderAbilities = {
   readonly lacksSoftware?: true;
   /** True if there may be no room for another Machine. Slipway then upgrades the existing Machines in place. */
   readonly upgradesInPlace?: true;
+  /** True if the Machines have a system of their own that Slipway can update. Undefined: it comes from an image. */
+  readonly takesPatches?: true;
   /** Milliseconds that a Machine may need to boot, with its firmware's checks. Undefined: it starts within seconds. */
   readonly bootMs?: number;
   /** Command with which a user starts stopped Machines; their names follow it. undefined if there is none. */
@@ -21,8 +23,16 @@ export type ProviderAbilities = {
 
 const abilities: Readonly<Record<ProviderName, ProviderAbilities>> = {
   docker: { versions: 'built', hasShell: true, hasApi: true, startCommand: 'docker start' },
-  simulator: { versions: 'any', hasShell: false, hasApi: false, upgradesInPlace: true },
-  ssh: { versions: 'built', hasShell: true, hasApi: true, lacksSoftware: true, upgradesInPlace: true, bootMs: 5 * 60_000 },
+  simulator: { versions: 'any', hasShell: false, hasApi: false, upgradesInPlace: true, takesPatches: true },
+  ssh: {
+    versions: 'built',
+    hasShell: true,
+    hasApi: true,
+    lacksSoftware: true,
+    upgradesInPlace: true,
+    takesPatches: true,
+    bootMs: 5 * 60_000,
+  },
 };
 
 export function abilitiesOf(infrastructure: Pick<MachineInfrastructure, 'inMemory' | 'ssh'>): ProviderAbilities {

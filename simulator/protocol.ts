@@ -87,6 +87,8 @@ export const requests = {
   waitForSsh: z.object({ ...machine, waitMs }),
   writeFiles: z.object({ ...machine, role: role.exactOptional(), paths: z.array(z.string()).max(1000) }),
   restartServices: z.object(machine),
+  findUpdates: z.object(machine),
+  installUpdates: z.object(machine),
   stopApiServer: z.object(machine),
   stopControlPlane: z.object(machine),
   runCommand: z.object({

@@ -23,6 +23,7 @@ const steps: { [Type in keyof Workflows as ReturnType<Workflows[Type]> extends P
   initControlPlane: true,
   installAddons: true,
   joinMachine: true,
+  patchMachine: true,
   prepareControlPlane: true,
   provisionMachine: true,
   removeEtcdMember: true,

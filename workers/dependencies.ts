@@ -32,6 +32,7 @@ import { createPlanActivities } from '../activities/plan-activities.ts';
 import { createRecordActivities } from '../activities/record-activities.ts';
 import { createRecoveryActivities } from '../activities/recovery-activities.ts';
 import { createRemovalActivities } from '../activities/removal-activities.ts';
+import { createPatchActivities } from '../activities/patch-activities.ts';
 import { createRemediationActivities } from '../activities/remediation-activities.ts';
 import { createRequestActivities } from '../activities/request-activities.ts';
 import { createSupportActivities } from '../activities/support-activities.ts';
@@ -181,6 +182,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
       maintenance: outside.maintenance,
       etcdImageTag,
     }),
+    ...createPatchActivities({ bootstrapper: outside.bootstrapper }),
     ...createRemediationActivities({ provider: outside, workload, bootstrapper: outside.bootstrapper }),
     ...createRemovalActivities({ maintenance: outside.maintenance, workload, provider: outside, bootstrapper: outside.bootstrapper, now }),
     ...createKubernetesActivities({ workload, bootstrapper: outside.bootstrapper, flannelImage, secrets }),

@@ -89,7 +89,7 @@ export class HostNotBackError extends Error {
 
   constructor(host: string, seconds: number) {
     super(
-      `host ${host} was restarted, and does not answer ${seconds} s later. Nothing else was changed on it. Look at its console: it may wait there for somebody.`,
+      `host ${host} was restarted, and does not answer ${seconds} s later. Its power was not touched. Look at its console: it may wait there for somebody.`,
     );
   }
 }

@@ -119,10 +119,10 @@ export function createHostMachines(deps: {
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
     },
-    async restart({ cluster, machine, since }, signal) {
+    async restart({ cluster, machine, since, keepsPower }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);
       if (entry === undefined) return;
-      await restartHost({ runner, inventory, now }, { host: entry.host, since, signal });
+      await restartHost({ runner, inventory, now }, { host: entry.host, since, signal, ...defined({ keepsPower }) });
     },
     async delete({ cluster, machine, machineUid, madeAgain }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);

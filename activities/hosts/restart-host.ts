@@ -33,14 +33,22 @@ export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: H
 
 /**
  * Restarts a host unless it has restarted after `since` (epoch milliseconds), and waits until it answers, so that the
- * next step is not interrupted. @throws HostOutOfReachError, HostPowerError, HostNotBackError
+ * next step is not interrupted. `keepsPower`: only waits for a host that does not answer, because an earlier attempt may
+ * have restarted it.
+ * @throws HostOutOfReachError, HostPowerError, HostNotBackError
  */
 export async function restartHost(
   deps: Deps,
-  { host, since, signal }: { readonly host: Host; readonly since: number; readonly signal: AbortSignal },
+  {
+    host,
+    since,
+    signal,
+    keepsPower,
+  }: { readonly host: Host; readonly since: number; readonly signal: AbortSignal; readonly keepsPower?: true },
 ): Promise<void> {
   const { runner, inventory, now } = deps;
-  if (!(await answers(runner, host, signal))) {
+  const isUp = await answers(runner, host, signal);
+  if (!isUp && keepsPower !== true) {
     if (host.power === undefined) throw new HostOutOfReachError(host.name);
     // Does not switch the host off again if an earlier attempt did: it may be booting, and would never finish.
     if ((host.switchedOffAt ?? 0) <= since) {
@@ -55,11 +63,13 @@ export async function restartHost(
     const { stdout } = await runOn(host, 'looking since when it is up', secondsUpScript, { signal, timeoutMs });
     return Number(stdout) * 1000 < now() - since;
   };
-  if (await hasRestarted()) return;
-  await runOn(host, 'restarting', restartScript, { signal, timeoutMs });
+  if (isUp) {
+    if (await hasRestarted()) return;
+    await runOn(host, 'restarting', restartScript, { signal, timeoutMs });
+  }
   const deadline = now() + bootTimeoutMs;
   do {
-    if (now() > deadline) throw new HostNotBackError(host.name, bootTimeoutMs / 1000);
+    if (now() > deadline) throw new HostNotBackError(host.name, Math.round((now() - since) / 1000));
     await delay(pollMs, undefined, { signal });
   } while (!(await hasRestarted().catch(falseWhileAway)));
 }

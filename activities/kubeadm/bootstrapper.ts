@@ -1,4 +1,5 @@
 import { createHash, X509Certificate } from 'node:crypto';
+import { findUpdatesScript, installUpdatesScript, readUpdates } from '../../domain/hosts/update-scripts.ts';
 import { bootstrapFolder, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript } from '../../domain/kubeadm/stop-api-server.ts';
@@ -6,9 +7,10 @@ import { stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.
 import { upgradeScript } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandRunner, RemoteFile } from '../seams/command-runner.ts';
+import { CommandFailedError } from '../ssh/command-errors.ts';
 import { lastStartScript } from '../ssh/durable-script.ts';
 import { configureDetector } from './configure-detector.ts';
-import { CertificateUnreadableError } from './errors.ts';
+import { CertificateUnreadableError, UpdatesFailedError } from './errors.ts';
 import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
 
 const filesTimeoutMs = 30_000;
@@ -19,6 +21,7 @@ const kubeadmTimeoutSeconds = 480;
 const nodeUpgradeTimeoutSeconds = 30 * 60;
 const resetTimeoutSeconds = 120;
 const restartTimeoutSeconds = 45;
+const updatesTimeoutSeconds = 2 * 60 * 60;
 const journalScript = 'journalctl --no-pager --output=short-iso --priority=warning --lines=30';
 /** reset-failed comes first, because systemd refuses to start a unit that has failed too often. */
 const restartServicesScript =
@@ -57,8 +60,21 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       return runner.run(target, stopControlPlaneScript(), { signal, timeoutMs: stopTimeoutMs });
     },
     async restartServices(target, generation, signal) {
-      const command = { operation: 'restart-services', generation, script: restartServicesScript, timeoutSeconds: restartTimeoutSeconds };
+      // Each step has an operation of its own, because a Machine never repeats an operation that has succeeded.
+      const operation = `restart-services-${Math.floor(generation / 1000)}`;
+      const command = { operation, generation, script: restartServicesScript, timeoutSeconds: restartTimeoutSeconds };
       return runner.runDurable(target, command, { signal, onOutput: () => undefined });
+    },
+    async findUpdates(target, signal) {
+      const result = await runner.run(target, findUpdatesScript, { signal, timeoutMs: updatesTimeoutSeconds * 1000 });
+      if (result.exitCode === 0) return readUpdates(result.stdout);
+      throw new CommandFailedError({ target, what: 'looking for updates', result, next: 'No package was installed.' });
+    },
+    async installUpdates(target, { step, generation }, options) {
+      const command = { operation: `updates-${step}`, generation, script: installUpdatesScript, timeoutSeconds: updatesTimeoutSeconds };
+      const result = await runner.runDurable(target, command, options);
+      if (result.exitCode === 0) return readUpdates(result.stdout);
+      throw new UpdatesFailedError(target.machine, result);
     },
     configureDetector: (target, setup, options) => configureDetector(runner, target, setup, options),
     async journal(target, signal) {

@@ -1,5 +1,6 @@
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
+import type { CommandResult } from '../seams/command-runner.ts';
 
 /** The certificate of a control plane's API server cannot be read. */
 export class CertificateUnreadableError extends Error {
@@ -37,5 +38,17 @@ export class KubeadmFailedError extends Error {
   constructor(request: { readonly machine: string; readonly command: string; readonly exitCode: number; readonly output: string }) {
     const { machine, command, exitCode, output } = request;
     super(`${command} on Machine ${machine} exited with ${exitCode}. Its last lines:\n${lastLines(scrub(output), 20)}`);
+  }
+}
+
+/** apt could not install a host's updates. Running it again without a change would fail too. */
+export class UpdatesFailedError extends Error {
+  override readonly name = 'UpdatesFailedError';
+
+  constructor(machine: string, { exitCode, stdout, stderr }: CommandResult) {
+    const output = lastLines(scrub(stderr), 12) || lastLines(scrub(stdout), 12);
+    super(
+      `installing updates on Machine ${machine} failed with exit code ${exitCode}: ${lastLines(output, 1).trim()}\nIts last lines:\n${output}\nSome updates may be installed. The host was not rebooted.`,
+    );
   }
 }

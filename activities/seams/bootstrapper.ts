@@ -1,4 +1,5 @@
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
+import type { SystemUpdates } from '../../domain/hosts/update-scripts.ts';
 import type { BootstrapRole, KubeadmStage, StageRequest } from '../../domain/kubeadm/scripts.ts';
 import type { UpgradeRequest } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { CommandResult, RemoteFile, SshTarget } from './command-runner.ts';
@@ -41,6 +42,17 @@ export interface Bootstrapper {
    * @throws DetectorFailedError
    */
   configureDetector(target: SshTarget, detector: ProblemDetector | undefined, options: DetectorOptions): Promise<readonly string[]>;
+  /** Returns the updates that the host's package sources have, and downloads them. Installs nothing. */
+  findUpdates(target: SshTarget, signal: AbortSignal): Promise<SystemUpdates>;
+  /**
+   * Installs the host's updates and returns them. `step` identifies the workflow step: each step installs once.
+   * @throws UpdatesFailedError
+   */
+  installUpdates(
+    target: SshTarget,
+    command: { readonly step: number; readonly generation: number },
+    options: BootstrapOptions,
+  ): Promise<SystemUpdates>;
   /** Returns the last warnings in the Machine's system journal, oldest first. */
   journal(target: SshTarget, signal: AbortSignal): Promise<readonly string[]>;
   /**

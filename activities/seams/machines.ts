@@ -57,9 +57,12 @@ export interface Machines {
   readonly stage?: Machines['install'];
   /**
    * Restarts the machine unless it has started after `since` (epoch milliseconds). Starts it if it is stopped; does
-   * nothing if it is deleted.
+   * nothing if it is deleted. `keepsPower`: a host that does not answer is left to boot, and never switched off.
    */
-  restart(request: ClusterScope & MachineReference & { readonly since: number }, signal: AbortSignal): Promise<void>;
+  restart(
+    request: ClusterScope & MachineReference & { readonly since: number; readonly keepsPower?: true },
+    signal: AbortSignal,
+  ): Promise<void>;
   /** `madeAgain`: the machine will be recreated under the same name, so its port and address stay reserved. */
   delete(request: ClusterScope & MachineReference & { readonly madeAgain?: true }, signal: AbortSignal): Promise<void>;
   list(cluster: ClusterIdentity, signal: AbortSignal): Promise<readonly ObservedMachine[]>;

@@ -8,6 +8,7 @@ import type { SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
 
 const ended = z.object({ exitCode: z.number(), output: z.string() });
+const updates = z.object({ packages: z.array(z.string()), needsReboot: z.boolean() });
 
 /** Runs kubeadm in the simulator. Sends only the paths of files, so that no secret leaves the worker. */
 export function createSimulatedBootstrapper(client: SimulatorClient): Bootstrapper {
@@ -50,6 +51,8 @@ export function createSimulatedBootstrapper(client: SimulatorClient): Bootstrapp
       await client.call('writeFiles', { ...at(target), paths: (setup?.files ?? []).map(({ path }) => path) }, { signal, answer: z.null() });
       return [];
     },
+    findUpdates: (target, signal) => client.call('findUpdates', at(target), { signal, answer: updates }),
+    installUpdates: (target, _command, { signal }) => client.call('installUpdates', at(target), { signal, answer: updates }),
     journal: async () => [],
     hasBegun: async (target, { stage, generation }, signal) =>
       client.call('hasBegun', { ...at(target), operation: `kubeadm-${stage}`, generation }, { signal, answer: z.boolean() }),

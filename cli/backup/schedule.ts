@@ -7,12 +7,12 @@ import {
   type BackupRetention,
   type BackupSchedule,
 } from '../../api/backup-schedule.ts';
-import { checkCron, checkTimeZone, readCron } from '../../api/validation/cron.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { currentActor } from '../actor.ts';
+import { readCronFlags } from '../arguments/cron-flags.ts';
 import { UsageError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
@@ -123,26 +123,7 @@ export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...fla
   if (flags.trigger === true) return { kind: 'trigger' };
   if (flags.remove === true) return { kind: 'remove' };
   if (!isSet) return { kind: 'show' };
-  const wrong = cron === undefined ? undefined : checkCron(cron);
-  if (wrong !== undefined) {
-    throw new UsageError({ what: `--cron "${cron}" ${wrong.message}`, unchanged: 'nothing was sent', next: [wrong.expected] });
-  }
-  const wrongZone = timeZone === undefined ? undefined : checkTimeZone(timeZone);
-  if (wrongZone !== undefined) {
-    throw new UsageError({
-      what: `--time-zone "${timeZone}" ${wrongZone.message}`,
-      unchanged: 'nothing was sent',
-      next: [wrongZone.expected],
-    });
-  }
-  const written: Pick<Partial<BackupSchedule>, 'cron' | 'timeZone'> = cron === undefined ? {} : readCron(cron);
-  if (timeZone !== undefined && written.timeZone !== undefined) {
-    throw new UsageError({
-      what: 'both --cron and --time-zone name a time zone',
-      unchanged: 'nothing was sent',
-      next: ['give one of them'],
-    });
-  }
+  const time = readCronFlags(defined({ cron, timeZone }));
   for (const [flag, value] of [
     ['--max-age', maxAge],
     ['--catchup-window', catchupWindow],
@@ -151,13 +132,7 @@ export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...fla
       throw new UsageError({ what: `${flag} must be at least a minute`, unchanged: 'nothing was sent' });
     }
   }
-  return {
-    kind: 'set',
-    given: {
-      ...written,
-      ...defined({ timeZone: timeZone ?? written.timeZone, keep, maxAgeMs: maxAge, catchupWindowMs: catchupWindow }),
-    },
-  };
+  return { kind: 'set', given: { ...time, ...defined({ keep, maxAgeMs: maxAge, catchupWindowMs: catchupWindow }) } };
 }
 
 function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedNow, note, next, ...schedule }: BackupScheduleView): string {

@@ -24,7 +24,7 @@ export type ChangeFlags = FollowFlags & {
 };
 
 /**
- * Shows what a command would do, asks before it removes Machines, carries it out and follows the work.
+ * Shows what a command would do, asks before it removes Machines or patches hosts, carries it out and follows the work.
  * @throws UsageError without a terminal and without --yes; CliError by kind of refusal
  */
 export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>>(
@@ -42,10 +42,12 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   const text = renderPlan(plan, colorsFor(flags.dryRun === true ? process.stdout : process.stderr));
   if (flags.dryRun === true) return writeData(text);
   writeStory(text);
-  const removes = plan.steps.some(({ kind }) => kind === 'RemoveMachine');
-  const agreed =
-    !removes ||
-    (await confirmOrRefuse({ yes: flags.yes, question: `Remove Machines of cluster ${cluster}?`, what: `${what} removes Machines` }));
+  const asked =
+    command === 'patch'
+      ? { question: `Patch the hosts of cluster ${cluster}?`, what: `${what} drains Nodes and may reboot their hosts` }
+      : { question: `Remove Machines of cluster ${cluster}?`, what: `${what} removes Machines` };
+  const disrupts = command === 'patch' || plan.steps.some(({ kind }) => kind === 'RemoveMachine');
+  const agreed = !disrupts || (await confirmOrRefuse({ yes: flags.yes, ...asked }));
   if (!agreed) return writeStory(`cluster ${cluster} stays as it is`);
   const seen = defined({ seenRevision: plan.revision, plan: holdsToPlan === true ? plan.order : undefined });
   await carryOut(session, { cluster, command, request: { ...request, ...seen } }, flags);

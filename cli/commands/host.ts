@@ -1,11 +1,14 @@
 import { Option, type Command } from 'commander';
+import { parseNameOf } from '../arguments/resources.ts';
 import { addFollowFlags, collectArgument, type FollowFlags } from '../flags.ts';
 import type { AddFlags } from '../hosts/add-host.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { ImportFlags } from '../hosts/import-hosts.ts';
+import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
 
 const host = ['<host>', 'its name, as slipway host list shows it'] as const;
+const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;
 const reason = ['--reason <text>', 'why, for whoever looks at it'] as const;
 const trust = ['--trust-on-first-use', 'take the host key that is shown: in a network that you trust'] as const;
 
@@ -22,6 +25,7 @@ export function register(command: Command): void {
   registerShowing(command);
   registerCheck(command.command('check'));
   registerUse(command);
+  registerPatch(command);
 }
 
 function registerAdd(command: Command): void {
@@ -128,4 +132,32 @@ function registerUse(command: Command): void {
     .description('Takes a host that nobody uses out of the inventory, and deletes its key there. Nothing is changed on the host.')
     .argument(...host)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).removeHost(name));
+}
+
+function registerPatch(command: Command): void {
+  addFollowFlags(command.command('patch'))
+    .summary("install system updates on a cluster's hosts")
+    .description(
+      "Installs system updates on the hosts of a cluster's Machines, one at a time and workers first: drain, apt upgrade, reboot if the host\n" +
+        'requires it, wait until the Node is Ready, uncordon. A host without updates is not drained. A host that fails stops the rest.',
+    )
+    .argument(...cluster)
+    .option('--machine <name>', 'only the host of this Machine; may be repeated', collectArgument)
+    .option('--dry-run', 'show the steps, and do nothing')
+    .option('-y, --yes', 'do not ask')
+    .option('--reason <text>', 'why, for the history')
+    .action(async (argument: string, flags: PatchFlags) =>
+      (await import('../hosts/patch-hosts.ts')).patchHosts(parseNameOf('cluster', [argument]), flags),
+    );
+  command
+    .command('patch-schedule')
+    .summary("patch a cluster's hosts by the clock")
+    .description('Shows, sets or removes the times at which Slipway starts a patch of all hosts of a cluster.')
+    .argument(...cluster)
+    .option('--cron <expression>', 'when: minute hour day month weekday, or @weekly and the like')
+    .option('--time-zone <name>', 'where these times count, such as Europe/Berlin (default: UTC)')
+    .addOption(new Option('--remove', 'remove the schedule; a running patch continues').conflicts(['cron', 'timeZone']))
+    .action(async (argument: string, flags: PatchScheduleFlags) =>
+      (await import('../hosts/patch-hosts.ts')).changePatchSchedule(parseNameOf('cluster', [argument]), flags),
+    );
 }

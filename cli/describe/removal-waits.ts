@@ -5,6 +5,7 @@ import type { Waiting } from '../../domain/status/waiting.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { describeWaits } from '../follow/activity-text.ts';
 import type { Progress } from '../follow/progress.ts';
+import { stepVerb } from '../render/step-label.ts';
 
 /** Milliseconds after which waiting for Pods is reported. Pods have 30 s to stop unless they ask for more. */
 const PODS_END_MS = 30_000;
@@ -12,7 +13,7 @@ const PODS_END_MS = 30_000;
 const BUDGET_MS = 10_000;
 
 /**
- * Returns removals that wait for Pods that cannot be evicted, or for volumes that stay attached. The user can decide to
+ * Returns removals, upgrades and patches that wait for Pods that cannot be evicted, or for volumes that stay attached. The user can decide to
  * stop waiting.
  */
 export function removalWaits(progress: Progress): readonly Waiting[] {
@@ -30,7 +31,7 @@ export function removalWaits(progress: Progress): readonly Waiting[] {
       {
         kind: 'Draining',
         subject: step.machine,
-        what: `the ${step.kind === 'UpgradeMachine' ? 'upgrade' : 'removal'} of Machine ${step.machine}`,
+        what: `the ${step.kind === 'RemoveMachine' ? 'removal' : stepVerb(step)} of Machine ${step.machine}`,
         why: [reason],
         since,
         ...(limitMs > 0 ? { until: since + limitMs } : {}),

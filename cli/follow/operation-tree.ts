@@ -2,10 +2,11 @@ import { currentOperation, type ClusterState } from '../../domain/state/cluster-
 import type { Owner } from '../../domain/state/owner.ts';
 import { concerns } from '../../domain/state/hold-up.ts';
 import type { Machine } from '../../domain/state/machine.ts';
+import { beforePatch, machinesToPatch } from '../../domain/state/patch.ts';
 import { touchesOwner } from '../../domain/state/scope.ts';
 import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.ts';
 import { planSteps } from '../../domain/plan/plan-steps.ts';
-import type { Operation, OperationPhase } from '../../domain/state/operation.ts';
+import { isOpen, type Operation, type OperationPhase } from '../../domain/state/operation.ts';
 import type { Step } from '../../domain/state/step.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { countEqualRows, type CountedRow } from '../render/equal-rows.ts';
@@ -64,6 +65,7 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   const down = machinesDown(state, progress.infrastructure);
   const operation = currentOperation(state, progress.operation);
   const shown = shownSteps(state, operation);
+  if (operation?.verb === 'patch') return [...failureRows(progress), ...patchRows(operation, shown, progress)];
   const steps = new Map(shown.filter((step) => step.state !== 'Done').map((step) => [step.machine, step]));
   // If several reasons concern one Machine, the planner's first one is shown.
   const plan = planSteps(state);
@@ -92,6 +94,23 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
     });
   return [...failureRows(progress), ...alone, ...owners];
 }
+
+/** Returns the latest hosts of a patch, and how many have not begun. */
+function patchRows(operation: Operation, steps: readonly Step[], progress: Progress): readonly TreeNode[] {
+  const { state } = progress;
+  const rows = steps.slice(-patchedShown).map((step) => stepRow(step, progress));
+  if (!isOpen(operation)) return rows;
+  const left = machinesToPatch(state, operation).filter(({ name }) => !steps.some(({ machine }) => machine === name)).length;
+  const other = beforePatch(state);
+  const text = other === undefined ? 'one at a time' : `${other.id} goes first`;
+  return [
+    ...rows,
+    ...holdUpRows({ role: 'control-plane', name: state.desired.controlPlane.name }, progress),
+    ...(left === 0 ? [] : [row('waiting', { name: `${left} more`, took: '', text })]),
+  ];
+}
+
+const patchedShown = 10;
 
 /** Returns the checks that currently prevent changes of an owner, and since when. */
 function holdUpRows(owner: Owner, { state, at }: Progress): readonly TreeNode[] {

@@ -60,7 +60,7 @@ export function renderOperations(operations: readonly OperationView[], { wide, n
       ...(wide
         ? [
             operation.onFailure,
-            operation.scope?.join(', ') ?? `cluster/${operation.cluster}`,
+            operation.verb === 'patch' ? 'hosts' : (operation.scope?.join(', ') ?? `cluster/${operation.cluster}`),
             operation.reason ?? '-',
             operation.evidence === null ? '-' : `${operation.evidence.at}: ${firstLine(operation.evidence.message)}`,
           ]

@@ -81,6 +81,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
   UncordonNode: { mark: '~', style: 'yellow', verb: 'let its Node take Pods again' },
   RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
+  PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
   RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },
   DeleteCluster: { mark: '-', style: 'red', verb: 'delete everything' },
 };

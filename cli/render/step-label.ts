@@ -25,6 +25,8 @@ export function stepVerb({ kind }: Pick<Step, 'kind'>): string {
       return 'uncordon';
     case 'RestartMachine':
       return 'restart';
+    case 'PatchMachine':
+      return 'patch';
     case 'RemoveEtcdMember':
       return 'remove etcd member';
     case 'InstallAddons':

@@ -17,6 +17,7 @@ const verbs: Readonly<Record<string, string>> = {
   RemoveMachine: 'remove',
   UncordonNode: 'uncordon',
   RestartMachine: 'restart',
+  PatchMachine: 'patch',
   DeleteCluster: 'delete',
 };
 

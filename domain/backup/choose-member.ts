@@ -1,6 +1,6 @@
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeMember, isMemberOf, type EtcdMember } from '../quorum/etcd-member.ts';
-import type { Step } from '../state/step.ts';
+import { draining, type Step } from '../state/step.ts';
 
 export type SnapshotMachine = Pick<Machine, 'name' | 'address' | 'role' | 'phase' | 'deletion'>;
 
@@ -45,9 +45,9 @@ function refusalOf(machine: SnapshotMachine, member: EtcdMember | undefined, lea
   return (member.alarms ?? []).includes('CORRUPT') ? 'has data that etcd calls corrupt' : undefined;
 }
 
-/** Returns the Machines whose etcd member a running step removes. */
+/** Returns the Machines whose etcd member a running step removes or may reboot. */
 export function leavingMachines(steps: readonly Pick<Step, 'kind' | 'state' | 'machine'>[]): readonly string[] {
   return steps.flatMap(({ kind, state, machine }) =>
-    kind === 'RemoveMachine' && state === 'Running' && machine !== undefined ? [machine] : [],
+    draining.includes(kind) && state === 'Running' && machine !== undefined ? [machine] : [],
   );
 }

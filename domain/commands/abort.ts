@@ -21,6 +21,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   const { id, verb, phase, scope } = operation;
   const { identity, recovery, previous } = state;
   if (phase !== 'Blocked' && phase !== 'Cancelled') return refuseNotBlocked(state, operation);
+  if (verb === 'patch') return abortPatch(state, operation, decision);
   const remove = `delete it to abort (slipway delete cluster ${identity.name})`;
   if (verb === 'create') return refuse('Conflict', `${id} makes a new cluster: ${remove}`);
   if (verb === 'recover' && recovery?.from !== undefined) return refuse('Conflict', `${id} makes a new cluster from a backup: ${remove}`);
@@ -53,6 +54,15 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   };
   const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope }) } as const;
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
+}
+
+/** Ends a Blocked patch. Installed updates stay, and its step has uncordoned the Node already. */
+function abortPatch(state: ClusterState, operation: Operation, decision: OperationDecision): Decision {
+  const { id, phase } = operation;
+  if (phase !== 'Blocked') return refuseNotBlocked(state, operation);
+  const message = `${id} has ended: installed updates stay, and no more hosts are patched`;
+  const ended = withOperation(state, { ...withDecision(operation, decision), phase: 'Cancelled', endedAt: decision.at });
+  return accept(ended, 'changed', { operation: id, reasons: [message], message });
 }
 
 export function refuseNotBlocked({ identity }: ClusterState, operation: Operation | undefined): Refusal {

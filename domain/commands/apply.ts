@@ -4,7 +4,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { scheduleConflicts, withoutTakenOver } from './schedule.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
 import { newCluster, startOperation } from '../state/accept-command.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { currentChange, type ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
 import { mergeApply, type ApplyConflict, type MergedApply } from './merge-apply.ts';
 import type { AgreedPlan, OnFailure, Operation } from '../state/operation.ts';
@@ -74,7 +74,7 @@ function withOverrides({ overrides: _before, ...state }: ClusterState, { overrid
 
 /** Handles a manifest that asks for no change: it follows a running operation or resumes a stopped one. */
 function applySame(state: ClusterState, request: ApplyRequest, now: number): Decision {
-  const operation = unfinishedOperations(state).findLast(({ phase }) => phase !== 'Running') ?? currentOperation(state);
+  const operation = unfinishedOperations(state).findLast(({ phase }) => phase !== 'Running') ?? currentChange(state);
   if (operation === undefined) return accept(resumeStopped(state, request, now), 'resumed', { reasons: ['nothing has been done yet'] });
   const { id, phase } = operation;
   switch (phase) {

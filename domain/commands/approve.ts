@@ -1,7 +1,7 @@
 import { APPROVE_BEFORE_ANNOTATION, approvalGates, type ApprovalGate } from '../../api/approval-gates.ts';
 import { waitingAt } from '../rollout/hold-rollout.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { currentChange, type ClusterState } from '../state/cluster-state.ts';
 import { recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
@@ -36,6 +36,6 @@ export function approve(state: ClusterState, request: ApproveRequest, now: numbe
   const next = goOn(approved, operationFor(request, [`${gate} is approved`], now));
   return accept(next, 'resumed', {
     reasons: waiting.map(({ subject }) => `${subject} waits at "${gate}"`),
-    message: `${cluster}: ${gate} is approved, operation ${currentOperation(next)?.id} goes on`,
+    message: `${cluster}: ${gate} is approved, operation ${currentChange(next)?.id} goes on`,
   });
 }

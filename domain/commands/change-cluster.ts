@@ -7,7 +7,7 @@ import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { findObstacle } from '../rollout/upgrade-way.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { currentOperation, type ClusterState, type FieldOverride } from '../state/cluster-state.ts';
+import { currentChange, currentOperation, type ClusterState, type FieldOverride } from '../state/cluster-state.ts';
 import { storedName } from './merge-apply.ts';
 import type { AgreedPlan, OnFailure, OperationVerb } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
@@ -142,12 +142,12 @@ export function agreedBefore(state: ClusterState, scope: Scope): AgreedPlan | un
   const superseded = unfinishedOperations(state).findLast(
     (operation) => operation.plan !== undefined && includesScope(scope, operation.scope),
   );
-  return superseded?.plan ?? (hasRolloutLeft(state) ? currentOperation(state)?.plan : undefined);
+  return superseded?.plan ?? (hasRolloutLeft(state) ? currentChange(state)?.plan : undefined);
 }
 
 /** True if all operations have ended and a held rollout is still to be finished. */
 export function hasRolloutLeft(state: ClusterState): boolean {
-  return unfinishedOperations(state).length === 0 && state.holdUps !== undefined;
+  return unfinishedOperations(state).length === 0 && (state.holdUps ?? []).some(({ recheck }) => recheck !== true);
 }
 
 /** Stores a new specification. Removes approvals and skipped phases that applied only to the old one. */

@@ -7,6 +7,7 @@ import { breakfix } from './breakfix.ts';
 import { cancel } from './cancel.ts';
 import { ofExisting, type Command, type Decision } from './command.ts';
 import { deleteCluster } from './delete.ts';
+import { patch, schedulePatches } from './patch.ts';
 import { pauseRollout } from './pause-rollout.ts';
 import { pause } from './pause.ts';
 import { recover } from './recover.ts';
@@ -23,6 +24,8 @@ const table = {
   scale: ofExisting(scale),
   replace: ofExisting(replace),
   restart: ofExisting(restart),
+  patch: ofExisting(patch),
+  schedulePatches: ofExisting(schedulePatches),
   undo: ofExisting(undo),
   pauseRollout: ofExisting(pauseRollout),
   approve: ofExisting(approve),

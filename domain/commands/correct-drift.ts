@@ -4,6 +4,8 @@ import type { Drift } from '../state/control-plane-health.ts';
 import { forgetDrift } from '../state/forget-health.ts';
 import { automatic } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
+import { ownerOf } from '../state/owner.ts';
+import { leftCordoned } from '../state/patch.ts';
 import type { StepKind } from '../state/step.ts';
 import { planInPlace } from '../rollout/control-plane-rollout.ts';
 import { publishedBefore } from '../rollout/published.ts';
@@ -11,7 +13,17 @@ import { mayRemediate } from '../remediation/decide-remediation.ts';
 
 /** Starts an operation that restores settings which were removed or changed outside of Slipway. */
 export function correctDrift(state: ClusterState, now: number): ClusterState {
-  return mayRemediate(state) && state.health?.quorumLost === undefined ? applyMissingSettings(restoreSettings(state, now), now) : state;
+  if (!mayRemediate(state) || state.health?.quorumLost !== undefined) return state;
+  return uncordonPatched(applyMissingSettings(restoreSettings(state, now), now), now);
+}
+
+/** Uncordons a Node that a patch has left cordoned. If an operation changes the Machine's owner, that operation does it. */
+function uncordonPatched(state: ClusterState, now: number): ClusterState {
+  const machine = leftCordoned(state).find((each) => operationOfOwner(state, ownerOf(each)) === undefined);
+  if (machine === undefined) return state;
+  const reason = `a patch could not uncordon Node ${machine.name}`;
+  const scope = [{ ...ownerOf(machine), machine: machine.name }];
+  return startOperation(state, { verb: 'repair', scope, actor: automatic, reason, onFailure: 'block', changes: [reason], now });
 }
 
 /**

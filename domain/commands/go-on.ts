@@ -24,7 +24,7 @@ export function goOn(state: ClusterState, changeRequest: ChangeRequest): Cluster
  */
 function rolloutsLeft(state: ClusterState): readonly Owner[] {
   const { holdUps = [], desired } = state;
-  const isHeld = (owner: Owner): boolean => holdUps.some((holdUp) => concerns(holdUp, owner));
+  const isHeld = (owner: Owner): boolean => holdUps.some((holdUp) => holdUp.recheck !== true && concerns(holdUp, owner));
   const isControlPlaneHeld = isHeld({ role: 'control-plane', name: desired.controlPlane.name });
   const waiting = desired.machineDeployments.filter((deployment) => isControlPlaneHeld && behindTemplate(state, deployment).size > 0);
   const waits = ({ role, name }: Owner): boolean => role === 'worker' && waiting.some((deployment) => deployment.name === name);

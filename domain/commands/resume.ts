@@ -1,7 +1,8 @@
 import { defined } from '../../api/defined.ts';
+import { passHost } from '../progress/record-patch.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
-import { operationServedBy, unfinishedOperations } from '../state/operations-of.ts';
+import { operationServedBy, plannedOperations } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { draining, type PhaseRecord, type SkippedPhase } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
@@ -42,6 +43,15 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   if (operation.phase !== 'Blocked') return refuseNotBlocked(state, operation);
   const { id, evidence } = operation;
   const skipped = skippedPhase(operation);
+  const host = how === 'skip' ? hostToSkip(state, operation) : undefined;
+  if (host !== undefined) {
+    const message = `cluster ${state.identity.name}: operation ${id} goes on without Machine ${host}`;
+    return accept(passHost(continueOperation(state, operation, decision), { machine: host }), 'resumed', {
+      operation: id,
+      reasons: [message],
+      message,
+    });
+  }
   if (how === 'skip' && skipped === undefined) {
     return refuse(
       'Conflict',
@@ -77,7 +87,7 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
     const step = steps.find(({ id }) => id === wait.step);
     return step === undefined ? undefined : operationServedBy(state, step);
   }
-  const waiting = unfinishedOperations(state).filter(({ phase }) => decidable[how].includes(phase));
+  const waiting = plannedOperations(state).filter(({ phase }) => decidable[how].includes(phase));
   const blocked = waiting.filter(({ phase }) => phase === 'Blocked');
   const [only, ...others] = blocked.length > 0 ? blocked : waiting.slice(-1);
   if (others.length === 0) return only;
@@ -118,6 +128,12 @@ function skippedPhase({ evidence }: Operation): SkippedPhase | undefined {
   return step !== undefined && phase !== undefined && isSkippable(phase) ? { step, phase } : undefined;
 }
 
+/** Returns the Machine that `--skip` leaves out of a Blocked patch. Undefined if it stopped at a drain, which is skipped instead. */
+export function hostToSkip({ steps }: ClusterState, operation: Operation): string | undefined {
+  if (operation.verb !== 'patch' || skippedPhase(operation) !== undefined) return undefined;
+  return steps.find(({ id }) => id === operation.evidence?.step)?.machine;
+}
+
 /** Returns the phase in which a removal is waiting, if a person may end the wait. */
 export function waitToCut({ phases }: { readonly phases: readonly PhaseRecord[] }): string | undefined {
   return phases.findLast(({ name, endedAt }) => endedAt === undefined && waits.includes(name))?.name;
@@ -127,7 +143,7 @@ export function waitToCut({ phases }: { readonly phases: readonly PhaseRecord[] 
  * True if `--skip` can skip the phase that blocked the operation. With `machine`, only if that phase belongs to a step
  * of this Machine.
  */
-export function mayLeaveOutBlocked({ steps }: ClusterState, operation: Operation, machine?: string): boolean {
-  if (operation.phase !== 'Blocked' || skippedPhase(operation) === undefined) return false;
-  return machine === undefined || steps.some((step) => step.id === operation.evidence?.step && step.machine === machine);
+export function mayLeaveOutBlocked(state: ClusterState, operation: Operation, machine?: string): boolean {
+  if (operation.phase !== 'Blocked' || (skippedPhase(operation) ?? hostToSkip(state, operation)) === undefined) return false;
+  return machine === undefined || state.steps.some((step) => step.id === operation.evidence?.step && step.machine === machine);
 }

@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { currentChange, type ClusterState } from '../state/cluster-state.ts';
 import { replicasField } from './merge-apply.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
@@ -39,7 +39,7 @@ export function scale(state: ClusterState, request: ScaleRequest, now: number): 
  */
 function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): Decision {
   const { owner, replicas } = request;
-  const operation = operationOfOwner(state, owner) ?? currentOperation(state);
+  const operation = operationOfOwner(state, owner) ?? currentChange(state);
   const reasons = operation === undefined ? [] : reasonsToResume(state, owner, operation);
   if (operation === undefined || reasons.length === 0) {
     return accept(state, 'unchanged', { reasons: [`${describeOwner(owner)} has ${replicas} replicas already`] });

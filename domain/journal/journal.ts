@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isOpen, type Operation } from '../state/operation.ts';
 import { forgetSaid } from '../state/update-state.ts';
-import { unfinishedOperations } from '../state/operations-of.ts';
+import { plannedOperations } from '../state/operations-of.ts';
 import type { RolloutSaying } from '../state/rollout-control.ts';
 import type { PhaseRecord, Step } from '../state/step.ts';
 
@@ -146,7 +146,7 @@ function stepEntryId({ operation, id, generation }: Step): string {
  * with every operation.
  */
 export function forgetJournaled(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
-  const kept = new Set([...unfinishedOperations(state), ...state.operations.slice(-1)].map(({ id }) => id));
+  const kept = new Set([...plannedOperations(state), ...state.operations.slice(-1)].map(({ id }) => id));
   const steps = state.steps.filter((step) => step.state === 'Running' || kept.has(step.operation) || !isJournaled(stepEntryId(step)));
   return forgetSaid(steps.length === state.steps.length ? state : { ...state, steps }, isJournaled);
 }

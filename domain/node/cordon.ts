@@ -1,5 +1,5 @@
 /**
- * Annotation that a removal sets on a Node together with `unschedulable`. Only Nodes with it are made schedulable
+ * Annotation that a removal or a patch sets on a Node together with `unschedulable`. Only Nodes with it are made schedulable
  * again, so that a cordon set by a person stays.
  */
 export const CORDONED_ANNOTATION = 'slipway.dev/cordoned-for';
@@ -11,7 +11,7 @@ export type CordonChange = { readonly unschedulable: boolean; readonly annotatio
 
 /** Returns the change that cordons a Node. Undefined: it is cordoned already. */
 export function decideCordon({ unschedulable }: CordonState): CordonChange | undefined {
-  return unschedulable ? undefined : { unschedulable: true, annotations: { [CORDONED_ANNOTATION]: 'removal' } };
+  return unschedulable ? undefined : { unschedulable: true, annotations: { [CORDONED_ANNOTATION]: 'drain' } };
 }
 
 export function decideUncordon({ annotations }: CordonState): CordonChange | undefined {

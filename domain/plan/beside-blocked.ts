@@ -107,9 +107,10 @@ function wantedBefore({ previous, desired }: ClusterState): DesiredCluster {
   return previous ?? desired;
 }
 
-/** Returns the Blocked steps, without those of Machines that no longer exist. */
+/** Returns the Blocked steps, without those of a patch and of Machines that no longer exist. */
 function blockedSteps(state: ClusterState, operation: Operation): readonly Step[] {
-  return state.steps.filter(({ state: stands, machine, operation: of }) => {
+  return state.steps.filter(({ kind, state: stands, machine, operation: of }) => {
+    if (kind === 'PatchMachine') return false;
     return stands === 'Blocked' && (machine === undefined ? of === operation.id : state.machines.some(({ name }) => name === machine));
   });
 }

@@ -57,7 +57,7 @@ export function concludeOperation(
   if (plan.action === 'stuck') return blockOperation(state, id, stuckEvidence(state, plan.reasons));
   if (plan.action !== 'finished') return state;
   if (operation.phase === 'Undoing') return withOperation(state, { ...operation, phase: 'Undone', endedAt: now });
-  if (operation.phase === 'Running' && operation.verb === 'delete') {
+  if (operation.phase === 'Running' && (operation.verb === 'delete' || operation.verb === 'patch')) {
     return withOperation(state, { ...operation, phase: 'Succeeded', endedAt: now });
   }
   // A change that arrived after the plan was made may have left the owner without some of its Machines.

@@ -193,7 +193,7 @@ function join(machine: string): PlannedStep {
 
 /** True while a step on this Machine may change etcd's membership. Only one Machine may do this at a time. */
 function isChangingMembership(state: ClusterState, operation: Operation, machine: Machine): boolean {
-  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine', 'UpgradeMachine'])) return true;
+  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine', 'UpgradeMachine', 'PatchMachine'])) return true;
   if (mustLookFirst(operation)) return machine.phase === 'Bootstrapping' && isStepRunning(state, machine, controlPlaneBootstraps);
   return machine.phase === 'Bootstrapping' || (machine.phase === 'Provisioned' && isStepRunning(state, machine, controlPlaneBootstraps));
 }

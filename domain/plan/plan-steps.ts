@@ -1,5 +1,5 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { operationOfOwner, plannedOperations, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { heedSpareHosts } from '../rollout/spare-hosts.ts';
 import { runningSteps, type Wait } from '../state/plan-parts.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -9,6 +9,7 @@ import { isRecovering } from '../state/recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';
 import { planLife } from './lifecycle.ts';
+import { planPatch } from './plan-patch.ts';
 import { planBesideBlocked } from './beside-blocked.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
@@ -24,7 +25,7 @@ export type ClusterStepPlan = StepPlan & {
 
 export function planSteps(state: ClusterState, facts?: PlanFacts): ClusterStepPlan {
   const heeded = { ...state, desired: heedSpareHosts(state) };
-  return joinPlans(new Map(unfinishedOperations(state).map((operation) => [operation.id, planOperation(heeded, operation, facts)])), state);
+  return joinPlans(new Map(plannedOperations(state).map((operation) => [operation.id, planOperation(heeded, operation, facts)])), state);
 }
 
 /** @param operations plans of the unfinished operations, by the operations' IDs */
@@ -70,6 +71,7 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
   switch (operation.phase) {
     case 'Running':
       if (operation.verb === 'delete') return planDelete(state, operation);
+      if (operation.verb === 'patch') return waitWhilePaused(state, operation) ?? planPatch(state, operation, facts);
       return (
         waitWhilePaused(state, operation) ??
         waitWhileQuorumLost(state, operation) ??

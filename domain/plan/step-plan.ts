@@ -30,7 +30,7 @@ export type StepPlan = {
 };
 
 /**
- * Returns the plan of the operation: its part of `wanted`, without steps that already run. `finished` if
+ * Returns the plan of the operation: its part of `wanted`, without steps that already run or whose Machine is being patched. `finished` if
  * nothing is left to start, to run or to wait for.
  */
 export function toStepPlan(
@@ -40,7 +40,9 @@ export function toStepPlan(
 ): StepPlan {
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
   const ids = new Set(running.map((step) => step.id));
-  const start = own.start.filter((step) => !ids.has(plannedId(state.identity.name, step)) && !isBeingUncordoned(state, step));
+  const patched = running.find(({ kind }) => kind === 'PatchMachine')?.machine;
+  const isFree = (step: PlannedStep): boolean => (patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step);
+  const start = own.start.filter((step) => !ids.has(plannedId(state.identity.name, step)) && isFree(step));
   const surge = lanes.flatMap((lane) => lane.surge ?? []);
   if (start.length > 0 || surge.length > 0) {
     return { action: 'start', start, waiting, reasons: [], ...(surge.length === 0 ? {} : { surge }) };

@@ -8,6 +8,7 @@ import { recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
 import { recordRestart } from '../remediation/record-remediation.ts';
 import type { Step, StepReport } from '../state/step.ts';
+import { recordPatchEnd, recordUncordoned } from './record-patch.ts';
 import { isOfBefore } from './steps-to-stop.ts';
 import { passingErrors } from './outlast-failure.ts';
 import { forgetIfTooFar, keepMachine, takeBack } from './take-back.ts';
@@ -18,6 +19,7 @@ import { recordUpgradeEnded } from './record-upgrade.ts';
 export function applyReport(state: ClusterState, report: StepReport, now: number): ClusterState {
   const step = state.steps.find((candidate) => candidate.id === report.stepId);
   if (step === undefined || step.generation !== report.generation || step.state !== 'Running') return state;
+  if (step.kind === 'PatchMachine') return applyOutcome(recordPatchEnd(state, step, report, now), step, report, now);
   const machines = recordUpgradeEnded(state.machines, step, { ...report, now });
   return applyOutcome(machines === state.machines ? state : { ...state, machines }, step, report, now);
 }
@@ -54,7 +56,13 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
               ...(step.kind === 'RemoveMachine'
                 ? openTicket(state, step.machine, { now, ...defined({ journal: outcome.journal }) })
                 : state),
-              steps: replaceStep(state.steps, { ...step, state: 'Done', endedAt: now, ...factsOf(report) }),
+              steps: replaceStep(state.steps, {
+                ...step,
+                state: 'Done',
+                endedAt: now,
+                ...factsOf(report),
+                ...withResult(step, outcome.did),
+              }),
               machines: advanceMachine(state.machines, { name: step.machine, phase: phaseWhenDone(step.kind), now }),
             },
             step,
@@ -116,6 +124,10 @@ function factsOf({ phases, attempts }: StepReport): Pick<Step, 'phases' | 'attem
   return attempts === undefined ? { phases } : { phases, attempts };
 }
 
+function withResult({ reasons }: Step, did: string | undefined): Pick<Step, 'reasons'> {
+  return { reasons: did === undefined ? reasons : [did] };
+}
+
 function putOff(reasons: readonly string[] | undefined): Pick<Step, 'evidence'> {
   return reasons === undefined ? {} : { evidence: `put off: ${reasons.join('; ')}`.slice(0, 1000) };
 }
@@ -155,6 +167,7 @@ function recordFact(state: ClusterState, step: Step): ClusterState {
   if (step.kind === 'StopControlPlane' && state.recovery !== undefined) return { ...state, recovery: { ...state.recovery, stopped: true } };
   if (step.kind === 'RestoreControlPlane') return recordServing(state, step);
   if (step.kind === 'EnsureInfrastructure') return { ...state, infrastructureReady: true };
+  if (step.kind === 'UncordonNode') return recordUncordoned(state, step.machine);
   if (step.kind === 'InstallAddons') return { ...state, addonsReady: true };
   // The member, the Node and the infrastructure are gone. Only now may another Machine get the address.
   if (step.kind === 'RemoveMachine') return { ...state, machines: state.machines.filter(({ name }) => name !== step.machine) };

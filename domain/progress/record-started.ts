@@ -3,8 +3,10 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { advanceMachine, phaseAtStart } from '../state/machine-phases.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
+import { openPatch } from '../state/patch.ts';
 import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
+import { recordCordoned } from './record-patch.ts';
 import { rememberWhereFrom } from './take-back.ts';
 import { bump } from '../state/update-state.ts';
 import { recordUpgradeStarted } from './record-upgrade.ts';
@@ -31,11 +33,12 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
     startedAt: now,
     phases: [],
   };
-  return bump({
+  const started = bump({
     ...state,
     steps: [...state.steps.filter((other) => other.id !== id), step],
     machines: advanceMachine(machines, { name: planned.machine, phase: phaseAtStart(planned.kind), now }),
   });
+  return planned.kind === 'PatchMachine' ? recordCordoned(started, planned.machine) : started;
 }
 
 /**
@@ -44,6 +47,7 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
  */
 function servedBy(state: ClusterState, planned: PlannedStep): Operation | undefined {
   const { kind, machine } = planned;
+  if (kind === 'PatchMachine') return openPatch(state);
   const replaced =
     kind === 'RemoveMachine' || kind === 'RestartMachine'
       ? unfinishedOperations(state).findLast(({ scope }) => scope?.some((part) => part.machine === machine))

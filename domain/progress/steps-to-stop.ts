@@ -2,6 +2,8 @@ import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { machinesToPatch, openPatch } from '../state/patch.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 import { isGivenUp } from '../remediation/late-starts.ts';
 import { isWellAgain } from '../remediation/well-again.ts';
 import type { Step, StepKind } from '../state/step.ts';
@@ -12,7 +14,7 @@ import { planUpgrade } from '../rollout/upgrade-way.ts';
  * or cannot succeed.
  */
 export function stepsToStop(state: ClusterState): readonly Step[] {
-  return unfinishedOperations(state).flatMap((operation) => {
+  const ofOwners = unfinishedOperations(state).flatMap((operation) => {
     const running = runningStepsOf(state, operation).filter(({ kind }) => kind !== 'DeleteCluster');
     if (operation.phase === 'Cancelling' || operation.phase === 'Undoing') return running;
     if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step));
@@ -27,6 +29,16 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
         upgradesInVain(state, step),
     );
   });
+  return [
+    ...ofOwners,
+    ...runningSteps(state).filter((step) => step.kind === 'PatchMachine' && (!isPatchWanted(state, step) || hasOldLimit(state, step))),
+  ];
+}
+
+/** False if the patch was cancelled or superseded, or if its Machine is to be removed and must not hold up that removal. */
+function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
+  const patch = openPatch(state);
+  return patch?.phase === 'Running' && machinesToPatch(state, patch).some(({ name }) => name === machine);
 }
 
 /** True if a removal waits with a time limit that the manifest has changed since. The planner starts it again with the new one. */

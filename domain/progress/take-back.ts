@@ -3,6 +3,7 @@ import { revocableReplacement } from '../remediation/well-again.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, type Machine } from '../state/machine.ts';
 import { automatic, type Operation } from '../state/operation.ts';
+import { leftCordoned } from '../state/patch.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
@@ -104,7 +105,7 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
 }
 
 /**
- * Plans one UncordonNode step for each removal that was taken back. The activity checks the Node first, so the step may
+ * Plans one UncordonNode step for each removal that was taken back, and each Node that a patch left cordoned. The activity checks the Node first, so the step may
  * run again in the next operation.
  */
 export function planUncordons(state: ClusterState): readonly PlannedStep[] {
@@ -114,9 +115,12 @@ export function planUncordons(state: ClusterState): readonly PlannedStep[] {
     state.steps.some(
       (step) => step.kind === 'UncordonNode' && step.machine === name && step.state === 'Done' && (step.endedAt ?? 0) >= phaseSince,
     );
-  return state.machines
-    .filter((machine) => machine.takenBack === true && hasJoined(machine) && !isDone(machine))
-    .map(({ name }) => ({ kind: 'UncordonNode', machine: name, reasons: ['its removal was taken back'] }));
+  const takenBack = state.machines.filter((machine) => machine.takenBack === true && hasJoined(machine) && !isDone(machine));
+  return [...new Set([...takenBack, ...leftCordoned(state)])].map((machine) => ({
+    kind: 'UncordonNode',
+    machine: machine.name,
+    reasons: [takenBack.includes(machine) ? 'its removal was taken back' : 'its patch has ended'],
+  }));
 }
 
 /** True if the Machine's Node is being uncordoned. Its removal waits, because both steps would change the same Node. */

@@ -19,7 +19,7 @@ export type RemediationDecision =
   | ({ readonly action: 'wait' } & Hold)
   | { readonly action: RemediationAction; readonly signal: SeenSignal; readonly reasons: readonly string[] };
 
-/** How long a new remediation of a Machine waits after its last one or its upgrade, because older signals may still arrive. */
+/** How long a new remediation of a Machine waits after its last one, its upgrade or its patch, because older signals may still arrive. */
 const settleMs = 45_000;
 /**
  * How long a signal about a Node must last after a restart before the Machine is replaced. A silent Node may return,
@@ -54,7 +54,8 @@ export function decideRemediation(
   if (found.length === 0) return { action: 'none', reasons: ['nothing tells that it is not well'] };
   const held = findOwnHold(state, machine);
   if (held !== undefined) return { action: 'wait', ...held };
-  const settledAt = Math.max(own.at(-1)?.endedAt ?? Number.NEGATIVE_INFINITY, machine.upgradedAt ?? Number.NEGATIVE_INFINITY) + settleMs;
+  const settledAt =
+    Math.max(...[own.at(-1)?.endedAt, machine.upgradedAt, machine.patchEndedAt].filter((at) => at !== undefined)) + settleMs;
   const dueAt = Math.max(settledAt, Math.min(...found.map((each) => each.dueAt)));
   if (dueAt > now && !asked) {
     return {

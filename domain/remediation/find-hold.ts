@@ -5,6 +5,7 @@ import { amountOf } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, findDesired, ownerOf } from '../state/owner.ts';
+import { isBeingPatched } from '../state/patch.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, calmAt, type UnhealthyLimit } from './pool-health.ts';
@@ -63,18 +64,20 @@ function isStart({ signal, rung }: Wanted): boolean {
 }
 
 /**
- * Holds remediations of a Machine that is being upgraded in place, because the upgrade restarts its programs. Also holds
- * restarts of other running control planes, which etcd needs meanwhile.
+ * Holds remediations of a Machine that is being upgraded in place or patched, because that restarts its programs. Also
+ * holds restarts of other running control planes, which etcd needs meanwhile.
  */
 function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
   const { machine, asked, signal } = wanted;
   const isNeeded = machine.role === 'control-plane' && !isStart(wanted) && !isGone(signal);
   const upgraded = state.machines.find(
     (other) =>
-      (other.name === machine.name || (isNeeded && other.role === 'control-plane')) && isStepRunning(state, other, ['UpgradeMachine']),
+      (other.name === machine.name || (isNeeded && other.role === 'control-plane')) &&
+      isStepRunning(state, other, ['UpgradeMachine', 'PatchMachine']),
   );
   if (upgraded !== undefined) {
-    return { reasons: [`Machine ${upgraded.name} is being upgraded`], waitsFor: `the upgrade of ${upgraded.name} to end` };
+    const [work, done] = isBeingPatched(state, upgraded) ? ['patch', 'patched'] : ['upgrade', 'upgraded'];
+    return { reasons: [`Machine ${upgraded.name} is being ${done}`], waitsFor: `the ${work} of ${upgraded.name} to end` };
   }
   if (machine.upgrading === undefined || asked || isStart(wanted)) return undefined;
   return {

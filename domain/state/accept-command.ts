@@ -36,16 +36,18 @@ export function newCluster(request: {
 const keptOperations = 20;
 const keptAutomatic = 10;
 
-export type OperationStart = Pick<Operation, 'verb' | 'scope' | 'actor' | 'reason' | 'onFailure' | 'changes' | 'plan'> & {
+export type OperationStart = Pick<Operation, 'verb' | 'scope' | 'actor' | 'reason' | 'onFailure' | 'changes' | 'plan' | 'unpatched'> & {
   readonly now: number;
 };
 
-/** Starts an operation. It supersedes every unfinished operation whose scope lies within its own. */
+/** Starts an operation. It supersedes every unfinished operation whose scope lies within its own. Only a delete or a recovery supersedes a patch. */
 export function startOperation(state: ClusterState, start: OperationStart): ClusterState {
-  const { verb, scope, actor, reason, onFailure, changes, plan, now } = start;
+  const { verb, scope, actor, reason, onFailure, changes, plan, unpatched, now } = start;
   const count = state.operationCount + 1;
   const id = `${state.identity.name}-${verb}-${count}`;
-  const superseded = state.operations.filter((other) => isUnfinished(other) && includesScope(scope, other.scope));
+  const isCovered = (other: Operation): boolean =>
+    other.verb === 'patch' ? verb === 'delete' || verb === 'recover' : includesScope(scope, other.scope);
+  const superseded = state.operations.filter((other) => isUnfinished(other) && isCovered(other));
   const supersedes = superseded.length === 0 ? undefined : superseded.map((other) => other.id);
   const operation: Operation = {
     id,
@@ -54,7 +56,7 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
     actor,
     onFailure,
     startedAt: now,
-    ...defined({ scope, reason, changes, plan, supersedes }),
+    ...defined({ scope, reason, changes, plan, unpatched, supersedes }),
   };
   const before = state.operations.map((other) => (superseded.includes(other) ? supersede(other, { by: id, now }) : other));
   return {

@@ -11,6 +11,7 @@ import { joinedControlPlanes, type Machine } from './machine.ts';
 import type { ToldNotice } from './notice.ts';
 import { isOpen, type Operation } from './operation.ts';
 import type { Owner } from './owner.ts';
+import type { PatchSchedule } from './patch-schedule.ts';
 import type { Recovery } from './recovery.ts';
 import type { Remediation } from './remediation.ts';
 import type { Published } from './published-hashes.ts';
@@ -60,6 +61,7 @@ export type ClusterState = {
   /** Set if the newest good backup is too old, as of the last scheduled attempt. */
   readonly backupStale?: BackupStale;
   readonly backupSchedule?: CommandedSchedule;
+  readonly patchSchedule?: PatchSchedule;
   /** True after a claim of ports failed without a clear result. The next claim releases ports that none of its Machines has. */
   readonly claimsUnsure?: true;
   /** Paused rollouts of single owners, and approvals of rollout gates. */
@@ -97,6 +99,11 @@ export type ClusterState = {
 export function currentOperation({ operations }: Pick<ClusterState, 'operations'>, named?: string): Operation | undefined {
   if (named !== undefined) return operations.find(({ id }) => id === named);
   return operations.findLast(isOpen) ?? operations.at(-1);
+}
+
+/** Like `currentOperation`, but leaves out patches, which a command that changes the specification never continues. */
+export function currentChange({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
+  return currentOperation({ operations: operations.filter(({ verb }) => verb !== 'patch') });
 }
 
 /** True once a control-plane Machine has joined. The first one joins by creating the cluster with kubeadm init. */

@@ -11,6 +11,7 @@ const phasesOf: Readonly<Record<StepKind, { readonly start?: MachinePhase; reado
   RemoveMachine: { start: 'Deleting' },
   UncordonNode: {},
   RestartMachine: {},
+  PatchMachine: {},
   PrepareControlPlane: {},
   RemoveEtcdMember: {},
   StopControlPlane: {},

@@ -70,6 +70,10 @@ export type Machine = SshReach & {
    * healthy Machines it is selected first for removal.
    */
   readonly madeInVain?: true;
+  /** True from the start of the Machine's patch until Slipway has uncordoned its Node. */
+  readonly cordonedForPatch?: true;
+  /** When the Machine's last patch ended, whatever its result (epoch milliseconds, workflow time). */
+  readonly patchEndedAt?: number;
 };
 
 /** Version and template hash that an upgrade in place gives a Machine. `again`: kubeadm may have run in an earlier step. */

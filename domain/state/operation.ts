@@ -16,11 +16,23 @@ export type OnFailure = 'block' | 'undo' | 'retain';
  * restart  replaces all Machines of one owner
  * undo     returns to an earlier revision
  * repair   corrects drift, or remediates a Machine beginning with a restart
+ * patch    installs system updates on hosts, one at a time
  * adopt    takes over a cluster again from the store
  * recover  restores a cluster from a backup
  * delete   removes a cluster
  */
-export type OperationVerb = 'create' | 'apply' | 'scale' | 'replace' | 'restart' | 'undo' | 'repair' | 'adopt' | 'recover' | 'delete';
+export type OperationVerb =
+  | 'create'
+  | 'apply'
+  | 'scale'
+  | 'replace'
+  | 'restart'
+  | 'undo'
+  | 'repair'
+  | 'patch'
+  | 'adopt'
+  | 'recover'
+  | 'delete';
 
 /**
  * Running     the plan starts steps
@@ -61,7 +73,7 @@ export type Operation = {
   readonly id: string;
   readonly verb: OperationVerb;
   readonly phase: OperationPhase;
-  /** Owners and Machines that the operation changes. Undefined: the whole cluster. */
+  /** Owners and Machines that the operation changes. Undefined: the whole cluster. Empty for a patch (ADR 28). */
   readonly scope?: NonNullable<Scope>;
   /** IDs of the unfinished operations that this operation replaced. */
   readonly supersedes?: readonly string[];
@@ -84,6 +96,8 @@ export type Operation = {
    * an old Machine first.
    */
   readonly withoutSpareHost?: readonly string[];
+  /** Names of the Machines that a patch has not updated or skipped yet, in order. */
+  readonly unpatched?: readonly string[];
   /** Name of the backup taken before the first control-plane Machine was replaced. */
   readonly snapshot?: string;
   /** When the operation began (epoch milliseconds, workflow time). */
@@ -122,8 +136,9 @@ const finishedPhases: readonly OperationPhase[] = ['Succeeded', 'Superseded', 'U
 
 /**
  * True if the operation's goal is not reached yet. Includes cancelled and failed operations, because what they have
- * left undone remains wanted.
+ * left undone remains wanted. A cancelled patch leaves nothing that is wanted.
  */
-export function isUnfinished({ phase, supersededBy }: Operation): boolean {
+export function isUnfinished({ verb, phase, supersededBy }: Operation): boolean {
+  if (verb === 'patch') return openPhases.includes(phase);
   return !finishedPhases.includes(phase) && supersededBy === undefined;
 }

@@ -6,9 +6,13 @@ import { includesOwner, touchesOwner } from './scope.ts';
 import { plannedId, runningSteps, type PlannedStep } from './plan-parts.ts';
 import type { Step } from './step.ts';
 
-/** Returns the operations whose goal is not reached yet. */
-
+/** Returns the operations whose goal is not reached yet. Leaves out a patch, because it changes no owner. */
 export function unfinishedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
+  return operations.filter((operation) => isUnfinished(operation) && operation.verb !== 'patch');
+}
+
+/** Returns the operations that the planner asks for steps: the unfinished ones, including a patch. */
+export function plannedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
   return operations.filter(isUnfinished);
 }
 
@@ -56,10 +60,13 @@ export function operationOfStep(state: ClusterState, planned: PlannedStep): Oper
 
 /** Returns the operation that started the step, or the one that has replaced it. */
 export function operationServedBy(state: ClusterState, step: Step): Operation | undefined {
-  return unfinishedOperations(state).find(({ id }) => id === step.operation) ?? operationOfOwner(state, ownerOfStep(state, step));
+  const own = plannedOperations(state).find(({ id }) => id === step.operation);
+  return step.kind === 'PatchMachine' ? own : (own ?? operationOfOwner(state, ownerOfStep(state, step)));
 }
 
-/** Returns the running steps for owners that this operation decides about. */
+/** Returns the running steps for owners that this operation decides about. Those of a patch belong to it alone. */
 export function runningStepsOf(state: ClusterState, operation: Operation): readonly Step[] {
-  return runningSteps(state).filter((step) => operationOfOwner(state, ownerOfStep(state, step))?.id === operation.id);
+  return runningSteps(state).filter(
+    (step) => (step.kind === 'PatchMachine' ? step.operation : operationOfOwner(state, ownerOfStep(state, step))?.id) === operation.id,
+  );
 }

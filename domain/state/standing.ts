@@ -7,18 +7,18 @@ import type { ClusterState } from './cluster-state.ts';
  */
 export type Standing = Pick<
   ClusterState,
-  'overrides' | 'published' | 'rollouts' | 'paused' | 'backupSchedule' | 'remediations' | 'breakfix' | 'alerts'
+  'overrides' | 'published' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule' | 'remediations' | 'breakfix' | 'alerts'
 >;
 
 /**
  * Parts of Standing that a recovery into an empty store restores: the decisions of people. Alerts and remediations are
  * reported again.
  */
-export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule'>;
+export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 
-export function sayingsOf({ overrides, rollouts, paused, backupSchedule }: Standing): Sayings {
+export function sayingsOf({ overrides, rollouts, paused, backupSchedule, patchSchedule }: Standing): Sayings {
   return {
-    ...defined({ overrides, rollouts, paused, backupSchedule }),
+    ...defined({ overrides, rollouts, paused, backupSchedule, patchSchedule }),
   };
 }
 
@@ -28,11 +28,12 @@ export function standingOf({
   rollouts,
   paused,
   backupSchedule,
+  patchSchedule,
   remediations,
   breakfix,
   alerts,
 }: ClusterState): Standing {
   return {
-    ...defined({ overrides, published, rollouts, paused, backupSchedule, remediations, breakfix, alerts }),
+    ...defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts }),
   };
 }

@@ -17,6 +17,7 @@ const stepKinds = [
   'RemoveMachine',
   'UncordonNode',
   'RestartMachine',
+  'PatchMachine',
   'RemoveEtcdMember',
   'StopControlPlane',
   'RestoreControlPlane',
@@ -33,7 +34,7 @@ export type StepKind = (typeof stepKinds)[number];
 export const controlPlaneBootstraps: readonly StepKind[] = ['InitControlPlane', 'RestoreControlPlane', 'JoinControlPlane'];
 
 /** Steps that drain a Node. A person may end their waits for Pods and volumes. */
-export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine'];
+export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine', 'PatchMachine'];
 
 export function isStepKind(text: string): text is StepKind {
   return stepKinds.some((kind) => kind === text);
@@ -71,6 +72,7 @@ export type StepOutcome =
       readonly kind: 'done';
       /** ID of the backup, for TakeBackup only. */ readonly backup?: string;
       /** Why the Machine is still unhealthy, for RestartMachine only. */ readonly notHelped?: string;
+      /** What the step has changed, for the history, for example "updated runc; rebooted". */ readonly did?: string;
       /** Last lines of the system journal of a Machine that is kept unchanged. */ readonly journal?: readonly string[];
     }
   | { readonly kind: 'blocked'; readonly evidence: Evidence }
@@ -191,6 +193,8 @@ export function stepId(cluster: string, kind: StepKind, subject?: string): strin
       return `cluster/${cluster}/machine/${subject}/repair`;
     case 'UpgradeMachine':
       return `cluster/${cluster}/machine/${subject}/upgrade`;
+    case 'PatchMachine':
+      return `cluster/${cluster}/machine/${subject}/patch`;
     case 'UncordonNode':
       return `cluster/${cluster}/machine/${subject}/uncordon`;
   }

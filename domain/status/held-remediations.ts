@@ -16,6 +16,7 @@ import { kubeletsReturnMs } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
+import { isBeingPatched } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { patienceMs, type Waiting } from './waiting.ts';
@@ -68,7 +69,8 @@ function heldSick(state: ClusterState, now: number): readonly Held[] {
   const seenSince = Map.groupBy(signalsOf(state), ({ machine }) => machine);
   return state.machines.flatMap((machine) => {
     if (!sick.has(machine.name) || !isRemediable(machine)) return [];
-    if (runningRemediation(state, machine.name) !== undefined) return [];
+    // A patch expects the Node to be away, and reports it itself if the Node does not come back.
+    if (runningRemediation(state, machine.name) !== undefined || isBeingPatched(state, machine)) return [];
     const signals = seenSince.get(machine.name) ?? [];
     const since = Math.min(now, ...signals.map((signal) => signal.since));
     return holdOf(state, machine, decideRemediation(state, machine, now)).map((hold) => ({ machine, since, ...hold }));

@@ -8,10 +8,11 @@ import { joinedControlPlanes } from '../state/machine.ts';
 import { lostMachines } from '../state/lost-machines.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { HoldUp } from '../state/hold-up.ts';
-import { automatic, type Operation } from '../state/operation.ts';
+import { automatic, isUnfinished, type Operation } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { operationOfOwner } from '../state/operations-of.ts';
+import { operationOfOwner, runningStepsOf } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
+import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForLost, type Seen } from './lost-next.ts';
@@ -40,6 +41,7 @@ export function findWaits(seen: Seen, now: number): readonly Waiting[] {
     ...heldRemediations(state, now),
     ...driftWaits(state),
     ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp)),
+    ...patchWaits(state),
     ...breakfixWaits(state),
     ...cancelledWaits(state),
   ];
@@ -106,10 +108,17 @@ function blockedWait(state: ClusterState, operation: Operation): Waiting {
     subject: id,
     operation: { id, verb, actor },
     what: `operation ${id}`,
-    why,
+    why: [...why, ...stoppedHosts(state, operation)],
     next: waysOutOf(state, operation),
     ...(waitsForPerson(state, operation) ? { person: true, tellAt: 0 } : {}),
   };
+}
+
+/** Says what a Blocked patch holds up besides the host that failed. */
+function stoppedHosts(state: ClusterState, operation: Operation): readonly string[] {
+  if (operation.verb !== 'patch') return [];
+  const left = machinesToPatch(state, operation).length;
+  return [`No other host is patched meanwhile, also not by schedule. Hosts left in this patch: ${left}`];
 }
 
 /**
@@ -193,6 +202,14 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
   return [{ ...wait, why: reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
 }
 
+/** Returns a patch that waits between two hosts for another operation. */
+function patchWaits(state: ClusterState): readonly Waiting[] {
+  const [patch, other] = [openPatch(state), beforePatch(state)];
+  if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];
+  const next = [`slipway cancel ${patch.id}   (patches no more hosts)`];
+  return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, why: [`${other.id} goes first`], next }];
+}
+
 function breakfixWaits(state: ClusterState): readonly Waiting[] {
   return (state.breakfix ?? []).map(({ machine: { name }, since, reason }) => ({
     kind: 'Breakfix',
@@ -220,7 +237,7 @@ const endings = {
  */
 function cancelledWaits(state: ClusterState): readonly Waiting[] {
   return state.operations
-    .filter(({ phase, supersededBy }) => phase === 'Cancelled' && supersededBy === undefined)
+    .filter((operation) => operation.phase === 'Cancelled' && isUnfinished(operation))
     .map((operation) => {
       const { id, cancelled, endedAt } = operation;
       const { actor = automatic, reason, at = endedAt } = cancelled ?? {};

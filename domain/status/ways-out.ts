@@ -1,6 +1,7 @@
+import { defined } from '../../api/defined.ts';
 import { resultOf } from '../commands/command.ts';
 import { replace } from '../commands/replace.ts';
-import { chooseOperation, resume as decideResume } from '../commands/resume.ts';
+import { chooseOperation, hostToSkip, resume as decideResume } from '../commands/resume.ts';
 import { scale } from '../commands/scale.ts';
 import { isSkippable } from '../commands/skippable-phase.ts';
 import { lacksHost } from '../hosts/wait-for-host.ts';
@@ -32,6 +33,7 @@ export function waysOutOf(state: ClusterState, operation: Operation): readonly s
     ...nextForBlocked(state.identity.name, operation, {
       removals: sortRemovals(state, operation),
       mayAbort: isAbortAccepted(state, operation),
+      ...defined({ host: hostToSkip(state, operation) }),
       ...(isOnly ? {} : { operation: operation.id }),
     }),
   ];
@@ -56,6 +58,8 @@ type Known = {
   readonly removals?: Removals;
   /** True if the cluster workflow would accept `--abort`. Undefined counts as true. */
   readonly mayAbort?: boolean;
+  /** Name of the Machine that `--skip` leaves out of a patch. */
+  readonly host?: string;
   /** ID of the operation, if the command has to name it. */
   readonly operation?: string;
 };
@@ -63,7 +67,7 @@ type Known = {
 export function nextForBlocked(
   cluster: string,
   { verb, evidence }: Pick<Operation, 'verb' | 'evidence'>,
-  { removals, mayAbort = true, operation }: Known = {},
+  { removals, mayAbort = true, host, operation }: Known = {},
 ): readonly string[] {
   const resume = `slipway resume ${operation === undefined ? `cluster ${cluster}` : `operation ${operation}`}`;
   const { step, phase } = evidence ?? {};
@@ -78,6 +82,12 @@ export function nextForBlocked(
     case 'adopt':
     case 'recover':
       return goOn;
+    case 'patch':
+      return [
+        ...goOn,
+        ...(host === undefined ? [] : [`${resume} --skip   (goes on without Machine ${host})`]),
+        `${resume} --abort   (patches no more hosts)`,
+      ];
     case 'create':
       return [...goOn, `slipway delete cluster ${cluster}   (removes everything)`];
     case 'apply':
@@ -119,6 +129,8 @@ function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): r
         .map(({ name }) => `slipway delete machine ${name}   (goes on)`);
     case 'recover':
       return [`slipway recover cluster/${cluster}   (begins again)`];
+    case 'patch':
+      return [`slipway host patch cluster/${cluster}   (begins again; hosts without updates are not drained)`];
     case 'delete':
       return [`slipway delete cluster ${cluster}   (goes on)`];
     case 'create':

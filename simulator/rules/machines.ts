@@ -1,3 +1,4 @@
+import type { SystemUpdates } from '../../domain/hosts/update-scripts.ts';
 import { findByName } from './find-by-name.ts';
 import type { Outcome } from './outcome.ts';
 import { refuse } from './outcome.ts';
@@ -70,6 +71,7 @@ function comeUp(machine: SimulatedMachine): SimulatedMachine {
     ...(etcd === undefined ? {} : { etcd: { ...etcd, upAt: upAt + timing.etcd } }),
     ...(apiServer === undefined ? {} : { apiServer: { upAt: upAt + timing.etcd + timing.apiServer } }),
     ...(kubelet === undefined ? {} : { kubelet: { upAt } }),
+    ...(machine.update === undefined ? {} : { update: 'in effect' }),
   };
 }
 
@@ -92,6 +94,24 @@ export function restartServices(cluster: SimulatedCluster, name: string): Outcom
   return {
     cluster: kubelet === undefined ? cluster : replaceMachine(cluster, { ...reached.value, kubelet: { upAt: cluster.at } }),
     value: null,
+  };
+}
+
+/** Each simulated Machine begins with one update, which needs a reboot. */
+export function findUpdates(cluster: SimulatedCluster, name: string): Outcome<SystemUpdates> {
+  const reached = reachMachine(cluster, name);
+  if (reached.refused !== undefined) return reached;
+  const { update } = reached.value;
+  return { cluster, value: { packages: update === undefined ? ['kernel'] : [], needsReboot: update === 'installed' } };
+}
+
+export function installUpdates(cluster: SimulatedCluster, name: string): Outcome<SystemUpdates> {
+  const reached = reachMachine(cluster, name);
+  if (reached.refused !== undefined) return reached;
+  const { update = 'installed' } = reached.value;
+  return {
+    cluster: replaceMachine(cluster, { ...reached.value, update }),
+    value: { packages: ['kernel'], needsReboot: update === 'installed' },
   };
 }
 

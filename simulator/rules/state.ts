@@ -68,6 +68,8 @@ export type SimulatedMachine = {
   readonly bootstrapData?: BootstrapRole;
   /** True after a join has written the kubelet's files. Another join needs a reset first. */
   readonly joinBegun?: true;
+  /** Undefined: the Machine's one system update is not installed yet. */
+  readonly update?: 'installed' | 'in effect';
   /** The latest kubeadm command on the Machine. */
   readonly run?: KubeadmRun;
   /** The last run of every other operation. Their outdated attempts are refused. */

@@ -171,6 +171,8 @@ function hostActivities(act: Act): HostActivities {
     readAutoscalerLedger: async () => ({ entries: [] }),
     lookAtMachine: async () => ({ state: 'running' }),
     restartServices: async () => ({}),
+    findUpdates: async () => ({ packages: [], needsReboot: false }),
+    installUpdates: async () => ({ packages: [], needsReboot: false }),
     restartMachine: onMachine('restartMachine'),
     waitForKubelet: async () => ({}),
     readJournal: async () => ({}),

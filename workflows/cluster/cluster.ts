@@ -158,7 +158,8 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, turns }: Unti
     await condition(() => inbox.signals.isWaiting(), restMs);
     return;
   }
-  const dates = [nextDue(inbox.current(), now)?.at, nextRemediation(inbox.current(), now), nextNotice(inbox.current(), now)];
+  const state = inbox.current();
+  const dates = [nextDue(state, now)?.at, nextRemediation(state, now), nextNotice(state, now), state.patchSchedule?.nextAt];
   const waits = [...rechecks, ...dates.map((at) => (at === undefined ? undefined : Math.max(1, at - now)))].filter(
     (wait) => wait !== undefined,
   );

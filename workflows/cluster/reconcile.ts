@@ -6,9 +6,10 @@ import { recordHoldUps } from '../../domain/plan/hold-ups.ts';
 import { type PlanFacts, withNewcomers } from '../../domain/plan/plan-facts.ts';
 import { joinPlans, type ClusterStepPlan, planSteps } from '../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../domain/plan/step-plan.ts';
-import { unfinishedOperations } from '../../domain/state/operations-of.ts';
+import { plannedOperations } from '../../domain/state/operations-of.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import { correctDrift } from '../../domain/commands/correct-drift.ts';
+import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
@@ -46,6 +47,7 @@ export async function reconcile(
   }: { readonly recorder: ClusterRecorder; readonly skips: SkipMessenger; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
   inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
+  inbox.update((state) => beginScheduledPatch(state, Date.now()));
   await askForHosts(inbox);
   await skips.deliver(inbox.current());
   let plan: ClusterStepPlan | undefined;
@@ -72,7 +74,7 @@ export async function reconcile(
 /** Updates the phases of the operations. If there is no plan, the recorded reasons for waiting stay unchanged. */
 function concludeTurn(state: ClusterState, plan: ClusterStepPlan | undefined): ClusterState {
   if (plan !== undefined) return concludeOperations(recordHoldUps(state, plan, Date.now()), plan, Date.now());
-  return concludeOperations(state, joinPlans(new Map(unfinishedOperations(state).map(({ id }) => [id, undecided])), state), Date.now());
+  return concludeOperations(state, joinPlans(new Map(plannedOperations(state).map(({ id }) => [id, undecided])), state), Date.now());
 }
 
 const undecided: StepPlan = { action: 'wait', start: [], waiting: [], reasons: ['what is there could not be looked at'] };

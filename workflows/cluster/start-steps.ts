@@ -45,7 +45,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
   const step = state.steps.find((candidate) => candidate.id === id);
   if (step === undefined) return;
   const skipped = (state.skipped ?? []).filter((skip) => skip.step === id).map(({ phase }) => phase);
-  const leaving = draining.includes(planned.kind) ? state.machines.find(({ name }) => name === planned.machine) : undefined;
+  const drained = draining.includes(planned.kind) ? state.machines.find(({ name }) => name === planned.machine) : undefined;
   const imagesFrom = addonImageSources(state, planned.machine);
   const input: StepInput = {
     stepId: id,
@@ -55,7 +55,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     desired: state.desired,
     machines: machinesFor(state.machines, planned),
     ...defined({ allocation: state.allocation, machine: planned.machine }),
-    ...(leaving === undefined ? {} : { limits: deletionPolicy(state, leaving), staysIfReady: staysIfReady(state, leaving.name) }),
+    ...(drained === undefined ? {} : { limits: deletionPolicy(state, drained), staysIfReady: staysIfReady(state, drained.name) }),
     ...defined({ member: planned.member, expectedMembers: planned.expectedMembers }),
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
     ...defined({ recovery: state.recovery }),
@@ -151,14 +151,14 @@ export class SkipMessenger {
   async deliver(state: ClusterState): Promise<void> {
     // Steps inside the cluster workflow are left out: they get this list when they start, and none of them can be
     // interrupted.
-    const running = new Set(
+    const generations = new Map(
       runningSteps(state)
         .filter(({ runsIn }) => runsIn === undefined)
-        .map(({ id }) => id),
+        .map(({ id, generation }) => [id, generation]),
     );
     for (const { step, phase } of state.skipped ?? []) {
-      const key = `${step} ${phase}`;
-      if (!running.has(step) || this.#told.has(key)) continue;
+      const key = `${step} ${generations.get(step)} ${phase}`;
+      if (!generations.has(step) || this.#told.has(key)) continue;
       this.#told.add(key);
       try {
         await getExternalWorkflowHandle(step).signal(skipSignal, { phase });

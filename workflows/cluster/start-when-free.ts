@@ -21,6 +21,7 @@ import { ensureInfrastructure } from '../steps/ensure-infrastructure.ts';
 import { initControlPlane } from '../steps/init-control-plane.ts';
 import { installAddons } from '../steps/install-addons.ts';
 import { joinMachine } from '../steps/join-machine.ts';
+import { patchMachine } from '../steps/patch-machine.ts';
 import { prepareControlPlane } from '../steps/prepare-control-plane.ts';
 import { provisionMachine } from '../steps/provision-machine.ts';
 import { removeEtcdMember } from '../steps/remove-etcd-member.ts';
@@ -52,6 +53,7 @@ const workflowOf = {
   RemoveMachine: removeMachine,
   UncordonNode: uncordonNode,
   RestartMachine: restartMachine,
+  PatchMachine: patchMachine,
   RemoveEtcdMember: removeEtcdMember,
   StopControlPlane: stopControlPlane,
   RestoreControlPlane: restoreControlPlane,

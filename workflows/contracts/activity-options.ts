@@ -35,6 +35,7 @@ export const finalErrors: readonly string[] = [
   'IdentityRefusedError',
   'DecisionNotFoundError',
   'DetectorFailedError',
+  'UpdatesFailedError',
   'HostNotFoundError',
   'HostInUseError',
   'HostOutOfReachError',

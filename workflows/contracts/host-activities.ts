@@ -6,6 +6,7 @@ import type { createEtcdActivities } from '../../activities/etcd-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
 import { boot, brief, delivery, making, patient, quick, remote, wait } from './activity-options.ts';
+import type { createPatchActivities } from '../../activities/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
 import type { createRemediationActivities } from '../../activities/remediation-activities.ts';
 import type { createRecoveryActivities } from '../../activities/recovery-activities.ts';
@@ -20,6 +21,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createEtcdActivities> &
   ReturnType<typeof createKubernetesActivities> &
   ReturnType<typeof createRemovalActivities> &
+  ReturnType<typeof createPatchActivities> &
   ReturnType<typeof createRemediationActivities> &
   ReturnType<typeof createUpgradeActivities> &
   ReturnType<typeof createRecoveryActivities>;

@@ -101,7 +101,7 @@ async function unlessBooting(input: StepInput, run: StepRun, failure: string): P
  * Returns why a control-plane Machine must not be restarted now: etcd could lose its majority. Checked immediately
  * before the restart.
  */
-async function whyNotNow(input: StepInput, run: StepRun): Promise<readonly string[]> {
+export async function whyNotNow(input: StepInput, run: StepRun): Promise<readonly string[]> {
   const { cluster, allocation, machine } = machineTask(input);
   if (machine.role === 'worker') return [];
   const machines = input.machines.filter(({ role }) => role === 'control-plane');

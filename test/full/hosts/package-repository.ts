@@ -16,9 +16,12 @@ export type TestRepository = {
 export async function startPackageRepository({
   network,
   packages,
+  change = '',
 }: {
   readonly network: string;
   readonly packages: readonly string[];
+  /** Script that changes or adds packages in the current folder before they are published. */
+  readonly change?: string;
 }): Promise<TestRepository> {
   const container = await docker.createContainer({
     name: `${network}-packages`,
@@ -42,6 +45,7 @@ index=dists/$VERSION_CODENAME/main/binary-$(dpkg --print-architecture)
 mkdir -p /srv/pool "/srv/$index"
 cd /srv/pool
 apt-get download ${packages.join(' ')}
+${change}
 cd /srv
 apt-ftparchive packages pool >"$index/Packages"
 apt-ftparchive -o APT::FTPArchive::Release::Codename="$VERSION_CODENAME" -o APT::FTPArchive::Release::Components=main release "dists/$VERSION_CODENAME" >/tmp/Release
@@ -57,3 +61,23 @@ gpg --armor --export >&3`,
     throw error;
   }
 }
+
+/**
+ * A `change` that publishes the downloaded containerd and runc as newer versions. containerd gets another configuration
+ * file and needs a new package with a kernel's file name. Adds versions 1 and 2 of an empty package kubectl.
+ */
+export const asUpdates = `for name in containerd runc; do
+  dpkg-deb --raw-extract $name*.deb /tmp/$name
+  rm $name*.deb
+  sed -i 's/^Version: .*/&+lab1/' /tmp/$name/DEBIAN/control
+done
+echo '# newer' >>/tmp/containerd/etc/containerd/config.toml
+sed -i 's/^Depends: /&lab-kernel, /' /tmp/containerd/DEBIAN/control
+describe() {
+  mkdir -p /tmp/$1/DEBIAN
+  printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: Lab <lab@example.com>\\nDescription: for a test\\n' $1 $2 >/tmp/$1/DEBIAN/control
+}
+describe lab-kernel 1
+install -D /dev/null /tmp/lab-kernel/boot/vmlinuz-lab
+for name in containerd runc lab-kernel; do dpkg-deb -Zzstd -z1 --build /tmp/$name .; done
+for version in 1 2; do describe kubectl $version; dpkg-deb --build /tmp/kubectl .; done`;

@@ -1,13 +1,15 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { versions } from '../../../node-image/versions.mjs';
+import { readInside } from '../../e2e/harness/docker.ts';
 import { kubectlFor, type Kubectl } from '../../e2e/harness/kubectl.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getMachines } from '../../e2e/harness/views.ts';
+import { asUpdates, startPackageRepository } from './package-repository.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 import { createVirtualHost, type VirtualHost } from './virtual-host.ts';
 
@@ -30,7 +32,7 @@ const ofNode = (path: string): Promise<string> => kubectl('get', 'node', worker,
 const conditionOf = (type: string) => (): Promise<string> => ofNode(`.status.conditions[?(@.type=="${type}")].status`);
 const readOwnersFiles = (): Promise<string> =>
   vm.run(
-    'sha256sum /root/.kube/config /var/lib/etcd/default/own /etc/containerd/* /etc/apt/apt.conf.d/* /etc/needrestart/conf.d/* ~lender/.ssh/*',
+    'sha256sum /root/.kube/config /var/lib/etcd/default/own /etc/node-problem-detector*/* /etc/containerd/* /etc/apt/apt.conf.d/* /etc/needrestart/conf.d/* ~lender/.ssh/*',
   );
 
 async function listHosts(): Promise<readonly string[]> {
@@ -51,7 +53,8 @@ beforeAll(async () => {
   vm = await createVirtualHost(lent, { folder: installed().home.root, keyFile: pathOf('owner-key') });
   address = await vm.boot(100);
   await vm.run(
-    'mkdir -p /root/.kube /var/lib/etcd/default; echo "# own" | tee -a /root/.kube/config /var/lib/etcd/default/own /etc/containerd/config.toml',
+    `mkdir -p /root/.kube /var/lib/etcd/default /etc/node-problem-detector
+echo "# own" | tee -a /root/.kube/config /var/lib/etcd/default/own /etc/containerd/config.toml /etc/node-problem-detector/kernel-monitor.json`,
   );
   ownersFiles = await readOwnersFiles();
   return vm.remove;
@@ -68,15 +71,24 @@ test('nothing of an inventory with a jump host is taken', async () => {
   expect(await listHosts()).toEqual([]);
 });
 
-test("the check finds a missing default route and another cluster's network, which a clean removes", async () => {
-  await slipway('host', 'add', lent.hosts[0]?.address ?? '', '--name', 'container', ...login(), '--trust-on-first-use');
-  await slipway('host', 'add', address, '--name', 'vm-1', ...login(), '--trust-on-first-use');
+test('the output of ansible-inventory is imported with the address for SSH, and with its name in lower case', async () => {
+  const [container = ''] = lent.hosts.map((host) => host.address);
+  await slipway('host', 'add', container, '--name', 'container', ...login(), '--trust-on-first-use');
+  const hostvars = { 'VM-1': { ansible_host: container, ansible_ssh_host: address } };
+  await writeFile(pathOf('hosts.json'), JSON.stringify({ _meta: { hostvars }, all: { children: ['nodes'] }, nodes: { hosts: ['VM-1'] } }));
+  await slipway('host', 'import', '-f', pathOf('hosts.json'), ...login(), '--trust-on-first-use');
+  expect(await slipway('host', 'describe', 'vm-1')).toContain(address);
+});
+
+test("the check finds a missing default route, an old containerd, and another cluster's network, which a clean removes", async () => {
   const route = await vm.run(`ip route show default; ip route delete default; mkdir -p /etc/cni/net.d
+printf '#!/bin/sh\\necho containerd 1.5.9\\n' >/usr/local/bin/containerd; chmod +x /usr/local/bin/containerd
 echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
   const { stdout } = await installed().run(['host', 'check', 'vm-1']);
-  await vm.run(`ip route add ${route}`);
+  await vm.run(`ip route add ${route}; rm /usr/local/bin/containerd`);
   await slipway('host', 'check', 'vm-1', '--clean', '--yes');
   expect(stdout).toContain('no default route');
+  expect(stdout).toContain('containerd 1.5.9');
   expect(stdout).toContain('10-calico.conflist');
   expect(await vm.run('ls /etc/cni/net.d')).toBe('');
 });
@@ -110,6 +122,61 @@ test('AppArmor confines Pods, whether or not they ask for it', async () => {
   await Promise.all([expectPodServes('asks', { appArmorProfile: { type: 'RuntimeDefault' } }), expectPodServes('plain')]);
   const profiles = await vm.run('for pid in $(pgrep -x probe); do cat /proc/$pid/attr/current; done');
   expect(profiles.split('\n')).toEqual(['cri-containerd.apparmor.d (enforce)', 'cri-containerd.apparmor.d (enforce)']);
+});
+
+test('a patch asks first, and stops at a host whose apt fails', async () => {
+  expect(await slipway('host', 'patch', cluster, '--dry-run')).toMatch(
+    new RegExp(`${worker} .*drain[^]*control-plane.*interrupts the API`),
+  );
+  await expect(slipway('host', 'patch', cluster)).rejects.toThrow('--yes');
+  await expect(slipway('host', 'patch', cluster, '--yes')).rejects.toThrow('apt has no package sources');
+  expect(await describeCluster()).toContain('Hosts left in this patch: 2');
+  await slipway('resume', 'cluster', cluster, '--abort');
+});
+
+test('a schedule for patches is set, shown and removed', async () => {
+  await slipway('host', 'patch-schedule', cluster, '--cron', '0 3 29 2 *', '--time-zone', 'europe/berlin');
+  expect(await slipway('host', 'patch-schedule', cluster)).toMatch(/0 3 29 2 \* \(Europe\/Berlin\)\nNext: .*-02-29/);
+  await slipway('host', 'patch-schedule', cluster, '--remove');
+  expect(await slipway('host', 'patch-schedule', cluster)).toBe('');
+});
+
+test('a patch drains the Node, updates containerd and runc but not Kubernetes, reboots for a new kernel, and uncordons', async () => {
+  const repository = await startPackageRepository({ network: lent.network, packages: ['containerd', 'runc'], change: asUpdates });
+  onTestFinished(repository.remove);
+  const useRepository = `echo '${repository.signingKey}' >/etc/apt/trusted.gpg.d/lab.asc
+rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*
+. /etc/os-release; echo "deb ${repository.uri} $VERSION_CODENAME main" >/etc/apt/sources.list.d/lab.list`;
+  await vm.run(`${useRepository}
+apt-get update; NEEDRESTART_SUSPEND=1 apt-get install kubectl=1`);
+  const readConfig = (): Promise<string> => vm.run('cat /etc/containerd/config.toml');
+  const [config, repairs] = [await readConfig(), await slipway('get', 'remediations', '-o', 'json')];
+
+  const patch = installed().start(['host', 'patch', cluster, '--machine', worker, '--yes']);
+  await Promise.race([vm.untilDown(), patch.ended.then(({ stderr }) => Promise.reject(new Error(stderr)))]);
+  expect(await ofNode('.spec.unschedulable')).toBe('true');
+  expect(await kubectl('get', 'pods', '-o', 'name')).toBe('');
+  await expect.poll(conditionOf('Ready'), seldom).toBe('Unknown');
+  await vm.boot(100);
+  const { code, stderr } = await patch.ended;
+  expect(code === 0 ? '' : stderr).toBe('');
+
+  const installedVersions = await vm.run('dpkg-query --show containerd kubectl runc; rm /etc/containerd/config.toml.dpkg-dist');
+  expect(installedVersions).toMatch(/^containerd\t.*lab1\nkubectl\t1\nrunc\t.*lab1$/);
+  expect(await readConfig()).toBe(config);
+  expect(await slipway('history', `cluster/${cluster}`)).toMatch(/updated .*containerd.*; rebooted/);
+  expect(await slipway('get', 'remediations', '-o', 'json')).toBe(repairs);
+  expect(await ofNode('.spec.unschedulable')).toBe('');
+  await expectPodServes('after-patch');
+
+  // The worker has nothing left to install, so its Pod stays. The only control plane is updated and rebooted.
+  const controlPlane = lent.hosts[0]?.name ?? '';
+  await readInside(controlPlane, useRepository);
+  await slipway('host', 'patch', cluster, '--yes');
+  expect(await readInside(controlPlane, 'dpkg-query --show containerd')).toContain('lab1');
+  expect(await readInside(controlPlane, 'ls /var/run/')).not.toContain('reboot-required');
+  expect(await kubectl('get', 'pods', '-o', 'name')).toContain('after-patch');
+  expect(await kubectl('get', 'nodes')).not.toMatch(/NotReady|SchedulingDisabled/);
 });
 
 test('the kubelet keeps a reserve of memory, and is the last to be killed for a lack of it', async () => {
@@ -175,8 +242,9 @@ test('a host that comes back with another address stays the same Machine', async
 test("a delete leaves the owner's files as they were, and nothing of the cluster", async () => {
   await slipway('delete', 'cluster', cluster, '--yes');
   expect(await listHosts()).toEqual(['free', 'free']);
+  await slipway('host', 'remove', 'vm-1');
   expect(await readOwnersFiles()).toBe(ownersFiles);
-  const left = await vm.run(`ip route show type unreachable; find /etc -name 'node-problem-detector' -o -path '/etc/cni/net.d/*'
+  const left = await vm.run(`ip route show type unreachable; find /etc -name '*.before-slipway' -o -path '/etc/cni/net.d/*'
 systemctl list-units --state=active --no-legend 'slipway-*.timer' 'slipway-pod*' 'kubelet*' 'node-problem*'
 iptables-save | grep -E 'KUBE|FLANNEL|CNI' || true`);
   expect(left).toBe('');

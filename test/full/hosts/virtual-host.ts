@@ -26,6 +26,8 @@ export type VirtualHost = {
   readonly boot: (last: number) => Promise<string>;
   /** Runs `sudo reboot`. The machine then stays silent until `boot`, like a server whose firmware checks its memory. */
   readonly reboot: () => Promise<void>;
+  /** Waits until the machine has shut down for a reboot. */
+  readonly untilDown: () => Promise<void>;
   /** Runs a script as root over SSH, and returns its standard output. @throws if it fails */
   readonly run: (script: string) => Promise<string>;
   readonly whileFrozen: <T>(work: () => Promise<T>) => Promise<T>;
@@ -66,8 +68,11 @@ export async function createVirtualHost(
     return (await running).stdout.trim();
   };
 
+  const untilDown = (): Promise<void> => untilTrue('the virtual host to shut down', () => machine?.exitCode === 0);
+
   return {
     run,
+    untilDown,
     async boot(last) {
       address = gateway.replace(/\d+$/, String(last));
       const given = `lend.address=${address}/24 lend.gateway=${gateway} lend.key=${btoa(`${lent.key.publicKey}\n`)}`;
@@ -88,7 +93,7 @@ export async function createVirtualHost(
     },
     async reboot() {
       await run('systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1 reboot');
-      await untilTrue('the virtual host to shut down', () => machine?.exitCode === 0);
+      await untilDown();
     },
     async whileFrozen(work) {
       machine?.kill('SIGSTOP');

@@ -94,6 +94,23 @@ test.each([
   expect(commands).toEqual(expected);
 });
 
+test('a restart that keeps the power waits for a host that is booting already', async () => {
+  const { note, read } = await logOfPower();
+  const { runner: booted, commands } = hostThatIsUp(3);
+  const runner: Pick<CommandRunner, 'run'> = {
+    run: async (target, script, options) => {
+      if (script === 'true') throw new SshConnectionLostError({ target, reason: 'it restarts', outcome: 'unknown' });
+      return booted.run(target, script, options);
+    },
+  };
+  const { inventory } = await openInventory();
+  const power = { off: note('off'), on: note('on') };
+  const host = { name: 'rack-1', pool: 'default', address: 'rack-1', port: 22, user: 'admin', hostKey: '', labels: {}, power };
+  await restartHost({ runner, inventory, now: () => 10_000 }, { host, since: 0, signal: AbortSignal.timeout(600_000), keepsPower: true });
+  expect(commands).toEqual([]);
+  await expect(read()).rejects.toThrow('ENOENT');
+});
+
 test("the script prints a machine's uptime in seconds", async () => {
   const { stdout } = await promisify(execFile)('sh', ['-c', secondsUpScript]);
   expect(Number(stdout)).toBeGreaterThan(0);

@@ -176,6 +176,10 @@ export function driveCluster(life: Life): {
         ifThere(machine, () => handle.executeUpdate(commandUpdate('remediate'), { args: [{ machine, rung, actor: 'tester' }] })),
       );
     },
+    patch: async () => {
+      const machines = (await look()).state.machines.filter(({ role }) => role === 'worker').map(({ name }) => name);
+      await operation(size, () => handle.executeUpdate(commandUpdate('patch'), { args: [{ machines, actor: 'tester' }] }));
+    },
     retire: async () => {
       // Undefined if an abort has returned the Machine to service.
       const machine = (await look()).state.breakfix?.[0]?.machine.name;

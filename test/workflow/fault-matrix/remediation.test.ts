@@ -24,6 +24,7 @@ describeMatrix({
       times: 'always',
     }));
     await cluster.remediate('restart');
+    await cluster.patch();
     await cluster.remediate('breakfix');
     await cluster.retire();
     await stopWorker(cluster);

@@ -66,7 +66,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   waitForNode: everywhere,
 
   cordonNode: everywhere,
-  uncordonNode: { in: ['rollouts'] },
+  uncordonNode: { in: ['repairs', 'rollouts'] },
   drainNode: everywhere,
   waitForVolumesDetached: everywhere,
   moveEtcdLeader: { in: ['control plane', 'rollouts'] },
@@ -76,6 +76,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   restartServices: { in: ['repairs'] },
   restartMachine: { in: ['repairs'] },
   waitForKubelet: { in: ['repairs'] },
+  findUpdates: { in: ['repairs'] },
+  installUpdates: { in: ['repairs'] },
   readJournal: { in: ['repairs'] },
   taintBreakfix: { in: ['repairs'] },
   deleteMachine: everywhere,

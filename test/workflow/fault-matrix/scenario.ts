@@ -18,6 +18,8 @@ export type DrivenCluster = {
   readonly deleteMachine: (role: MachineRole) => Promise<void>;
   /** Restarts a worker, beginning with its services, or sets it aside for a person and replaces it. */
   readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
+  /** Patches a worker's host. */
+  readonly patch: () => Promise<void>;
   /** Removes the Machine that was set aside for good. */
   readonly retire: () => Promise<void>;
   /** Applies the manifest with this change, and resumes or approves the rollout if it waits for a person. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CORDONED_ANNOTATION, decideCordon, decideUncordon } from '../../../../domain/node/cordon.ts';
 
-const own = { [CORDONED_ANNOTATION]: 'removal' };
+const own = { [CORDONED_ANNOTATION]: 'drain' };
 
 test.each([
   ['schedulable', { unschedulable: false, annotations: {} }, { unschedulable: true, annotations: own }, undefined],

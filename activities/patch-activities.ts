@@ -1,0 +1,22 @@
+import type { SystemUpdates } from '../domain/hosts/update-scripts.ts';
+import type { MachineTask } from './infrastructure-activities.ts';
+import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
+import type { Bootstrapper } from './seams/bootstrapper.ts';
+import { sshTarget } from './ssh/ssh-target.ts';
+
+/** System updates of a Machine's host. */
+export function createPatchActivities({ bootstrapper }: { readonly bootstrapper: Pick<Bootstrapper, 'findUpdates' | 'installUpdates'> }) {
+  return {
+    async findUpdates(task: MachineTask): Promise<SystemUpdates> {
+      return bootstrapper.findUpdates(sshTarget(task), cancellationSignal());
+    },
+
+    async installUpdates(task: MachineTask & { readonly generation: number }): Promise<SystemUpdates> {
+      return bootstrapper.installUpdates(
+        sshTarget(task),
+        { step: task.generation, generation: task.generation * 1000 + currentAttempt() },
+        { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: `apt: ${line}` }) },
+      );
+    },
+  };
+}

@@ -1,0 +1,91 @@
+import { describeTime } from '../../api/backup-schedule.ts';
+import { findNextTime } from '../../api/cron-times.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { startOperation } from '../state/accept-command.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { hasJoined, isStaying } from '../state/machine.ts';
+import { automatic } from '../state/operation.ts';
+import type { PatchSchedule } from '../state/patch-schedule.ts';
+import { openPatch } from '../state/patch.ts';
+import { stepId } from '../state/step.ts';
+import { bump } from '../state/update-state.ts';
+import { mayRoll } from './change-cluster.ts';
+import { accept, operationFor, refuse, type Caller, type Decision, type Refusal } from './command.ts';
+
+export type PatchRequest = Caller & { /** Names of the Machines to patch. Undefined: all. */ readonly machines?: readonly string[] };
+
+/** Starts the system updates of a cluster's hosts. Workers go first, so that a bad update stops before the control plane. */
+export function patch(state: ClusterState, request: PatchRequest, now: number): Decision {
+  const cluster = state.identity.name;
+  const conflict = refuseImages(state) ?? mayRoll(state, []);
+  if (conflict !== undefined) return conflict;
+  const open = openPatch(state);
+  if (open !== undefined) {
+    return refuse(
+      'Conflict',
+      `operation ${open.id} is ${open.phase}: a cluster has one patch at a time. slipway cancel ${open.id} ends it`,
+    );
+  }
+  const serving = state.machines.filter((machine) => hasJoined(machine) && isStaying(machine));
+  const { machines: asked = serving.map(({ name }) => name) } = request;
+  const unknown = asked.filter((name) => !serving.some((machine) => machine.name === name));
+  if (unknown.length > 0) {
+    return refuse('NotFound', `cluster ${cluster} has no Machine ${unknown.join(', ')} that has joined and is to stay`);
+  }
+  const unpatched = serving
+    .filter(({ name }) => asked.includes(name))
+    .toSorted((a, b) => Number(a.role === 'control-plane') - Number(b.role === 'control-plane'))
+    .map(({ name }) => name);
+  const reasons = [`system updates of ${unpatched.length} ${unpatched.length === 1 ? 'host' : 'hosts'}`];
+  const start = { verb: 'patch', scope: [], unpatched, ...operationFor(request, reasons, now) } as const;
+  return accept(startOperation(withoutOldSkips(state), start), 'started', { reasons });
+}
+
+/** Forgets the drains that a person has skipped in an earlier patch, because the steps of each patch have the same IDs. */
+function withoutOldSkips({ skipped = [], ...state }: ClusterState): ClusterState {
+  const ids = new Set(state.machines.map(({ name }) => stepId(state.identity.name, 'PatchMachine', name)));
+  const others = skipped.filter(({ step }) => !ids.has(step));
+  return others.length === 0 ? state : { ...state, skipped: others };
+}
+
+function refuseImages({ identity, desired }: ClusterState): Refusal | undefined {
+  if (abilitiesOf(desired.controlPlane.infrastructure).takesPatches === true) return undefined;
+  return refuse(
+    'ChangeNotSupported',
+    `cluster ${identity.name} has no hosts: its Machines get their system from an image. slipway rollout restart replaces them`,
+  );
+}
+
+export type PatchScheduleRequest = Caller & {
+  /** Undefined: removes the schedule. */ readonly schedule?: Pick<PatchSchedule, 'cron' | 'timeZone'>;
+};
+
+/** Sets or removes the schedule of a cluster's patches. */
+export function schedulePatches(state: ClusterState, { schedule, actor }: PatchScheduleRequest, now: number): Decision {
+  const refusal = refuseImages(state);
+  if (refusal !== undefined) return refusal;
+  if (state.phase === 'Deleting') return refuse('Conflict', `cluster ${state.identity.name} is being deleted`);
+  const { patchSchedule: before, ...rest } = state;
+  const when = schedule === undefined ? 'has no schedule for patches' : `is patched at ${describeTime(schedule)}`;
+  const message = `cluster ${state.identity.name} ${when}`;
+  const about = { reasons: [message], message };
+  if (before?.cron === schedule?.cron && before?.timeZone === schedule?.timeZone) return accept(state, 'unchanged', about);
+  const next = schedule === undefined ? rest : { ...rest, patchSchedule: { ...schedule, actor, nextAt: findNextTime(schedule, now) } };
+  return accept(bump(next), 'changed', about);
+}
+
+/** How late a scheduled patch may still start. Later, reboots could fall into the hours that the schedule avoids. */
+const catchUpMs = 60 * 60_000;
+
+/**
+ * Starts the scheduled patch when its time has come. Skips that time if it was missed, if the cluster is paused, or if
+ * the command would be refused, as it is while an earlier patch is Blocked.
+ */
+export function beginScheduledPatch(state: ClusterState, now: number): ClusterState {
+  const { patchSchedule: schedule } = state;
+  if (schedule === undefined || schedule.nextAt > now) return state;
+  const moved = bump({ ...state, patchSchedule: { ...schedule, nextAt: findNextTime(schedule, now) } });
+  if (state.paused !== undefined || now - schedule.nextAt > catchUpMs) return moved;
+  const decision = patch(moved, { actor: automatic, reason: `${schedule.actor} scheduled it: ${describeTime(schedule)}` }, now);
+  return decision.action === 'accept' ? decision.state : moved;
+}

@@ -1,0 +1,36 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Machine } from '../state/machine.ts';
+import { openPatch } from '../state/patch.ts';
+import type { Step, StepReport } from '../state/step.ts';
+import { withOperation } from '../state/update-state.ts';
+
+/** Records on the Machine that its PatchMachine step has ended, and whether the step has uncordoned the Node. */
+export function recordPatchEnd(state: ClusterState, step: Step, { outcome, phases }: StepReport, now: number): ClusterState {
+  if (outcome.kind === 'waiting') return state;
+  const last = phases.at(-1);
+  const isUncordoned = last?.name === 'uncordon' && last.gaveUp === undefined;
+  // The steps that `plan` simulates have no phases.
+  const isProjected = outcome.kind === 'done' && last === undefined;
+  const ended = changeMachine(state, step.machine, (machine) => ({ ...machine, patchEndedAt: now }));
+  const recorded = isUncordoned || isProjected ? recordUncordoned(ended, step.machine) : ended;
+  return outcome.kind === 'done' ? passHost(recorded, step) : recorded;
+}
+
+export function recordCordoned(state: ClusterState, name: string | undefined): ClusterState {
+  return changeMachine(state, name, (machine) => ({ ...machine, cordonedForPatch: true }));
+}
+
+export function recordUncordoned(state: ClusterState, name: string | undefined): ClusterState {
+  return changeMachine(state, name, ({ cordonedForPatch: _before, ...machine }) => machine);
+}
+
+/** Takes the step's Machine off the list of the open patch. */
+export function passHost(state: ClusterState, { machine }: Pick<Step, 'machine'>): ClusterState {
+  const patch = openPatch(state);
+  if (patch === undefined) return state;
+  return withOperation(state, { ...patch, unpatched: (patch.unpatched ?? []).filter((name) => name !== machine) });
+}
+
+function changeMachine(state: ClusterState, name: string | undefined, change: (machine: Machine) => Machine): ClusterState {
+  return { ...state, machines: state.machines.map((machine) => (machine.name === name ? change(machine) : machine)) };
+}

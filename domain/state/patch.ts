@@ -1,0 +1,40 @@
+import type { ClusterState } from './cluster-state.ts';
+import { hasJoined, isStaying, type Machine } from './machine.ts';
+import { isOpen, type Operation } from './operation.ts';
+import { unfinishedOperations } from './operations-of.ts';
+import { isStepRunning } from './plan-parts.ts';
+
+/** Returns the patch that is Running, Blocked or Cancelling. A cluster has at most one. */
+export function openPatch({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
+  return operations.find((operation) => operation.verb === 'patch' && isOpen(operation));
+}
+
+/** Returns the Machines that the patch has not updated yet, in order. Machines that leave the cluster need no update. */
+export function machinesToPatch({ machines }: Pick<ClusterState, 'machines'>, { unpatched = [] }: Operation): readonly Machine[] {
+  const staying = new Map(machines.filter(isStaying).map((machine) => [machine.name, machine]));
+  return unpatched.flatMap((name) => staying.get(name) ?? []);
+}
+
+/**
+ * Returns the operation that goes before the next host of a patch. One that waits for a person's decision does not,
+ * unless it has left a Machine with parts of two Kubernetes versions.
+ */
+export function beforePatch(state: ClusterState): Operation | undefined {
+  const isHalfUpgraded = state.machines.some(({ upgrading }) => upgrading !== undefined);
+  return unfinishedOperations(state).find(({ phase }) => isHalfUpgraded || phase === 'Running' || phase === 'Cancelling');
+}
+
+export function isBeingPatched(state: ClusterState, machine: Machine): boolean {
+  return isStepRunning(state, machine, ['PatchMachine']);
+}
+
+/**
+ * Returns the Machines whose patch ended without uncordoning the Node, because the API server was away or the step was
+ * terminated. Empty while the API server is still away.
+ */
+export function leftCordoned(state: ClusterState): readonly Machine[] {
+  if (state.health?.unseen !== undefined || state.health?.quorumLost !== undefined) return [];
+  return state.machines.filter(
+    (machine) => machine.cordonedForPatch === true && hasJoined(machine) && isStaying(machine) && !isBeingPatched(state, machine),
+  );
+}

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { createKubeadmBootstrapper } from '../../../activities/kubeadm/bootstrapper.ts';
+import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
+
+const target = { clusterUid: 'uid', machine: 'w-1', machineUid: 'uid-w-1', host: '192.0.2.1', port: 22, user: 'root' };
+const options = { signal: new AbortController().signal, onOutput: () => undefined };
+const unused = (): never => {
+  throw new Error('the test does not expect this call');
+};
+
+/** Returns a bootstrapper whose commands all end with this result, and the names of its durable commands. */
+function answering(result: Partial<CommandResult>) {
+  const operations: string[] = [];
+  const run = async (): Promise<CommandResult> => ({ exitCode: 0, stdout: '', stderr: '', ...result });
+  const runDurable: CommandRunner['runDurable'] = (_target, { operation }) => {
+    operations.push(operation);
+    return run();
+  };
+  const runner = { run, runDurable, stream: unused, send: unused, writeFiles: unused, forget: unused, close: unused };
+  return { bootstrapper: createKubeadmBootstrapper(runner), operations };
+}
+
+test('a later step restarts the services again, and a later attempt of the same step does not', async () => {
+  const { bootstrapper, operations } = answering({});
+  for (const generation of [7001, 7002, 9001]) await bootstrapper.restartServices(target, generation, options.signal);
+  expect(operations).toEqual(['restart-services-7', 'restart-services-7', 'restart-services-9']);
+});
+
+test.each([
+  ['Hit:1 http://mirror bookworm InRelease\nslipway-packages= \n', { packages: [], needsReboot: false }],
+  ['slipway-packages=runc libc6:i386 \nslipway-reboot=yes\n', { packages: ['runc', 'libc6:i386'], needsReboot: true }],
+])('reads the updates of a host from %j', async (stdout, updates) => {
+  expect(await answering({ stdout }).bootstrapper.findUpdates(target, options.signal)).toEqual(updates);
+});
+
+test("a failed installation has apt's last words in its first line", async () => {
+  const { bootstrapper } = answering({ exitCode: 100, stderr: 'Errors were encountered:\n runc\nE: dpkg returned an error code (1)\n' });
+  await expect(bootstrapper.installUpdates(target, { step: 7, generation: 7001 }, options)).rejects.toThrow(
+    /^installing updates on Machine w-1 failed with exit code 100: E: dpkg returned an error code \(1\)\n[^]* runc\n/,
+  );
+});

@@ -1,0 +1,264 @@
+import { describe, expect, test } from 'vitest';
+import { resultOf } from '../../../../domain/commands/command.ts';
+import { decide, type CommandName, type Requests } from '../../../../domain/commands/commands.ts';
+import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
+import { beginScheduledPatch } from '../../../../domain/commands/patch.ts';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
+import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
+import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
+import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import { projectSteps } from '../../../../domain/plan/project-steps.ts';
+import { applyReport } from '../../../../domain/progress/apply-report.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
+import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { runningSteps } from '../../../../domain/state/plan-parts.ts';
+import { standingOf } from '../../../../domain/state/standing.ts';
+import type { PhaseRecord, StepOutcome } from '../../../../domain/state/step.ts';
+import { findWaits } from '../../../../domain/status/waits.ts';
+import { healthyFacts } from '../../../healthy-facts.ts';
+import { controlPlaneOwner, madeFrom, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
+import { accepted, now } from '../support/clusters.ts';
+import { tryCommand } from '../support/try-command.ts';
+
+const actor = 'ada@laptop';
+const id = 'demo-patch-2';
+const minute = 60_000;
+
+function onHosts(controlPlanes = 3): ClusterState {
+  const state = wholeCluster(controlPlanes);
+  const { controlPlane } = state.desired;
+  const infrastructure = { ...controlPlane.infrastructure, ssh: {} };
+  const endpoint = { host: '192.0.2.100', port: 6443 };
+  const desired = { ...state.desired, endpoint, controlPlane: { ...controlPlane, infrastructure } };
+  return { ...state, desired, machines: madeFrom(desired, state.machines) };
+}
+
+const after = <Name extends CommandName>(state: ClusterState, name: Name, request: Requests[Name]): ClusterState =>
+  accepted(decide(name, state, request, now));
+const patching = (machines?: readonly string[]): ClusterState => after(onHosts(), 'patch', { actor, ...(machines && { machines }) });
+const starts = (state: ClusterState, facts = healthyFacts(state.machines)): readonly string[] =>
+  planSteps(state, facts).start.map(({ kind, machine }) => `${kind} ${machine}`);
+const phaseOf = ({ operations }: ClusterState) => operations.find((operation) => operation.id === id)?.phase;
+
+/** Runs one pass of the cluster workflow over a healthy cluster. */
+function pass(state: ClusterState): ClusterState {
+  const plan = planSteps(state, healthyFacts(state.machines));
+  const started = plan.start.reduce((before, planned) => recordStarted(before, planned, now), state);
+  return concludeOperations(started, plan, now);
+}
+
+const uncordoned: PhaseRecord = { name: 'uncordon', startedAt: now, endedAt: now };
+
+function end(state: ClusterState, outcome: StepOutcome, last = uncordoned): ClusterState {
+  return runningSteps(state).reduce(
+    (before, step) => applyReport(before, { stepId: step.id, generation: step.generation, outcome, phases: [last] }, now),
+    state,
+  );
+}
+
+function blockedAt(phase: string, last?: PhaseRecord): ClusterState {
+  const step = 'cluster/demo/machine/w-1/patch';
+  const evidence = { at: `${step}: ${phase}`, step, phase, error: 'HostNotBackError', message: 'host rack-1 does not answer', attempts: 3 };
+  return end(pass(patching()), { kind: 'blocked', evidence }, last);
+}
+
+describe('the command', () => {
+  test('plans every host, one in each round, the workers first', () => {
+    const state = patching();
+    const { steps, waiting } = projectSteps(state, id, healthyFacts(state.machines));
+    expect(steps.map(({ machine, round }) => `${round} ${machine}`)).toEqual(['1 w-1', '2 w-2', '3 cp-1', '4 cp-2', '5 cp-3']);
+    expect(waiting).toEqual([]);
+  });
+
+  test('warns that the only control plane takes the API with it', () => {
+    const state = after(onHosts(1), 'patch', { actor, machines: ['cp-1'] });
+    expect(planSteps(state, healthyFacts(state.machines)).start).toMatchObject([
+      { machine: 'cp-1', reasons: expect.arrayContaining([expect.stringContaining('interrupts the API')]) },
+    ]);
+  });
+
+  test.each([
+    ['Machines in Docker', wholeCluster(), {}, 'ChangeNotSupported', 'rollout restart'],
+    ['a cluster that is being created', { ...onHosts(), phase: 'Provisioning' as const }, {}, 'Conflict', 'its create has to end first'],
+    ['a cluster that is being deleted', after(onHosts(), 'delete', { actor }), {}, 'Conflict', 'being deleted'],
+    ['an unknown Machine', onHosts(), { machines: ['w-1', 'w-9'] }, 'NotFound', 'no Machine w-9'],
+    ['a second patch', patching(), {}, 'Conflict', `${id} is Running`],
+    ['a second patch beside a Blocked one', blockedAt('reboot'), {}, 'Conflict', `${id} is Blocked`],
+  ])('refuses %s', (_what, state, request, refusal, reason) => {
+    expect(decide('patch', state, { actor, ...request }, now)).toMatchObject({ refusal, reasons: [expect.stringContaining(reason)] });
+  });
+});
+
+describe('the next host', () => {
+  const healthy = healthyFacts(onHosts().machines);
+  const { etcd, components } = healthy;
+  if (!etcd.known || !components.known) throw new Error('healthy facts are known');
+
+  test.each<[string, PlanFacts, string]>([
+    [
+      'an etcd member is down',
+      { ...healthy, etcd: { ...etcd, value: etcd.value.map((m) => ({ ...m, healthy: m.name !== 'cp-3' })) } },
+      'cp-3',
+    ],
+    ['etcd cannot be read', { ...healthy, etcd: { known: false, reason: 'no member answers', at: 0 } }, 'no member answers'],
+    ['a static Pod is missing', { ...healthy, components: { ...components, value: components.value.slice(1) } }, 'cp-1'],
+  ])('waits while %s, and so does the end of the patch', (_what, facts, reason) => {
+    for (const state of [patching(['cp-2']), end(pass(patching(['cp-3'])), { kind: 'done' })]) {
+      expect(planSteps(state, facts)).toMatchObject({
+        action: 'wait',
+        waiting: [{ recheck: true, reasons: expect.arrayContaining([expect.stringContaining(reason)]) }],
+      });
+    }
+  });
+
+  test.each([
+    ['another host is being patched', pass(patching())],
+    ['the cluster is paused', after(patching(), 'pause', { actor, paused: true })],
+    ['another operation runs', after(patching(), 'replace', { actor, machine: 'w-2' })],
+    ['the patch is Blocked', blockedAt('reboot')],
+  ])('does not begin while %s', (_what, state) => {
+    expect(starts(state).filter((step) => step.startsWith('PatchMachine'))).toEqual([]);
+  });
+
+  test('begins beside a cancelled operation, unless a Machine is upgraded halfway', () => {
+    const replacing = after(patching(), 'replace', { actor, machine: 'w-2' });
+    const cancelled = pass(after(replacing, 'cancel', { actor, operationId: 'demo-replace-3' }));
+    const upgrading = { version: 'v1.35.0', template: 'newer' };
+    expect(starts(cancelled)).toEqual(['PatchMachine w-1']);
+    expect(starts({ ...cancelled, machines: cancelled.machines.map((machine) => ({ ...machine, upgrading })) })).toEqual([]);
+  });
+
+  test('is shown as waiting while another operation goes first', () => {
+    expect(findWaits({ state: after(patching(), 'replace', { actor, machine: 'w-2' }) }, now)).toMatchObject([
+      { kind: 'HeldUp', subject: id, why: ['demo-replace-3 goes first'] },
+    ]);
+  });
+
+  test('is the same one again if its reboot was put off', () => {
+    expect(starts(end(pass(patching()), { kind: 'cancelled', reasons: ['etcd needs it'] }))).toEqual(['PatchMachine w-1']);
+  });
+});
+
+describe('beside a patch', () => {
+  test('no control plane leaves while another one is being patched', () => {
+    const request = { actor, owner: controlPlaneOwner, replicas: 1 };
+    const shrink = (state: ClusterState) => starts(after(state, 'scale', request));
+    expect(shrink(patching(['cp-3']))).toEqual([expect.stringMatching(/^RemoveMachine cp-[12]$/)]);
+    expect(shrink(pass(patching(['cp-3'])))).toEqual([]);
+  });
+
+  test('a Machine that is to go ends its patch, and the patch goes on without it', () => {
+    const leaving = after(pass(patching()), 'replace', { actor, machine: 'w-1' });
+    expect(starts(leaving)).toEqual([]);
+    expect(stepsToStop(leaving)).toMatchObject([{ kind: 'PatchMachine' }]);
+    const stopped = end(leaving, { kind: 'cancelled' });
+    expect(starts(stopped)).toEqual(['RemoveMachine w-1']);
+    const replaced = after(stopped, 'cancel', { actor, operationId: 'demo-replace-3' });
+    expect(starts(pass(replaced))).toEqual(['PatchMachine w-2']);
+  });
+
+  test('the cancel of another operation does not stop it', () => {
+    const scaled = after(pass(patching()), 'scale', { actor, owner: poolOwner, replicas: 3 });
+    const cancelled = after(scaled, 'cancel', { actor, operationId: 'demo-scale-3' });
+    expect(stepsToStop(cancelled)).toEqual([]);
+    expect(phaseOf(cancelled)).toBe('Running');
+  });
+
+  test('a delete supersedes it and stops its step', () => {
+    const deleting = after(pass(patching()), 'delete', { actor });
+    expect(phaseOf(deleting)).toBe('Superseded');
+    expect(stepsToStop(deleting)).toMatchObject([{ kind: 'PatchMachine' }]);
+  });
+
+  test.each([
+    ['Running', patching()],
+    ['Blocked', blockedAt('reboot')],
+    ['Cancelled', pass(after(patching(), 'cancel', { actor, operationId: id }))],
+  ])('an apply of the same manifest changes nothing while it is %s', (phase, state) => {
+    const placement = { ...state.identity, host: state.host };
+    expect(phaseOf(state)).toBe(phase);
+    expect(resultOf(decide('apply', state, { desired: state.desired, placement, actor, onFailure: 'block' }, now))).toBe('unchanged');
+  });
+
+  test('the Machine is repaired neither during its patch nor on the signals from then', () => {
+    const health = { lost: [], nodes: [{ machine: 'w-1', signal: 'Ready=Unknown', message: 'silent', since: now - 10 * minute }] };
+    const rebooting = { ...pass(patching()), health };
+    expect(beginRemediations(rebooting, now).remediations).toBeUndefined();
+    expect(currentNotices(rebooting, now)).toEqual([]);
+    const notBack = { ...blockedAt('reboot'), health };
+    expect(beginRemediations(notBack, now + 1000).remediations).toBeUndefined();
+    expect(beginRemediations(notBack, now + minute).remediations).toMatchObject([{ machine: 'w-1' }]);
+  });
+});
+
+describe('a host that does not come back', () => {
+  test('is reported with what it holds up, and each suggested command works', async () => {
+    const state = blockedAt('reboot');
+    const [notice] = currentNotices(state, now);
+    expect(notice).toMatchObject({ kind: 'Blocked', subject: id });
+    expect(notice?.reasons.join('\n')).toMatch(/host rack-1 does not answer\nNo other host is patched.*: 5/);
+    const results = await Promise.all((notice?.next ?? []).map((line) => tryCommand(state, line, now)));
+    expect(results).toEqual(['resumed resume', 'resumed resume', 'changed resume']);
+  });
+
+  test.each([
+    ['retry', 'reboot', ['PatchMachine w-1']],
+    ['skip', 'reboot', ['PatchMachine w-2']],
+    ['skip', 'drain', ['PatchMachine w-1']],
+    ['abort', 'reboot', []],
+  ] as const)('--%s after a failed %s starts %j', (how, phase, expected) => {
+    expect(starts(after(blockedAt(phase), 'resume', { actor, how }))).toEqual(expected);
+  });
+
+  test('after an abort nothing waits, and the next patch drains again', () => {
+    const skipped = after(blockedAt('drain'), 'resume', { actor, how: 'skip' });
+    const cancelled = pass(after(skipped, 'cancel', { actor, operationId: id }));
+    expect(cancelled.skipped).toHaveLength(1);
+    expect(after(cancelled, 'patch', { actor }).skipped).toBeUndefined();
+    expect(findWaits({ state: after(blockedAt('reboot'), 'resume', { actor, how: 'abort' }) }, now)).toEqual([]);
+  });
+
+  test('its Node is uncordoned once the API server is back, if the step could not do it', () => {
+    const left = after(blockedAt('reboot', { ...uncordoned, gaveUp: ['no answer'] }), 'resume', { actor, how: 'abort' });
+    const away = { ...left, health: { lost: [], unseen: 'no answer' } };
+    expect(correctDrift(away, now)).toBe(away);
+    const repairing = correctDrift(left, now);
+    expect(starts(repairing)).toEqual(['UncordonNode w-1']);
+    const repaired = pass(end(pass(repairing), { kind: 'done' }));
+    expect(repaired.operations.at(-1)).toMatchObject({ verb: 'repair', phase: 'Succeeded' });
+    expect(correctDrift(repaired, now)).toBe(repaired);
+    expect(starts(correctDrift(blockedAt('reboot'), now))).toEqual([]);
+  });
+});
+
+describe('the schedule', () => {
+  const schedule = { cron: '0 3 * * *', timeZone: 'Europe/Berlin' };
+  const due = Date.UTC(2026, 10, 21, 2);
+  const scheduled = (state = onHosts()): ClusterState => after(state, 'schedulePatches', { actor, schedule });
+
+  test('is stored with its next time until it is removed', () => {
+    expect(standingOf(scheduled()).patchSchedule).toEqual({ ...schedule, actor, nextAt: due });
+    expect(resultOf(decide('schedulePatches', scheduled(), { actor, schedule }, now))).toBe('unchanged');
+    expect(after(scheduled(), 'schedulePatches', { actor }).patchSchedule).toBeUndefined();
+    expect(resultOf(decide('schedulePatches', wholeCluster(), { actor, schedule }, now))).toBe('refused');
+  });
+
+  test('starts nothing before its time', () => {
+    const state = scheduled();
+    expect(beginScheduledPatch(state, due - 1)).toBe(state);
+  });
+
+  test.each([
+    ['starts a patch at its time', onHosts(), 0, 1],
+    ['starts a patch that is a little late', onHosts(), 59 * minute, 1],
+    ['skips a time that was missed by more than an hour', onHosts(), 61 * minute, 0],
+    ['skips a time while the cluster is paused', after(onHosts(), 'pause', { actor, paused: true }), 0, 0],
+    ['skips a time while a patch is Blocked', blockedAt('reboot'), 0, 0],
+  ])('%s', (_what, state, lateMs, count) => {
+    const next = beginScheduledPatch(scheduled(state), due + lateMs);
+    expect(next.operations.filter((operation) => operation.verb === 'patch' && operation.actor === 'slipway')).toHaveLength(count);
+    expect(next.patchSchedule?.nextAt).toBe(due + 24 * 60 * minute);
+  });
+});

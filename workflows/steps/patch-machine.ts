@@ -1,0 +1,82 @@
+import { ApplicationFailure, CancellationScope } from '@temporalio/workflow';
+import { describeUpdates, type SystemUpdates } from '../../domain/hosts/update-scripts.ts';
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import type { StepReport } from '../../domain/state/step.ts';
+import type { StepInput } from '../contracts/contracts.ts';
+import { toEvidence } from '../details/evidence.ts';
+import type { PutOff, StepResult, StepRun } from './perform-step.ts';
+import { emptyNode } from './remove-machine.ts';
+import { whyNotNow } from './restart-machine.ts';
+import { machineTask } from './step-context.ts';
+import { runStep } from './step-run.ts';
+
+/** How long a host that answers may take until its Node is Ready. */
+const readyMs = 5 * 60_000;
+
+/**
+ * Installs the system updates of a Machine's host: drain, update, reboot if the host asks for it, Ready, uncordon. A host
+ * without updates is not drained. The Node is uncordoned however the step ends.
+ */
+export async function patchMachine(input: StepInput): Promise<StepReport> {
+  return runStep(input, async (run) => {
+    try {
+      return await patch(input, run);
+    } finally {
+      await CancellationScope.nonCancellable(() => uncordon(input, run));
+    }
+  });
+}
+
+async function patch(input: StepInput, run: StepRun): Promise<StepResult | PutOff> {
+  const task = machineTask(input);
+  const found = await run.phase('find updates', ({ delivery }) => delivery.findUpdates(task));
+  const hasWork = found.packages.length > 0 || found.needsReboot;
+  if (hasWork) await emptyNode(input, run);
+  const installed = found.packages.length > 0 ? await install(input, run) : found;
+  if (installed.needsReboot) {
+    // The drain and the updates may have taken hours since the planner looked at etcd.
+    const unsafe = await whyNotNow(input, run);
+    if (unsafe.length > 0) return { putOff: [describeUpdates({ ...installed, needsReboot: false }), ...unsafe] };
+    await reboot(input, run);
+  }
+  await waitUntilReady(input, run, hasWork ? Date.now() : 0);
+  return { did: describeUpdates(installed) };
+}
+
+/** A cancel waits for apt, so that the Node gets no Pods and no other change begins while containerd restarts. */
+function install(input: StepInput, run: StepRun): Promise<SystemUpdates> {
+  const task = { ...machineTask(input), generation: input.generation };
+  return run.phase('install updates', ({ delivery }) => CancellationScope.nonCancellable(() => delivery.installUpdates(task)));
+}
+
+async function reboot(input: StepInput, run: StepRun): Promise<void> {
+  const task = machineTask(input);
+  const { machines } = input;
+  if (task.machine.role === 'control-plane' && joinedControlPlanes(machines).length > 1) {
+    await run.phase('etcd leader', ({ quick }) => quick.moveEtcdLeader({ ...task, machines }));
+  }
+  const since = Date.now();
+  await run.phase('reboot', ({ boot }) => boot.restartMachine({ ...task, since, keepsPower: true }));
+}
+
+/** @param since the kubelet must have reported after this time (epoch milliseconds) */
+async function waitUntilReady(input: StepInput, run: StepRun, since: number): Promise<void> {
+  const task = machineTask(input);
+  await run.phase('Node back', async ({ boot }) => {
+    const { missing } = await boot.waitForKubelet({ ...task, since, patienceMs: readyMs });
+    if (missing === undefined) return;
+    const message = `Node ${task.machine.name} is not Ready ${readyMs / 60_000} minutes after its host's updates. Slipway waited for ${missing}.`;
+    throw ApplicationFailure.nonRetryable(message, 'NodeNotBackError');
+  });
+}
+
+/** Only records a failure, so that it hides no earlier one. The cluster workflow uncordons the Node when the API server is back. */
+async function uncordon(input: StepInput, run: StepRun): Promise<void> {
+  const left = await run.phase('uncordon', ({ brief }) =>
+    brief.uncordonNode(machineTask(input)).then(
+      () => [],
+      (error: unknown) => [toEvidence(error, input.stepId).message],
+    ),
+  );
+  run.gaveUp(left);
+}
