@@ -1,4 +1,5 @@
 import { compareDesired } from '../../api/compare/compare-desired.ts';
+import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 import { acceptRecovery, lostWrites, type Restorable } from '../recovery/accept-recovery.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { describeChange } from './change-cluster.ts';
@@ -24,6 +25,13 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
     );
   }
   if (phase === 'Deleting') return refuse('Conflict', `cluster ${identity.name} is being deleted`);
+  if (isReachedAtMachine(state.desired)) {
+    return refuse(
+      'Conflict',
+      `cluster ${identity.name} cannot be recovered in place: the address of its only control plane is its endpoint, and a new Machine has another address. ` +
+        `Free its hosts with slipway delete cluster ${identity.name}, which keeps the backups, and then run slipway recover cluster/NEW --from ${backup.id}`,
+    );
+  }
   const operation = currentOperation(state);
   // After a cancelled or failed recovery, a new one starts from the beginning.
   if (recovery !== undefined && operation !== undefined && isOpen(operation)) {

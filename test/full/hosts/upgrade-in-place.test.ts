@@ -107,6 +107,17 @@ test('a lone control plane and its worker are upgraded in place: an abort before
   const undone = await installation.run(['rollout', 'undo', `cluster/${cluster}`, '--yes']);
   expect(undone.stderr).toContain('the point of no return was the start of kubeadm upgrade');
 
+  // After the point of no return, the backup from before the upgrade becomes a new cluster on the same hosts.
+  const { stderr: refusal } = await installation.run(['recover', `cluster/${cluster}`, '--yes']);
+  const [, backup = ''] = /recover cluster\/NEW --from (\S+)/.exec(refusal) ?? [];
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(await installation.succeed(['host', 'list'])).not.toMatch(/in use|quarantined/);
+  const restored = installation.clusterName('back');
+  await installation.succeed(['recover', `cluster/${restored}`, '--from', backup, '--yes']);
+  const kubectlThere = await kubectlFor(installation, restored);
+  expect((await getNodes(kubectlThere)).map((node) => [node.status.nodeInfo.kubeletVersion, isReady(node)])).toEqual([
+    [from, true],
+    [from, true],
+  ]);
+  expect(await kubectlThere('get', 'deployment', 'guarded', '-o', 'name')).toContain('guarded');
 });

@@ -3,6 +3,7 @@ import type { DesiredCluster, DesiredEndpoint } from '../../../../api/desired-cl
 import { defined } from '../../../../api/defined.ts';
 import { remediate } from '../../../../domain/commands/remediate.ts';
 import { apply } from '../../../../domain/commands/apply.ts';
+import { recover } from '../../../../domain/commands/recover.ts';
 import { replace } from '../../../../domain/commands/replace.ts';
 import { restart } from '../../../../domain/commands/restart.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
@@ -61,6 +62,18 @@ describe('the only control plane, while its own address is the endpoint', () => 
 
   test.each(Object.entries(replacing))('allows %s if the cluster has a controlPlaneEndpoint', (_what, decide) => {
     expect(decide(onHosts({ host: '192.0.2.10', port: 6443 })).action).not.toBe('refuse');
+  });
+
+  test('refuses a recovery in place, which would stop it for a Machine that no worker can reach', () => {
+    const recovering: Decide = (state) => {
+      const backup = { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4', desired: state.desired, cluster: state.identity };
+      return recover(state, { backup, actor }, now);
+    };
+    expect(recovering(onHosts())).toMatchObject({
+      action: 'refuse',
+      reasons: [expect.stringContaining('slipway recover cluster/NEW --from b-1')],
+    });
+    expect(recovering(onHosts({ host: '192.0.2.10', port: 6443 })).action).toBe('accept');
   });
 
   test.each<readonly [string, Decide]>([
