@@ -43,6 +43,11 @@ const applying = (state: ClusterState, desired: DesiredCluster) =>
 
 type Decide = (state: ClusterState) => { readonly action: string; readonly reasons: readonly string[] };
 
+const recovering: Decide = (state) => {
+  const backup = { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4', desired: state.desired, cluster: state.identity };
+  return recover(state, { backup, actor }, now);
+};
+
 const replacing: Readonly<Record<string, Decide>> = {
   'an apply of another version to an adopted cluster': (state) => applying(state, withVersion(state, 'v1.34.5')),
   'an undo': (state) => undo(state, { target: { revision: 1, desired: withVersion(state, 'v1.34.5') }, actor }, now),
@@ -65,10 +70,6 @@ describe('the only control plane, while its own address is the endpoint', () => 
   });
 
   test('refuses a recovery in place, which would stop it for a Machine that no worker can reach', () => {
-    const recovering: Decide = (state) => {
-      const backup = { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4', desired: state.desired, cluster: state.identity };
-      return recover(state, { backup, actor }, now);
-    };
     expect(recovering(onHosts())).toMatchObject({
       action: 'refuse',
       reasons: [expect.stringContaining('slipway recover cluster/NEW --from b-1')],
