@@ -1,6 +1,8 @@
 import { log } from '@temporalio/activity';
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
+import { createAlertTaker, type AlertTaker } from '../activities/alerts/take-alerts.ts';
+import { createAutoscaler, type Autoscaler } from '../activities/autoscaler/autoscaler.ts';
 import { defined } from '../api/defined.ts';
 import { knownReleases } from '../api/kubernetes-releases.mjs';
 import { providerOf } from '../api/provider-name.ts';
@@ -38,7 +40,7 @@ import { createRequestActivities } from '../activities/request-activities.ts';
 import { createSupportActivities } from '../activities/support-activities.ts';
 import { createTakeOverActivities } from '../activities/take-over-activities.ts';
 import { createUpgradeActivities } from '../activities/upgrade-activities.ts';
-import { createClusterRecords } from '../activities/store/cluster-records.ts';
+import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createClusterLookup } from '../activities/temporal/cluster-lookup.ts';
@@ -47,15 +49,20 @@ import { createStepLookup } from '../activities/temporal/step-lookup.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
 import { describeEndpoint, dockerEndpoint } from '../node-image/docker-endpoint.mjs';
 import { flannelImage, releaseOf, supportedMinors } from '../node-image/versions.mjs';
-import { controlTaskQueue, generationOf, workflowGeneration } from '../workflows/contracts/contracts.ts';
-import { clusterQuery, clusterWorkflowId } from '../workflows/contracts/messages.ts';
+import {
+  controlTaskQueue,
+  generationOf,
+  workflowGeneration,
+  hostTaskQueue,
+  workflowTypes,
+  type AutoscaleInput,
+} from '../workflows/contracts/contracts.ts';
+import { clusterQuery, clusterWorkflowId, alertsSignal } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
-import { composeAlerts } from './alerts.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
 import { createHostAccess } from './hosts.ts';
 import { countNotices } from './metrics.ts';
-import { composeAutoscaler } from './autoscaler.ts';
 import { composeBackups } from './backups.ts';
 import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders } from './providers.ts';
@@ -251,4 +258,48 @@ async function isRunning(client: Client, workflowId: string): Promise<boolean> {
     if (error instanceof WorkflowNotFoundError) return false;
     throw error;
   }
+}
+
+/** Milliseconds. Short, because Alertmanager waits for the answer, and repeats the message if it fails. */
+const tellWithinMs = 5_000;
+
+/** Creates the function that signals alerts to the clusters' workflows. */
+function composeAlerts({ client, records }: { readonly client: Client; readonly records: Pick<ClusterRecords, 'list'> }): AlertTaker {
+  return createAlertTaker({
+    records,
+    tell: async (cluster, report) => {
+      try {
+        await client.withDeadline(Date.now() + tellWithinMs, () =>
+          client.workflow.getHandle(clusterWorkflowId(cluster)).signal(alertsSignal, report),
+        );
+        return 'told';
+      } catch (error) {
+        if (error instanceof WorkflowNotFoundError) return 'absent';
+        throw error;
+      }
+    },
+    log: (message, facts) => Runtime.instance().logger.info(message, facts),
+  });
+}
+
+type AutoscalerDependencies = Omit<Parameters<typeof createAutoscaler>[0], 'carryOut' | 'warn'>;
+
+/** Creates the autoscaler of this host's clusters, which carries out its decisions by workflows. */
+function composeAutoscaler({ client, ...deps }: AutoscalerDependencies & { readonly client: Client }): Autoscaler {
+  return createAutoscaler({
+    ...deps,
+    async carryOut(cluster, decided) {
+      const input: AutoscaleInput = { cluster, host: deps.host, decision: decided.id, decided };
+      await client.workflow.start(workflowTypes.autoscale, {
+        workflowId: `${clusterWorkflowId(cluster.name)}/autoscaler`,
+        taskQueue: hostTaskQueue(deps.host),
+        args: [input],
+        // Only one decision runs at a time, because it changes the facts for the next one.
+        workflowIdConflictPolicy: 'USE_EXISTING',
+        typedSearchAttributes: [{ key: clusterNameKey, value: cluster.name }],
+        staticSummary: `decision ${decided.id}`,
+      });
+    },
+    warn: (message, facts) => Runtime.instance().logger.warn(message, facts),
+  });
 }

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { z } from 'zod';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
+import { parseJson } from '../store/store-json.ts';
 
 /** Selects the claims of one kind on one provider host. */
 export type ClaimScope = { readonly store: Store; readonly kind: 'subnets' | 'ports'; readonly host: string };
@@ -61,14 +62,6 @@ async function readClaim(store: Store, key: string): Promise<Claim | undefined> 
   const claim = claimSchema.safeParse(parseJson(bytes));
   if (claim.success) return claim.data;
   throw new Error(`store key ${key}: not a claim as Slipway writes it. Nothing was changed; look at it before you delete it.`);
-}
-
-function parseJson(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString('utf8'));
-  } catch {
-    return undefined;
-  }
 }
 
 function claimKey(scope: ClaimScope, value: string): string {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
+import { parseJson } from '../store/store-json.ts';
 
 /** Output of `etcdutl snapshot status` of etcd 3.5 and 3.6. `hash` is a 32-bit number. */
 const statusSchema = z.object({ hash: z.number(), revision: z.number(), totalKey: z.number() });
@@ -9,8 +10,8 @@ const measured = z.string().regex(/^\d+ [0-9a-f]{64}$/);
 /** Parses the output of takeSnapshotScript. Returns undefined if a line is missing or invalid. */
 export function parseSnapshotFacts(output: string, machine: string): TakenSnapshot | undefined {
   const facts = new Map(output.split('\n').map((line) => [line.slice(0, line.indexOf(' ')), line.slice(line.indexOf(' ') + 1)]));
-  const status = statusSchema.safeParse(json(facts.get('status')));
-  const endpoint = endpointSchema.safeParse(json(facts.get('endpoint')));
+  const status = statusSchema.safeParse(parseJson(facts.get('status') ?? ''));
+  const endpoint = endpointSchema.safeParse(parseJson(facts.get('endpoint') ?? ''));
   const [snapshot, files] = ['etcd-snapshot.db', 'control-plane-files.tar'].map((part) =>
     measured.safeParse(facts.get(part)).data?.split(' '),
   );
@@ -29,12 +30,4 @@ export function parseSnapshotFacts(output: string, machine: string): TakenSnapsh
     },
     files: { bytes: Number(files[0]), sha256: files[1] ?? '' },
   };
-}
-
-function json(text: string | undefined): unknown {
-  try {
-    return JSON.parse(text ?? '');
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { EvictionAnswer } from '../../domain/drain/drain-pod.ts';
+import { parseJson } from '../store/store-json.ts';
 
 const statusSchema = z.object({
   message: z.string().default(''),
@@ -14,7 +15,7 @@ const statusSchema = z.object({
  * (kubernetes pkg/registry/core/pod/storage/eviction.go).
  */
 export function readEvictionRefusal(code: number, body: unknown): EvictionAnswer {
-  const status = statusSchema.safeParse(readJson(body));
+  const status = statusSchema.safeParse(typeof body === 'string' ? parseJson(body) : body);
   const message = status.success ? status.data.message : `status ${code}`;
   if (code === 429) {
     const causes = status.success ? (status.data.details?.causes ?? []) : [];
@@ -25,13 +26,4 @@ export function readEvictionRefusal(code: number, body: unknown): EvictionAnswer
   }
   if (code === 500 && message.includes('more than one PodDisruptionBudget')) return { kind: 'several', message };
   return { kind: 'failed', message: `${code}: ${message}` };
-}
-
-function readJson(body: unknown): unknown {
-  if (typeof body !== 'string') return body;
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
 }

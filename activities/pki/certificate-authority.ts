@@ -1,7 +1,7 @@
 // @peculiar/x509 requires this import first, for its side effect.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
-import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, webcrypto } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, webcrypto } from 'node:crypto';
 import {
   BasicConstraintsExtension,
   KeyUsageFlags,
@@ -66,12 +66,6 @@ export function createServiceAccountKeys(): { readonly privateKeyPem: string; re
     privateKeyPem: privateKey.export({ format: 'pem', type: 'sec1' }).toString(),
     publicKeyPem: publicKey.export({ format: 'pem', type: 'spki' }).toString(),
   };
-}
-
-/** Returns "sha256:…" of the CA's public key, the form in which kubeadm pins it for discovery (pubkeypin.Hash). */
-export function publicKeyHash(ca: Pick<CertificateAndKey, 'certificatePem'>): string {
-  const spki = createPublicKey(ca.certificatePem).export({ format: 'der', type: 'spki' });
-  return `sha256:${createHash('sha256').update(spki).digest('hex')}`;
 }
 
 /** Returns when a certificate expires, in epoch milliseconds. */

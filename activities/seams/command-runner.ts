@@ -32,8 +32,6 @@ export type DurableCommand = {
   readonly generation: number;
   /** POSIX shell script, run as root. Must not contain secrets; pass those with writeFiles. */
   readonly script: string;
-  /** Script that runs before a new generation starts if an earlier one failed. Must be idempotent. */
-  readonly cleanup?: string;
   /** Operations that this command reverts. Once it starts, they count as never run. */
   readonly undoes?: readonly string[];
   readonly timeoutSeconds: number;
@@ -64,8 +62,8 @@ export interface CommandRunner {
   run(target: SshTarget, script: string, options: RunOptions): Promise<CommandResult>;
   /**
    * Attaches to the command if it runs. Returns the stored result if it has ended successfully, or has failed in the
-   * same step generation (the thousands of `generation`). If it failed in an earlier step generation, runs `cleanup`
-   * and starts the command anew. `onOutput` receives complete lines while the command runs.
+   * same step generation (the thousands of `generation`). If it failed in an earlier step generation, starts the
+   * command anew. `onOutput` receives complete lines while the command runs.
    */
   runDurable(
     target: SshTarget,

@@ -18,7 +18,7 @@ const OPERATION = /^[a-z0-9](?:[a-z0-9-]{0,198}[a-z0-9])?$/;
  * @throws RangeError if operation, generation or timeout are invalid
  */
 export function renderDurableScript(command: DurableCommand, directory = OPERATIONS_DIRECTORY): string {
-  const { operation, generation, script, cleanup, undoes = [], timeoutSeconds } = command;
+  const { operation, generation, script, undoes = [], timeoutSeconds } = command;
   for (const name of [operation, ...undoes]) {
     if (!OPERATION.test(name)) {
       throw new RangeError(`an operation is named by lowercase letters, digits and dashes, not ${JSON.stringify(name)}`);
@@ -36,7 +36,6 @@ export function renderDurableScript(command: DurableCommand, directory = OPERATI
     `timeout_seconds=${Math.ceil(timeoutSeconds)}`,
     `state=${quoteShell(directory)}`,
     `script_text=${quoteShell(script)}`,
-    `cleanup_text=${quoteShell(cleanup ?? '')}`,
     `undoes=${quoteShell(undoes.join(' '))}`,
     DURABLE_PROGRAM.trim(),
     '',
@@ -63,7 +62,7 @@ const DURABLE_PROGRAM = `
 #   generation         the latest one that asked; an older one is refused
 #   started            the one whose unit was started last
 #   running.lock       held by that unit's main process for as long as it lives
-#   GENERATION/        script, cleanup, runner, record, stdout, stderr of one start
+#   GENERATION/        script, runner, record, stdout, stderr of one start
 #   GENERATION/status  how it ended; written by systemd after the last process of the unit is gone
 # Until the decision is made nothing is written to the connection: where that has dropped, the
 # write would kill this shell half-way (SIGPIPE).
@@ -145,9 +144,6 @@ if [ "$start" = yes ]; then
   done
   mkdir -p "$run" && : >"$run/stdout" && : >"$run/stderr" || refuse "cannot write to $run"
   printf '%s\\n' "$script_text" >"$run/script" && chmod 0700 "$run/script" || refuse "cannot write to $run"
-  if [ "$found" != nothing ] && [ -n "$cleanup_text" ]; then
-    printf '%s\\n' "$cleanup_text" >"$run/cleanup" || refuse "cannot write to $run"
-  fi
 
   # The unit's main process.
   cat >"$run/runner" <<'RUNNER' || refuse "cannot write to $run"
@@ -158,9 +154,6 @@ exec </dev/null >>"$run/stdout" 2>>"$run/stderr"
 exec 8>"$dir/running.lock"
 flock -n 8 || { echo "slipway: another generation of this operation is still running" >&2; exit 75; }
 [ "$(cat "$dir/started")" = "$generation" ] || { echo "slipway: a later generation was started" >&2; exit 75; }
-if [ -e "$run/cleanup" ]; then
-  sh "$run/cleanup" 8>&- || { code=$?; echo "slipway: the clean-up of an earlier attempt failed with exit code $code" >&2; exit "$code"; }
-fi
 sh "$run/script" 8>&-
 RUNNER
 

@@ -4,7 +4,6 @@ import { sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
 import type { ProvidedPki } from '../../api/desired-cluster.ts';
 import type { BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { publicKeyHash } from '../pki/certificate-authority.ts';
 import { type ClusterPki, createClusterPki } from '../pki/cluster-pki.ts';
 import { resolvePki } from '../pki/provided-pki.ts';
 import type { Store } from '../seams/store.ts';
@@ -16,14 +15,6 @@ import { parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 import { readDeletedAt } from './tombstones.ts';
 
-/** The public parts of a cluster's keys. They may appear in Temporal's payloads and in records. */
-export type ClusterPublicKeys = {
-  /** authorized_keys line of the cluster's SSH key. */
-  readonly sshAuthorizedKey: string;
-  /** "sha256:…" of the cluster CA's public key. */
-  readonly caPublicKeyHash: string;
-};
-
 /**
  * A cluster's secrets, encrypted in the store. The first caller generates each of them; all later calls return the
  * same.
@@ -31,9 +22,9 @@ export type ClusterPublicKeys = {
 export type ClusterSecrets = {
   /**
    * Generates the cluster's certificate authorities and SSH key if they are missing. Uses the authorities in `provided`
-   * instead of generating them. Parallel callers get the same result. @throws ClusterDeletedError
+   * instead of generating them. Of parallel callers, the first one wins. @throws ClusterDeletedError
    */
-  ensure(identity: ClusterIdentity, provided?: ProvidedPki): Promise<ClusterPublicKeys>;
+  ensure(identity: ClusterIdentity, provided?: ProvidedPki): Promise<void>;
   /** Generates only the SSH key if it is missing. @returns its authorized_keys line @throws ClusterDeletedError */
   ensureSshKey(identity: ClusterIdentity): Promise<string>;
   /** @throws SecretNotFoundError */
@@ -120,15 +111,12 @@ export function createClusterSecrets(dependencies: {
     async ensure(identity, provided = {}) {
       const { uid } = identity;
       // Runs one after the other, so that no SSH key is generated after the certificates were refused.
-      const pki = await values.ensure({
+      await values.ensure({
         uid,
         key: pkiKey(uid),
         make: async () => JSON.stringify(await createClusterPki(now(), await resolvePki(provided, resolveSecret), provided.validityDays)),
       });
-      return {
-        sshAuthorizedKey: await ensureSshKey(identity),
-        caPublicKeyHash: publicKeyHash(decode(pkiSchema, pki, pkiKey(uid)).ca),
-      };
+      await ensureSshKey(identity);
     },
     loadPki: async (uid) => decode(pkiSchema, await values.load(pkiKey(uid)), pkiKey(uid)),
     loadSshKey: async (uid) => decode(sshSchema, await values.load(sshKey(uid)), sshKey(uid)),

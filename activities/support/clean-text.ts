@@ -1,6 +1,7 @@
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { createKnownSecretFilter } from '../store/known-secrets.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
+import { parseJson } from '../store/store-json.ts';
 
 /** Removes a cluster's secrets from texts and values that leave it. */
 export type Cleaner = {
@@ -53,12 +54,4 @@ function cleanPayload(data: string, payload: (value: unknown) => string): string
   if (value === undefined) return data;
   const cleaned = parseJson(payload(value));
   return JSON.stringify(cleaned) === JSON.stringify(value) ? data : Buffer.from(JSON.stringify(cleaned)).toString('base64');
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

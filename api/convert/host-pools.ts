@@ -7,7 +7,7 @@ import { readSigningKey } from '../read/openpgp-key.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readHostKey } from '../validation/hosts.ts';
-import { readKeyFile } from '../validation/ssh-private-keys.ts';
+import { normalizePrivateKey } from '../validation/ssh-private-keys.ts';
 
 /** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
 export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
@@ -36,7 +36,7 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
 const findKey = (resources: readonly Resource[], name: string | undefined): SecretValue | undefined => {
   const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name)?.manifest;
   const key = secret === undefined ? undefined : readSecretData(secret).get(SSH_KEY_SECRET.key);
-  return key === undefined ? undefined : { plain: readKeyFile(decodeText(key) ?? '') };
+  return key === undefined ? undefined : { plain: normalizePrivateKey(decodeText(key) ?? '') };
 };
 
 type Commands = {

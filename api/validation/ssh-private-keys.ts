@@ -1,8 +1,8 @@
 import { decodeBase64 } from '../read/provided-data.ts';
 import type { Check } from './wrong.ts';
 
-/** Returns a private key file as OpenSSH accepts it: without byte order mark and indentation, and with normal line ends. */
-export const readKeyFile = (text: string): string =>
+/** Returns the text of a private SSH key as OpenSSH accepts it: without byte order mark and indentation, and with Unix line ends. */
+export const normalizePrivateKey = (text: string): string =>
   `${text
     .replace(/^\uFEFF/, '')
     .trim()
@@ -17,7 +17,7 @@ const MAGIC = 'openssh-key-v1\0';
  * the key.
  */
 export const checkPrivateKey: Check<string> = (text) => {
-  const file = readKeyFile(text);
+  const file = normalizePrivateKey(text);
   if (/^(ssh|ecdsa)-\S+ AAAA/.test(file)) {
     return { message: 'is a public key', expected: 'write the private one: the text of the file without ".pub"' };
   }

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
-import { checkPrivateKey, readKeyFile } from '../../api/validation/ssh-private-keys.ts';
+import { checkPrivateKey, normalizePrivateKey } from '../../api/validation/ssh-private-keys.ts';
 import { shellWord } from '../render/shell-word.ts';
 
 export type PrivateKey =
@@ -15,7 +15,7 @@ export async function readPrivateKey(written: string): Promise<PrivateKey> {
   try {
     const { mode, uid } = await stat(path);
     const decoded = await decodeManifest(createReadStream(path), path);
-    const key = readKeyFile('text' in decoded ? decoded.text : '');
+    const key = normalizePrivateKey('text' in decoded ? decoded.text : '');
     const wrong = checkPrivateKey(key);
     if (wrong !== undefined) return { problem: `${path} ${wrong.message}`, next: wrong.expected };
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return { key };

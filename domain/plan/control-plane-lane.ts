@@ -1,3 +1,4 @@
+import { endsWayBack } from '../rollout/point-of-no-return.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
@@ -9,6 +10,7 @@ import {
   type PlannedStep,
   type PlannedSurge,
   type Wait,
+  runningSteps,
 } from '../state/plan-parts.ts';
 import { machineOf, type ControlPlaneView } from '../quorum/control-plane-view.ts';
 import type { EtcdMember } from '../quorum/etcd-member.ts';
@@ -27,7 +29,6 @@ import { planLostMachines } from '../recovery/plan-recovery.ts';
 import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
 import { controlPlaneBootstraps } from '../state/step.ts';
-import { planControlPlaneUpgrade } from './control-plane-upgrade.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 
 /**
@@ -260,4 +261,21 @@ function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
   const machine = state.machines.find(({ name }) => name === step.machine);
   const isBusy = machine !== undefined && isStepRunning(state, machine, ['ProvisionMachine', 'PrepareControlPlane']);
   return isBusy ? [] : [{ kind: 'RemoveMachine', machine: step.machine, reasons: step.reasons }];
+}
+
+/**
+ * Plans the upgrade in place of the next control-plane Machine, if etcd and the other Machines can do without it.
+ * @param upgrades upgrades that are left, in their order
+ */
+function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, upgrades: readonly PlannedStep[]): LanePlan {
+  const [next] = upgrades;
+  const machine = view.machines.find(({ name }) => name === next?.machine);
+  if (next?.upgrade === undefined || machine === undefined) return { start: [], waiting: [] };
+  const subject = state.desired.controlPlane.name;
+  const busy = runningSteps(state).find((step) => step.machine === machine.name);
+  if (busy !== undefined) return { start: [], waiting: [{ subject: machine.name, reasons: [`${busy.id} ends first`] }] };
+  const { action, checks, reasons } = preflight(view, { kind: 'upgrade', machine });
+  if (action !== 'go') return { start: [], waiting: [{ subject, role: 'control-plane', reasons, recheck: true, checks }] };
+  const warning = endsWayBack(state, machine.name, next.upgrade.version) ? ['point of no return: the start of kubeadm upgrade here'] : [];
+  return { start: [{ ...next, reasons: [...next.reasons, ...warning] }], waiting: [] };
 }

@@ -1,9 +1,10 @@
 // @ts-check
 /** Finds the browser with which Slipway's tests check the Web UI. Installs one only if this user is allowed to. */
-import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { installDebianPackages } from './apt.mjs';
 import { exitCodes, SetupProblem } from './problems.mjs';
+import { isProgram } from './run-command.mjs';
 
 /** Names of suitable browsers, which all accept the same flags. The first one found is used. */
 const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
@@ -21,16 +22,6 @@ export function findBrowser(env = process.env, os = process.platform) {
   const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   const onPath = names.flatMap((name) => folders.map((folder) => join(folder, name)));
   return [...onPath, ...(os === 'darwin' ? macPrograms : [])].find(isProgram);
-}
-
-/** @param {string} path */
-export function isProgram(path) {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }
 
 /**

@@ -3,8 +3,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { installDebianPackages } from './apt.mjs';
-import { isProgram } from './browser.mjs';
 import { exitCodes, SetupProblem } from './problems.mjs';
+import { isProgram } from './run-command.mjs';
 
 /** Folders with one installation for each major version. Debian and Homebrew keep the server's programs off PATH. */
 const installations = ['/usr/lib/postgresql', '/opt/homebrew/opt', '/usr/local/opt'];

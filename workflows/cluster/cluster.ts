@@ -1,4 +1,16 @@
-import { allHandlersFinished, CancellationScope, condition, continueAsNew, log, setHandler, workflowInfo } from '@temporalio/workflow';
+import {
+  allHandlersFinished,
+  CancellationScope,
+  condition,
+  continueAsNew,
+  log,
+  metricMeter,
+  proxyActivities,
+  setHandler,
+  workflowInfo,
+} from '@temporalio/workflow';
+import type { createBackupScheduleActivities } from '../../activities/backup-schedule-activities.ts';
+import { wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { isForLater } from '../../domain/plan/begin-at-once.ts';
@@ -7,6 +19,8 @@ import { runningSteps } from '../../domain/state/plan-parts.ts';
 import { nextRemediation } from '../../domain/remediation/decide-remediation.ts';
 import { nextDue } from '../../domain/rollout/decide-due.ts';
 import { nextNotice } from '../../domain/notices/decide-notices.ts';
+import { isUnderWay, lastAction, type Remediation } from '../../domain/state/remediation.ts';
+import { chore } from '../contracts/activity-options.ts';
 import type { ClusterWorkflowInput, ClusterWorkflowResult } from '../contracts/contracts.ts';
 import { ClusterInbox } from './cluster-inbox.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';
@@ -21,9 +35,7 @@ import {
   retriedSignal,
   stepReportSignal,
 } from '../contracts/messages.ts';
-import { RemediationCounter } from './count-remediations.ts';
 import { CommandHandlers } from './handle-commands.ts';
-import { BackupScheduleKeeper } from './keep-backup-schedule.ts';
 import { Restlessness } from './restlessness.ts';
 import { ShortSteps } from './short-steps.ts';
 import { SkipMessenger, reconcileSteps } from './start-steps.ts';
@@ -172,4 +184,69 @@ function endOf(state: ClusterState): ClusterWorkflowResult | undefined {
   if (operation?.phase === 'Undone') return { outcome: 'undone' };
   if (operation?.verb === 'delete' && operation.phase === 'Succeeded') return { outcome: 'deleted' };
   return undefined;
+}
+
+/** Metric `slipway_remediations`: counts ended remediations by the last action that was tried and by their result. */
+class RemediationCounter {
+  readonly #counter = metricMeter.createCounter(
+    'slipway_remediations',
+    'repairs',
+    'repairs of Machines that have ended, by rung and outcome',
+  );
+  /** Names of the ended remediations that are counted already. As many as the state keeps. */
+  #counted: ReadonlySet<string>;
+
+  /** @param state state from the previous run of the workflow, which has counted its ended remediations */
+  constructor(state: ClusterState | undefined) {
+    this.#counted = new Set(endedRemediations(state).map(remediationName));
+  }
+
+  count(state: ClusterState): void {
+    const ended = endedRemediations(state);
+    for (const remediation of ended.filter((each) => !this.#counted.has(remediationName(each)))) {
+      this.#counter.add(1, { rung: lastAction(remediation), outcome: remediation.phase });
+    }
+    this.#counted = new Set(ended.map(remediationName));
+  }
+}
+
+function endedRemediations(state: ClusterState | undefined): readonly Remediation[] {
+  return (state?.remediations ?? []).filter((remediation) => !isUnderWay(remediation));
+}
+
+function remediationName({ machine, operation }: Remediation): string {
+  return `${machine} ${operation}`;
+}
+
+const { syncBackupSchedule } = proxyActivities<ReturnType<typeof createBackupScheduleActivities>>({
+  ...chore,
+  summary: 'the schedule of backups',
+});
+
+/**
+ * Keeps Temporal's backup schedule equal to the one in the manifest, or else the one set by a command. Also restores it
+ * if Temporal has lost it.
+ */
+class BackupScheduleKeeper {
+  readonly #inbox: ClusterInbox;
+  /** The schedule that this run of the workflow has set last, as JSON. */
+  #known: string | undefined;
+
+  constructor(inbox: ClusterInbox) {
+    this.#inbox = inbox;
+  }
+
+  async sync(): Promise<void> {
+    const state = this.#inbox.current();
+    const wanted = wantedSchedule(state);
+    const text = wanted === undefined ? undefined : JSON.stringify([wanted.source, wanted.schedule]);
+    if (text === this.#known || state.phase === 'Deleting') return;
+    const actor = wanted?.actor ?? currentOperation(state)?.actor ?? '';
+    await syncBackupSchedule({
+      cluster: state.identity,
+      actor,
+      ...(wanted === undefined ? {} : { schedule: wanted.schedule, source: wanted.source }),
+    });
+    this.#known = text;
+  }
 }

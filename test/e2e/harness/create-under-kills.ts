@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
+import { z } from 'zod';
 import { deleteAlone } from './delete-alone.ts';
 import { expectSound } from './expect-sound.ts';
-import { activityTypes, dumpHistories, listOpenWorkflows } from './histories.ts';
+import { activityTypes, dumpHistories, listOpenWorkflows, type WorkflowDump } from './histories.ts';
 import { countUnitStarts } from './inside-machine.ts';
 import type { Installation } from './installation.ts';
 import type { Interruption } from './interruptions.ts';
-import { typesOfLostAttempts } from './lost-attempts.ts';
 import { writeManifest } from './manifest.ts';
 import { countClaims } from './store.ts';
 import { walkKills } from './walk-kills.ts';
@@ -40,4 +40,35 @@ export async function createUnderKills(installation: Installation, size: Size, k
   expect(await countClaims(installation)).toEqual({ ports: machines.length + 1, subnets: 1 });
   await deleteAlone(installation, cluster);
   return activityTypes(histories);
+}
+
+const scheduled = z.object({
+  eventId: z.coerce.string(),
+  activityTaskScheduledEventAttributes: z.object({ activityType: z.object({ name: z.string() }) }),
+});
+
+const started = z.object({
+  activityTaskStartedEventAttributes: z.object({
+    scheduledEventId: z.coerce.string(),
+    attempt: z.number(),
+    lastFailure: z.object({ timeoutFailureInfo: z.object({ timeoutType: z.string() }) }),
+  }),
+});
+
+/** Returns the types of activities whose worker was lost: the histories have a heartbeat timeout followed by another attempt. */
+function typesOfLostAttempts(dumps: readonly WorkflowDump[]): ReadonlySet<string> {
+  const lost = new Set<string>();
+  for (const { history } of dumps) {
+    const names = new Map<string, string>();
+    for (const event of history.events) {
+      const schedule = scheduled.safeParse(event);
+      if (schedule.success) names.set(schedule.data.eventId, schedule.data.activityTaskScheduledEventAttributes.activityType.name);
+      const start = started.safeParse(event);
+      if (!start.success) continue;
+      const { scheduledEventId, lastFailure } = start.data.activityTaskStartedEventAttributes;
+      const name = names.get(scheduledEventId);
+      if (name !== undefined && lastFailure.timeoutFailureInfo.timeoutType.endsWith('HEARTBEAT')) lost.add(name);
+    }
+  }
+  return lost;
 }

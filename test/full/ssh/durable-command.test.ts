@@ -53,16 +53,15 @@ describe('a durable command', () => {
     expect(await executions()).toBe(1);
   });
 
-  it('fails, cleans up, and starts again only with the next generation', async () => {
-    const cleanup = `echo cleaned >>/root/${operation}.clean`;
-    const script = counting(`[ -e /root/${operation}.clean ] || { echo no >&2; exit 9; }`);
-    await expect(attempt({ script, cleanup })).resolves.toMatchObject({ exitCode: 9, stderr: 'no\n' });
-    await expect(attempt({ script, cleanup })).resolves.toMatchObject({ exitCode: 9 });
-    await expect(attempt({ script, cleanup, generation: 1002 })).resolves.toMatchObject({ exitCode: 9 });
+  it('fails, and starts again only with the next generation', async () => {
+    const script = counting(`[ -e /root/${operation}.mended ] || { echo no >&2; exit 9; }`);
+    await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9, stderr: 'no\n' });
+    await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9 });
+    await expect(attempt({ script, generation: 1002 })).resolves.toMatchObject({ exitCode: 9 });
     expect(await executions()).toBe(1);
-    await expect(attempt({ script, cleanup, generation: 2001 })).resolves.toMatchObject({ exitCode: 0 });
+    await machine.look(`touch /root/${operation}.mended`);
+    await expect(attempt({ script, generation: 2001 })).resolves.toMatchObject({ exitCode: 0 });
     expect(await executions()).toBe(2);
-    expect(await machine.look(`cat /root/${operation}.clean`)).toBe('cleaned\n');
   });
 
   it('runs again after a command that undoes it, but an attempt that was refused before stays refused', async () => {
@@ -77,14 +76,6 @@ describe('a durable command', () => {
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation], generation: 1002 });
     await attempt({ script, generation: 3001 });
     expect(await executions()).toBe(2);
-  });
-
-  it('does not start if its clean-up fails, and reports that', async () => {
-    await attempt({ script: 'exit 1' });
-    const second = await attempt({ script: counting('true'), cleanup: 'exit 4', generation: 2001 });
-    expect(second).toMatchObject({ exitCode: 4 });
-    expect(second.stderr).toContain('clean-up of an earlier attempt failed with exit code 4');
-    expect(await executions()).toBe(0);
   });
 
   it('refuses an attempt older than the last one', async () => {
@@ -158,7 +149,7 @@ describe('a durable command', () => {
     await expect(killed).resolves.toMatchObject({ exitCode: 137 });
   });
 
-  it('cleans up and starts again if it has disappeared without an exit code', async () => {
+  it('starts again if it has disappeared without an exit code', async () => {
     const script = counting('sleep 2');
     const vanished = attempt({ script });
     vanished.catch(() => undefined);
@@ -166,10 +157,8 @@ describe('a durable command', () => {
     // After a power failure, the record may be missing.
     await machine.look(`rm /var/lib/slipway/operations/${operation}/1001/record`);
     await expect(vanished).rejects.toThrow(DurableCommandVanishedError);
-    const cleanup = `echo cleaned >/root/${operation}.clean`;
-    await expect(attempt({ script, cleanup, generation: 1002 })).resolves.toMatchObject({ exitCode: 0 });
+    await expect(attempt({ script, generation: 1002 })).resolves.toMatchObject({ exitCode: 0 });
     expect(await executions()).toBe(2);
-    expect(await machine.look(`cat /root/${operation}.clean`)).toBe('cleaned\n');
   });
 
   it('returns the last part of a long output without changing a byte', async () => {

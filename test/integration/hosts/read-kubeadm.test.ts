@@ -1,8 +1,8 @@
+import { createPublicKey, hash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { readKubeadmCluster } from '../../../activities/hosts/read-kubeadm-cluster.ts';
 import { readKubeadmHost } from '../../../activities/hosts/read-kubeadm-host.ts';
-import { publicKeyHash } from '../../../activities/pki/certificate-authority.ts';
 import { signClientCertificate } from '../../../activities/pki/client-certificate.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 import { lookForKubeadmScript } from '../../../domain/hosts/kubeadm-look-scripts.ts';
@@ -43,7 +43,7 @@ test("reads the Node's name, certificate authority, expiry dates and missing fil
     caCertificate: ca.certificatePem,
     seen: {
       node: 'node-1',
-      authority: publicKeyHash(ca),
+      authority: `sha256:${hash('sha256', createPublicKey(ca.privateKeyPem).export({ format: 'der', type: 'spki' }))}`,
       otherTools: [],
       kubeletFlags: { 'container-runtime-endpoint': 'unix:///run/containerd/containerd.sock', 'max-pods': '250', v: 'true' },
       controlPlane: {

@@ -42,13 +42,13 @@ async function fakeProgram(name: string, script: string): Promise<void> {
 const attempt = (generation: number, by = runner): Promise<CommandResult> =>
   by.runDurable(
     server.target,
-    { operation: 'kubeadm-init', generation, script: 'true', cleanup: 'true', timeoutSeconds: 60 },
+    { operation: 'kubeadm-init', generation, script: 'true', timeoutSeconds: 60 },
     { signal: new AbortController().signal, onOutput: () => undefined },
   );
 const state = (path: string): string => join(folder, 'operations/kubeadm-init', path);
 
 describe('a durable command on a broken Machine', () => {
-  it('reports why systemd has not started the unit, and cleans up at the next attempt', async () => {
+  it('reports why systemd has not started the unit, and tries to start it at the next attempt', async () => {
     await fakeProgram('systemctl', 'echo inactive');
     await fakeProgram('systemd-run', 'echo "Failed to connect to bus: no such file" >&2; exit 1');
     const first = attempt(1001);
@@ -56,7 +56,7 @@ describe('a durable command on a broken Machine', () => {
     await expect(first).rejects.toThrow('Failed to connect to bus');
     await expect(first).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
     await expect(attempt(1002)).rejects.toThrow(DurableCommandRefusedError);
-    expect(await readFile(state('1002/cleanup'), 'utf8')).toBe('true\n');
+    expect(await readFile(state('1002/script'), 'utf8')).toBe('true\n');
     await expect(attempt(1001)).rejects.toThrow(FencedAttemptError);
   });
 

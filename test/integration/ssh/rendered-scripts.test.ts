@@ -8,7 +8,6 @@ const command = {
   operation: 'kubeadm-init',
   generation: 2001,
   script: "kubeadm init --config '/etc/it''s here.yaml'",
-  cleanup: 'kubeadm reset --force',
   timeoutSeconds: 599.5,
 };
 const file = { path: '/etc/kubernetes/kubeadm.yaml', content: 'secret', mode: '0600' };

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Store } from '../../../activities/seams/store.ts';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
-import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
+import { createClusterSecrets, type ClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import {
   ClusterDeletedError,
   ClusterNotDeletedError,
@@ -16,6 +16,7 @@ import {
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import type { ClusterIdentity } from '../../../domain/state/identity.ts';
 import { anyCharacter } from '../../any-character.ts';
 import { runTogether } from './processes.ts';
 import { sampleEntry } from './sample-records.ts';
@@ -39,24 +40,23 @@ async function everything(directory: string): Promise<string> {
   return [...files, ...(await Promise.all(files.map((file) => readFile(file, 'latin1'))))].join('\n');
 }
 
+async function ensureAndLoad(secrets: ClusterSecrets, identity: ClusterIdentity) {
+  await secrets.ensure(identity);
+  return { pki: await secrets.loadPki(identity.uid), ssh: await secrets.loadSshKey(identity.uid) };
+}
+
 test('creates certificates and SSH key only once', async () => {
   const { secrets, identity } = await openSecrets();
-  const first = await secrets.ensure(identity);
-  expect(first.sshAuthorizedKey).toMatch(/^ssh-ed25519 [A-Za-z0-9+/=]+ slipway-demo$/);
-  expect(first.caPublicKeyHash).toMatch(/^sha256:[0-9a-f]{64}$/);
-  const pki = await secrets.loadPki('uid-1');
-  const ssh = await secrets.loadSshKey('uid-1');
-  expect(await secrets.ensure(identity)).toEqual(first);
-  expect(await secrets.loadPki('uid-1')).toEqual(pki);
-  expect(await secrets.loadSshKey('uid-1')).toEqual(ssh);
-  expect(ssh.publicKey).toBe(first.sshAuthorizedKey);
-  const other = await secrets.ensure({ ...identity, uid: 'uid-2' });
-  expect(other.caPublicKeyHash).not.toBe(first.caPublicKeyHash);
+  const first = await ensureAndLoad(secrets, identity);
+  expect(first.ssh.publicKey).toMatch(/^ssh-ed25519 [A-Za-z0-9+/=]+ slipway-demo$/);
+  expect(await ensureAndLoad(secrets, identity)).toEqual(first);
+  const other = await ensureAndLoad(secrets, { ...identity, uid: 'uid-2' });
+  expect(other.pki.ca.privateKeyPem).not.toBe(first.pki.ca.privateKeyPem);
 });
 
 test('simultaneous callers get the same certificates and keys', async () => {
   const { secrets, identity } = await openSecrets();
-  const answers = await Promise.all(Array.from({ length: 12 }, () => secrets.ensure(identity)));
+  const answers = await Promise.all(Array.from({ length: 12 }, () => ensureAndLoad(secrets, identity)));
   expect(new Set(answers.map((answer) => JSON.stringify(answer))).size).toBe(1);
   const hosts = await Promise.all(Array.from({ length: 12 }, () => secrets.ensureHostKey('uid-1', 'machine-1')));
   expect(new Set(hosts.map(({ fingerprint }) => fingerprint)).size).toBe(1);

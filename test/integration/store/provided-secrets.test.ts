@@ -42,10 +42,10 @@ test("creating a Machine's SSH key first does not replace certificates of the ma
   const { secrets, intern, identity } = await openSecrets();
   const line = await secrets.ensureSshKey(identity);
   const ca = await createCertificateAuthority({ commonName: 'mine', now: Date.now() });
-  const keys = await secrets.ensure(identity, {
+  await secrets.ensure(identity, {
     ca: { certificate: await intern(ca.certificatePem), privateKey: await intern(ca.privateKeyPem) },
   });
-  expect(keys.sshAuthorizedKey).toBe(line);
+  expect((await secrets.loadSshKey('uid-1')).publicKey).toBe(line);
   expect((await secrets.loadPki('uid-1')).ca).toEqual(ca);
 });
 

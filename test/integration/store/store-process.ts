@@ -32,8 +32,8 @@ async function work(job: StoreJob): Promise<unknown> {
     case 'ensureSecrets': {
       if (clusterSecrets === undefined) throw new Error('this process was not started to make secrets');
       const secrets = clusterSecrets.createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(job.keyFile)) });
-      const publicKeys = await secrets.ensure({ installation: store.id, name: 'demo', uid: job.uid });
-      return { publicKeys, pki: await secrets.loadPki(job.uid) };
+      await secrets.ensure({ installation: store.id, name: 'demo', uid: job.uid });
+      return { ssh: await secrets.loadSshKey(job.uid), pki: await secrets.loadPki(job.uid) };
     }
     case 'putForever':
       process.send?.('writing');

@@ -1,11 +1,6 @@
-import { createHash, createPrivateKey, createPublicKey, sign, verify, X509Certificate } from 'node:crypto';
+import { createPrivateKey, sign, verify, X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
-import {
-  certificateExpiry,
-  createCertificateAuthority,
-  createServiceAccountKeys,
-  publicKeyHash,
-} from '../../../activities/pki/certificate-authority.ts';
+import { certificateExpiry, createCertificateAuthority, createServiceAccountKeys } from '../../../activities/pki/certificate-authority.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 
 const NOW = Date.UTC(2026, 10, 20, 12, 0, 0);
@@ -55,12 +50,6 @@ test('the public service account key verifies what the private one signs', () =>
   expect(publicKeyPem).toMatch(/^-----BEGIN PUBLIC KEY-----\n/);
   const token = Buffer.from('header.payload');
   expect(verify('sha256', token, publicKeyPem, sign('sha256', token, privateKeyPem))).toBe(true);
-});
-
-test("publicKeyHash returns the hash of the public key in kubeadm's format", async () => {
-  const ca = await createCertificateAuthority({ commonName: 'kubernetes', now: NOW });
-  const spki = createPublicKey(createPrivateKey(ca.privateKeyPem)).export({ format: 'der', type: 'spki' });
-  expect(publicKeyHash(ca)).toBe(`sha256:${createHash('sha256').update(spki).digest('hex')}`);
 });
 
 test("certificateExpiry returns the end of a certificate's validity", async () => {

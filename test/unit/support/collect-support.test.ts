@@ -96,12 +96,12 @@ describe('secrets never reach a support bundle', () => {
     const canaries = createCanaries();
     const manifests = canaries.sentence('a secret text of the manifest');
     await secrets.internSecret(uid, `#!/bin/sh\n${manifests}\n`);
-    const keys = await secrets.ensure({ installation, name: 'demo', uid });
+    await secrets.ensure({ installation, name: 'demo', uid });
     const { ca } = await secrets.loadPki(uid);
     const caLines = pemLines(ca.privateKeyPem).map((line, index) => needle(`line ${index + 1} of the CA's key`, line));
     const token = 'abcdef.0123456789abcdef';
     const says = [
-      `marker-4711 ${keys.caPublicKeyHash}`,
+      `marker-4711 sha256:${'ab'.repeat(32)}`,
       manifests,
       canaries.privateKey('a private key'),
       // A line from the middle of a key, which only the filter for known secrets can recognize.

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
+import { ServiceError } from '@temporalio/client';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import type { MachineRole } from '../../../domain/state/machine.ts';
@@ -19,7 +20,6 @@ import type { Fault } from './faults.ts';
 import { followOperation, isInjected, lastingFailures } from './follow-operation.ts';
 import type { MatrixWorld } from './matrix-world.ts';
 import type { DrivenCluster, Scenario } from './scenario.ts';
-import { againWhereLost } from './send-again.ts';
 import { readHeld, readRecords, type Size } from './snapshot.ts';
 
 /** Time after which Temporal's list is up to date and finished workflows have closed. */
@@ -201,4 +201,17 @@ export function driveCluster(life: Life): {
 /** True if the cluster has no Machines or is being deleted, so there is no quorum to check. */
 function holdsNothing({ machines, phase }: ClusterState): boolean {
   return machines.length === 0 || phase === 'Deleting';
+}
+
+/** Sends an update again if the run ended before the workflow saw it, in which case Temporal drops it. */
+async function againWhereLost<T>(send: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await send();
+    } catch (error) {
+      const cause = error instanceof ServiceError ? error.cause : undefined;
+      if (attempt === 5 || !(cause instanceof Error && cause.message.includes('unexpected workflow task failure'))) throw error;
+      await delay(200);
+    }
+  }
 }

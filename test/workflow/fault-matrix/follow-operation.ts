@@ -1,13 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { WorkflowHandle } from '@temporalio/client';
+import { type WorkflowHandle, ServiceError, WorkflowUpdateFailedError } from '@temporalio/client';
+import { APPROVAL_GATES } from '../../../api/approval-gates.ts';
+import { waitingAt } from '../../../domain/rollout/hold-rollout.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
+import { concerns } from '../../../domain/state/hold-up.ts';
 import { isOpen, type Operation } from '../../../domain/state/operation.ts';
+import type { Owner } from '../../../domain/state/owner.ts';
 import type { clusterWorkflow } from '../../../workflows/cluster/cluster.ts';
 import type { ResumeHow } from '../../../domain/commands/resume.ts';
 import { clusterQuery, commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { clusterHandle } from '../cluster-fixture.ts';
 import { injectedMessage, isInjectedText } from './faults.ts';
-import { letRolloutsGoOn } from './let-rollouts-go-on.ts';
 import type { MatrixWorld } from './matrix-world.ts';
 
 /** Time without any change after which the test fails, long enough for a slow machine and many killed workers. */
@@ -97,4 +100,27 @@ async function liftEndless({ worker }: MatrixWorld): Promise<void> {
 export function isInjected(error: unknown, subject: string): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) if (cause.message.includes(injectedMessage(subject))) return true;
   return false;
+}
+
+const actor = 'tester';
+
+/** Approves gates and resumes paused rollouts, as a person would. */
+async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, state: ClusterState): Promise<void> {
+  try {
+    for (const gate of APPROVAL_GATES.filter((each) => waitingAt(state, each).length > 0)) {
+      await handle.executeUpdate(commandUpdate('approve'), { args: [{ gate, actor, reason: 'looked at' }] });
+    }
+    for (const owner of heldOwners(state)) {
+      await handle.executeUpdate(commandUpdate('pauseRollout'), { args: [{ owner, paused: false, actor, reason: 'go on' }] });
+    }
+  } catch (error) {
+    // The rollout may have continued or its run may have ended since the last check; the caller checks again.
+    if (!(error instanceof WorkflowUpdateFailedError || error instanceof ServiceError)) throw error;
+  }
+}
+
+/** Returns the owners whose paused rollout would otherwise continue now. */
+function heldOwners({ rollouts, holdUps = [] }: ClusterState): readonly Owner[] {
+  const paused = (rollouts?.paused ?? []).map(({ role, owner: name }): Owner => ({ role, name }));
+  return paused.filter((owner) => holdUps.some((holdUp) => concerns(holdUp, owner)));
 }
