@@ -4,7 +4,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { discoveryPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../domain/kubeadm/render-config.ts';
 import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
-import { startupProbePatches } from '../../domain/kubeadm/startup-probes.ts';
+import { startupProbePatches } from '../../domain/kubeadm/static-pods.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import type { MachineTask } from '../infrastructure-activities.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';

@@ -3,6 +3,7 @@ import { initRuns } from './init-phases.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
 import { kubeadmConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
+import { kubectlAsKubelet } from './static-pods.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
 
 /**
@@ -29,6 +30,7 @@ export function initCommands({
     waitForApiServer(machine, options, 'answers'),
     run('configure'),
     ...finalizeKubelet(options),
+    ...registerEtcdPod(machine, options),
     ...(skipPhases.includes('wait-control-plane') ? [] : [run('check')]),
   ];
 }
@@ -43,6 +45,19 @@ function finalizeKubelet({ skipPhases, kubeletCertificates = '/var/lib/kubelet/p
   return [
     `if [ -e ${quote(file)} ]; then`,
     `  sed -i -E ${quote(`s#(client-(certificate|key))-data:.*#\\1: ${file}#`)} /etc/kubernetes/kubelet.conf`,
+    'fi',
+  ];
+}
+
+/**
+ * Restarts the kubelet if the API lacks the Pod of its etcd, from which `kubeadm join` reads etcd's address. A new API
+ * server refuses the Pod until it has created its PriorityClasses, and the kubelet tries again only after 60 to 90 s.
+ */
+function registerEtcdPod(machine: Machine, options: KubeadmOptions): readonly string[] {
+  return [
+    `if ! ${kubectlAsKubelet} get pod ${quote(`etcd-${machine.name}`)} >/dev/null 2>&1; then`,
+    waitForApiServer(machine, options, 'ready'),
+    'systemctl restart kubelet',
     'fi',
   ];
 }

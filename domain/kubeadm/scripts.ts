@@ -3,6 +3,7 @@ import { initCommands } from './init-commands.ts';
 import { skipAllBut, type JoinPhase } from './join-phases.ts';
 import { tellLastWords } from './last-words.ts';
 import { restoreDataScript } from './restore-data.ts';
+import { waitForStaticPods } from './static-pods.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
 import {
@@ -106,6 +107,7 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
         'systemctl restart kubelet',
         joinOnly('kubelet-wait-bootstrap', 'control-plane-join/mark-control-plane'),
         ...after,
+        waitForStaticPods(machine),
       ];
   }
 }

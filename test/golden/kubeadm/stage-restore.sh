@@ -39,6 +39,15 @@ kubeadm init --config /var/lib/slipway/bootstrap/kubeadm.yaml --skip-phases=pref
 if [ -e '/var/lib/kubelet/pki/kubelet-client-current.pem' ]; then
   sed -i -E 's#(client-(certificate|key))-data:.*#\1: /var/lib/kubelet/pki/kubelet-client-current.pem#' /etc/kubernetes/kubelet.conf
 fi
+if ! kubectl --kubeconfig /etc/kubernetes/kubelet.conf --namespace kube-system --request-timeout=10s get pod 'etcd-cp-1' >/dev/null 2>&1; then
+echo "[slipway] Waiting for the API server of this Machine"
+deadline=$(($(date +%s) + 240))
+until curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz >/dev/null 2>&1; do
+  if [ "$(date +%s)" -ge "$deadline" ]; then curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz; exit 1; fi
+  sleep 0.2
+done
+systemctl restart kubelet
+fi
 kubeadm init --config /var/lib/slipway/bootstrap/kubeadm.yaml --skip-phases=preflight,certs,kubeconfig,etcd,control-plane/apiserver,control-plane/controller-manager,control-plane/scheduler,kubelet-start,upload-config,upload-certs,mark-control-plane,bootstrap-token,kubelet-finalize,addon,show-join-command --skip-token-print --skip-certificate-key-print
 kubeadm init phase upload-config kubeadm --config /var/lib/slipway/bootstrap/kubeadm.yaml
 touch /var/lib/slipway/bootstrap/kubeadm-done

@@ -24,3 +24,4 @@ kubeadm join --config /var/lib/slipway/bootstrap/kubeadm.yaml --skip-phases=pref
 if [ -f /var/lib/slipway/bootstrap/post-kubeadm.sh ]; then sh -eu /var/lib/slipway/bootstrap/post-kubeadm.sh; fi
 rm -f /var/lib/slipway/bootstrap/discovery.conf /var/lib/slipway/bootstrap/before-kubeadm.tar
 touch /var/lib/slipway/bootstrap/complete
+timeout 15 sh -c 'kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system wait --for=create '\''pod/etcd-cp-1'\'' '\''pod/kube-apiserver-cp-1'\'' '\''pod/kube-controller-manager-cp-1'\'' '\''pod/kube-scheduler-cp-1'\'' && kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system wait --for=condition=Ready '\''pod/etcd-cp-1'\'' '\''pod/kube-apiserver-cp-1'\'' '\''pod/kube-controller-manager-cp-1'\'' '\''pod/kube-scheduler-cp-1'\''' >/dev/null 2>&1 || true

@@ -10,7 +10,7 @@ import { extraArgs } from '../../../../domain/kubeadm/extra-args.ts';
 import { patchesFolder } from '../../../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../../../domain/kubeadm/render-config.ts';
 import { kubeadmOptions } from '../../../../domain/kubeadm/kubeadm-options.ts';
-import { startupProbePatches } from '../../../../domain/kubeadm/startup-probes.ts';
+import { startupProbePatches } from '../../../../domain/kubeadm/static-pods.ts';
 import { skipAllBut } from '../../../../domain/kubeadm/join-phases.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../../../domain/kubeadm/scripts.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../../../../domain/kubeadm/render-upgrade.ts';

@@ -1,5 +1,7 @@
 import type { KubeadmCommand } from '../../api/desired-cluster.ts';
+import type { Machine } from '../state/machine.ts';
 import { patchesFolder } from './paths.ts';
+import { quote } from './quote.ts';
 
 /** Static Pods of a control plane, as kubeadm names the targets of patches. */
 const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
@@ -25,4 +27,18 @@ export function startupProbePatches({ patches, timeouts }: KubeadmCommand = {}):
       spec: { containers: [{ name, startupProbe: { initialDelaySeconds: 0, periodSeconds: 1, failureThreshold } }] },
     }),
   }));
+}
+
+/** kubectl with the credentials of the Machine's kubelet, which may read the Pods of its own Node. */
+export const kubectlAsKubelet = 'kubectl --kubeconfig /etc/kubernetes/kubelet.conf --namespace kube-system --request-timeout=10s';
+
+/**
+ * Returns a command that waits up to 15 s until the API shows the Machine's static Pods as Ready, and always succeeds. The
+ * cluster workflow plans the next removal when the command ends, and its preflight reports Pods that are still not Ready.
+ */
+export function waitForStaticPods({ name }: Pick<Machine, 'name'>): string {
+  const pods = staticPods.map((pod) => quote(`pod/${pod}-${name}`)).join(' ');
+  const wait = (what: string): string =>
+    `kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system wait --for=${what} ${pods}`;
+  return `timeout 15 sh -c ${quote(`${wait('create')} && ${wait('condition=Ready')}`)} >/dev/null 2>&1 || true`;
 }
