@@ -65,7 +65,8 @@ function daemonSet({ image, apiServer }: Parameters<typeof flannelObjects>[0]) {
     name: 'flanneld',
     image,
     imagePullPolicy: 'IfNotPresent',
-    args: ['--ip-masq', '--kube-subnet-mgr'],
+    // flannel checks its iptables rules as often as kube-proxy does. Its default of 5 s takes a twentieth of an idle Node's work.
+    args: ['--ip-masq', '--kube-subnet-mgr', '--iptables-resync=30'],
     resources: { requests: { cpu: '50m', memory: '50Mi' } },
     securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
     env: [

@@ -86,6 +86,7 @@ spec:
           args:
             - --ip-masq
             - --kube-subnet-mgr
+            - --iptables-resync=30
           resources:
             requests:
               cpu: 50m
