@@ -110,15 +110,18 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
  * cannot. Lost Machines are then replaced first.
  */
 async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
-  const { cluster, allocation, machine } = machineTask(input);
-  const controlPlanes = input.machines.filter(({ role }) => role === 'control-plane');
-  const facts = await run.phase('preflight', (activities) =>
-    activities.facts.observePlanFacts({ cluster, allocation, machines: controlPlanes }),
-  );
-  const view = viewMachines(controlPlanes, facts);
-  const leaving = view.machines.find(({ name }) => name === machine.name);
-  const next = leaving === undefined ? undefined : planRemoval(view, leaving);
+  const { view, machine } = await lookAtControlPlane(input, run);
+  const next = machine === undefined ? undefined : planRemoval(view, machine);
   return next?.stage === 'wait' ? next.reasons : [];
+}
+
+/** Returns the control plane as it is now, and the step's Machine in it. */
+export async function lookAtControlPlane(input: StepInput, run: StepRun) {
+  const { cluster, allocation, machine: own } = machineTask(input);
+  const machines = input.machines.filter(({ role }) => role === 'control-plane');
+  const observed = await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines }));
+  const view = viewMachines(machines, observed);
+  return { view, machine: view.machines.find(({ name }) => name === own.name) };
 }
 
 async function leaveControlPlane(input: StepInput, run: StepRun): Promise<void> {

@@ -1,12 +1,11 @@
 import { ApplicationFailure, CancellationScope, CancelledFailure, isCancellation, sleep } from '@temporalio/workflow';
 import { upgradePartNames } from '../../domain/kubeadm/upgrade-scripts.ts';
-import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { preflight } from '../../domain/quorum/preflight.ts';
 import type { MachineUpgrade } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import type { PutOff, StepRun } from './perform-step.ts';
-import { emptyNode } from './remove-machine.ts';
+import { emptyNode, lookAtControlPlane } from './remove-machine.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
 import { machineTask, malformed } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -55,13 +54,7 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
 
 /** Checks etcd and the other control planes again, because the drain may have taken hours. */
 async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
-  const { cluster, allocation, machine: own } = machineTask(input);
-  const machines = input.machines.filter(({ role }) => role === 'control-plane');
-  const view = viewMachines(
-    machines,
-    await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines })),
-  );
-  const machine = view.machines.find(({ name }) => name === own.name);
+  const { view, machine } = await lookAtControlPlane(input, run);
   if (machine === undefined) throw malformed(input, 'names no control-plane Machine');
   const { action, reasons } = preflight(view, { kind: 'upgrade', machine });
   return action === 'go' ? [] : reasons;
