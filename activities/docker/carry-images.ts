@@ -11,6 +11,29 @@ import { findMachineContainer } from './find-machine-container.ts';
 import { imagesCommand, importImages, lastText } from './import-images.ts';
 import { takeOutput } from './take-output.ts';
 
+/**
+ * Prints the images that its arguments name as an OCI archive. It reads containerd's files, because `ctr images export`
+ * asks containerd for every 32 KiB, which takes half a minute on a busy host. Blobs of other platforms are left out.
+ */
+const exportScript = `cd /var/lib/containerd/io.containerd.content.v1.content
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
+list_blobs() {
+  [ -f "blobs/sha256/$1" ] || return 0
+  echo "blobs/sha256/$1"
+  [ "$(head -c 1 "blobs/sha256/$1")" = '{' ] || return 0
+  for part in $(grep -oP 'sha256:\\K[0-9a-f]{64}' "blobs/sha256/$1"); do list_blobs "$part"; done
+}
+for image; do
+  set -- $(${imagesCommand.join(' ')} list "name==$image" | tail -n +2)
+  size=$(stat -L -c %s "blobs/sha256/\${3#*:}")
+  printf '{"mediaType":"%s","digest":"%s","size":%s,"annotations":{"io.containerd.image.name":"%s"}}\\n' "$2" "$3" "$size" "$1" >>"$work/manifests"
+  list_blobs "\${3#*:}" >>"$work/blobs"
+done
+echo '{"imageLayoutVersion":"1.0.0"}' >"$work/oci-layout"
+printf '{"schemaVersion":2,"manifests":[%s]}' "$(paste -s -d , "$work/manifests")" >"$work/index.json"
+tar --create --dereference --blocking-factor=512 $(sort -u "$work/blobs") --directory="$work" oci-layout index.json`;
+
 /** Streams container images from one Machine's containerd to another's, without storing them in between. */
 export async function carryImages(request: {
   readonly docker: Dockerode;
@@ -47,7 +70,7 @@ async function carry(request: {
 }): Promise<void> {
   const { docker, source, target, images, what, signal } = request;
   const exec = await callEngine(what, signal, (options) =>
-    source.exec({ Cmd: [...imagesCommand, 'export', '-', ...images], AttachStdout: true, AttachStderr: true, ...options }),
+    source.exec({ Cmd: ['sh', '-ec', exportScript, 'export', ...images], AttachStdout: true, AttachStderr: true, ...options }),
   );
   const attached = await callEngine(what, signal, async (options) => exec.start({ hijack: true, stdin: false, ...options }));
   const stop = (): void => {

@@ -62,7 +62,7 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       assertMemberId(memberId);
       const leader = parseLeader((await readStatus(via, signal)).stdout);
       if (leader === memberId) return;
-      const [url] = (await list(via, signal)).find(({ id }) => id === leader)?.clientUrls ?? [];
+      const [url] = parseMembers(await run(via, 'member list -w json', signal)).find(({ id }) => id === leader)?.clientUrls ?? [];
       if (url === undefined) throw new EtcdctlError(`etcd on Machine ${via.machine} names no leader: nothing was moved`);
       // Only the leader accepts this command. The last --endpoints replaces the earlier one.
       await run(via, `move-leader ${memberId} --endpoints=${quoteShell(url)}`, signal);

@@ -19,5 +19,6 @@ export function isOneActivity(state: ClusterState, planned: PlannedStep): boolea
   if (machine !== undefined && abilitiesOf(machine.infrastructure).lacksSoftware === true) return false;
   // Steps that load images, or copy them from other Machines, have several phases and need their own
   // workflow.
-  return machine !== undefined && machine.infrastructure.preLoadImages === undefined && addonImageSources(state, machine.name).length === 0;
+  if (machine === undefined || machine.infrastructure.preLoadImages !== undefined) return false;
+  return machine.role === 'control-plane' || addonImageSources(state, machine.name).length === 0;
 }

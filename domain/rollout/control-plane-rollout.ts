@@ -110,10 +110,10 @@ function areAddonsBehind(state: ClusterState): boolean {
  */
 export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
   const own = state.machines.find(({ name }) => name === machine);
-  if (own === undefined || hasJoined(own)) return [];
+  if (own === undefined || own.phase === 'Running') return [];
   const areOutdated = areAddonsBehind(state);
   return joinedControlPlanes(state.machines)
-    .filter(({ version }) => areOutdated || version !== own.version)
+    .filter(({ name, version }) => name !== own.name && (areOutdated || version !== own.version))
     .map(({ name }) => name);
 }
 

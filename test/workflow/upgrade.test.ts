@@ -30,6 +30,8 @@ test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no ackno
   const state = await untilEnded('sim-up', operationId);
   expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
   expect(state.machines.map(({ version }) => version)).toEqual(Array(5).fill('v1.34.4'));
+  const lastJoin = state.steps.findLast(({ kind }) => kind === 'JoinControlPlane');
+  expect(lastJoin?.phases.map(({ name }) => name)).toContain('add-on images');
   // kube-proxy and CoreDNS are upgraded before the workers.
   expect(state.steps.find(({ kind }) => kind === 'UpgradeAddons')?.phases.map(({ name }) => name)).toEqual([
     'add-on images',

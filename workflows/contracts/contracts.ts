@@ -15,7 +15,7 @@ import type { AnsweredUpdate } from './messages.ts';
  * histories. Each generation has its own task queues, so workers get no tasks of an older one. They take over its
  * clusters from the recorded state (docs/adr/0014-taken-over-not-replayed.md).
  */
-export const workflowGeneration = 11;
+export const workflowGeneration = 12;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 

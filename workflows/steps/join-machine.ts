@@ -4,7 +4,7 @@ import type { StepInput } from '../contracts/contracts.ts';
 import type { StepRun } from './perform-step.ts';
 import { bootstrapMachine, startApiServer } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
-import { runBootstrap } from './provision-machine.ts';
+import { fetchAddonImages, runBootstrap } from './provision-machine.ts';
 import { machineTask } from './step-context.ts';
 
 /** Runs `kubeadm join` for a worker or an additional control-plane Machine. */
@@ -40,7 +40,7 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
     }
     await run.joined('at once');
   }
-  await startApiServer(input, run);
+  await Promise.all([startApiServer(input, run), fetchAddonImages(input, run)]);
   // Makes the cluster workflow plan again. The Machine that this one replaces can be removed as soon as the new Pods
   // are Ready, even before the Node is.
   await run.joined('at once');

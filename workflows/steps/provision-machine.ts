@@ -28,7 +28,8 @@ export async function provisionAgain(input: StepInput, run: StepRun): Promise<vo
   await run.reached({ kind: 'provisioned' });
 }
 
-export async function provision(input: StepInput, { phase, skippable, isOneActivity }: StepRun): Promise<void> {
+export async function provision(input: StepInput, run: StepRun): Promise<void> {
+  const { phase, isOneActivity } = run;
   const task = machineTask(input);
   const wanted = { ...task, serviceSubnets: [input.desired.network.serviceCIDR] };
   if (isOneActivity) return phase('infrastructure', ({ making }) => making.provisionMachine(wanted));
@@ -38,9 +39,14 @@ export async function provision(input: StepInput, { phase, skippable, isOneActiv
   }
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));
-  // Add-ons of another version run on the new Node until they are upgraded, so their images are copied to it.
-  const others = input.machines.filter(({ name }) => input.imagesFrom?.includes(name) === true);
-  if (others.length > 0) {
-    await skippable('add-on images', ({ remote }) => remote.carryAddonImages({ ...clusterScope(input), from: others, to: [task.machine] }));
-  }
+  // A control plane gets them later, while its API server starts.
+  if (task.machine.role === 'worker') await fetchAddonImages(input, run);
+}
+
+/** Copies the images of kube-proxy and CoreDNS to a new Machine, which runs the old version of both until they are upgraded. */
+export async function fetchAddonImages(input: StepInput, { skippable }: StepRun): Promise<void> {
+  const from = input.machines.filter(({ name }) => input.imagesFrom?.includes(name) === true);
+  if (from.length === 0) return;
+  const to = [machineTask(input).machine];
+  await skippable('add-on images', ({ remote }) => remote.carryAddonImages({ ...clusterScope(input), from, to }));
 }
