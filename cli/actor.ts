@@ -7,9 +7,16 @@ export function currentActor(): string {
   return `${userName()}@${hostname()}`;
 }
 
+let givenReason: string | undefined;
+
+/** Keeps the command's `--reason` for all requests that it sends. */
+export function setReason(reason: string | undefined): void {
+  givenReason = reason;
+}
+
 /** Returns the part of every request that says who sends it and why. */
-export function callerWith({ reason }: { readonly reason?: string }): Caller {
-  return { actor: currentActor(), ...defined({ reason }) };
+export function currentCaller(): Pick<Caller, 'actor' | 'reason'> {
+  return { actor: currentActor(), ...defined({ reason: givenReason }) };
 }
 
 /** Returns the user's name, or "uid-…" for a user ID that has no entry in the password database. */

@@ -5,8 +5,11 @@ import type { ApplyRequest } from '../domain/commands/apply.ts';
 import { isLiveTerminal } from './terminal.ts';
 import { parseDuration } from './render/age.ts';
 
+/** Every command that changes something or issues a credential has this flag. `currentCaller` returns its value. */
+export const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
+
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
-export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly reason?: string };
+export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure };
 
 /** `yes`: do not ask, even if a cluster of that name exists and would change. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
@@ -39,7 +42,7 @@ export function addApplyFlags(command: Command): Command {
         'when retries are used up: block and wait for a person, undo everything, or retain it (default: block on a terminal, undo without one)',
       ).choices(['block', 'undo', 'retain']),
     )
-    .option('--reason <text>', 'why, for the history');
+    .option(...reasonFlag);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { Command, Help, Option } from 'commander';
+import { setReason } from './actor.ts';
 import { helpAfter } from './arguments/other-names.ts';
 import { setVerbosity } from './terminal.ts';
 import { verbs } from './verbs.ts';
@@ -24,6 +25,7 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
     .addOption(new Option('-q, --quiet', 'tell errors alone on standard error'))
     .on('option:verbose', () => setVerbosity('verbose'))
     .on('option:quiet', () => setVerbosity('quiet'))
+    .hook('preAction', (_program, command) => setReason(command.opts<{ reason?: string }>().reason))
     .exitOverride();
   const named = first === 'help' ? second : first;
   for (const { verb, summary, load } of verbs) {

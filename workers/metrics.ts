@@ -3,7 +3,7 @@ import type { WorkflowClient } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
 import type { Delivery, NoticeKind } from '../domain/state/notice.ts';
 import { workflowTypes } from '../workflows/contracts/contracts.ts';
-import { clusterBlockedKey } from '../workflows/contracts/search-attributes.ts';
+import { clusterBlockedKey, clusterHealthyKey, clusterPhaseKey } from '../workflows/contracts/search-attributes.ts';
 
 const lookEveryMs = 15_000;
 
@@ -17,25 +17,33 @@ export function countNotices(): (kind: NoticeKind, outcome: Exclude<Delivery, 'u
   return (kind, outcome) => counter.add(1, { kind, outcome });
 }
 
-/**
- * Updates the gauge `slipway_operations_blocked`: the number of clusters whose operation waits for a user. Asks
- * Temporal periodically, so that the value is also right after a worker's restart.
- */
-export async function watchBlocked(client: WorkflowClient, signal: AbortSignal): Promise<void> {
-  const gauge = Runtime.instance().metricMeter.createGauge(
-    'slipway_operations_blocked',
-    'int',
-    'clusters',
-    'clusters whose operation waits for a person',
-  );
-  const query = `WorkflowType='${workflowTypes.cluster}' AND ExecutionStatus='Running' AND ${clusterBlockedKey.name}=true`;
+/** Each gauge counts the managed clusters that meet a condition on their search attributes. */
+const gauges = [
+  { name: 'slipway_clusters', help: 'managed clusters', condition: '' },
+  {
+    name: 'slipway_clusters_unhealthy',
+    help: 'provisioned clusters that are not healthy',
+    condition: ` AND ${clusterPhaseKey.name}='Provisioned' AND ${clusterHealthyKey.name}=false`,
+  },
+  {
+    name: 'slipway_operations_blocked',
+    help: 'clusters whose operation waits for a person',
+    condition: ` AND ${clusterBlockedKey.name}=true`,
+  },
+];
+
+/** Updates the gauges of clusters. Asks Temporal periodically, so that the values are also right after a worker's restart. */
+export async function countClusters(client: WorkflowClient, signal: AbortSignal): Promise<void> {
+  const { metricMeter, logger } = Runtime.instance();
+  const counts = gauges.map(({ name, help, condition }) => ({
+    gauge: metricMeter.createGauge(name, 'int', 'clusters', help),
+    query: `WorkflowType='${workflowTypes.cluster}' AND ExecutionStatus='Running'${condition}`,
+  }));
   while (!signal.aborted) {
     try {
-      gauge.set((await client.count(query)).count);
+      for (const { gauge, query } of counts) gauge.set((await client.count(query)).count);
     } catch (error) {
-      Runtime.instance().logger.warn('how many operations are Blocked could not be asked', {
-        error: error instanceof Error ? error.message : String(error),
-      });
+      logger.warn('the worker could not count the clusters for its metrics', { error });
     }
     await delay(lookEveryMs, undefined, { signal }).catch(() => undefined);
   }

@@ -14,8 +14,9 @@ import { claimNamespace } from './claim-namespace.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
 import { createHostWorkers } from './host-workers.ts';
 import { createLogger } from './logger.ts';
-import { watchBlocked } from './metrics.ts';
+import { countClusters } from './metrics.ts';
 import type { OpenStore } from './open-store.ts';
+import { acceptReaders, readerSinks } from './readers.ts';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
@@ -86,6 +87,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const workflows = {
     workflowBundle: await findWorkflows(Runtime.instance().logger),
     maxCachedWorkflows: 200,
+    sinks: readerSinks(client.workflow),
     // Loading the workflows can take long on a busy machine, and Temporal's default timeout of five seconds would end
     // the process. The SDK's types lack this option.
     isolateExecutionTimeout: '1 minute',
@@ -99,9 +101,10 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     workflowIdConflictPolicy: 'USE_EXISTING',
     staticSummary: 'clusters of an older Slipway go on with this one',
   });
+  await acceptReaders(client.workflow);
 
   const stopped = new AbortController();
-  const counting = config.metricsAddress === undefined ? undefined : watchBlocked(client.workflow, stopped.signal);
+  const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, stopped.signal);
   // The signal also ends queries, which would otherwise wait for the workers that have just stopped.
   const watching = client.withAbortSignal(stopped.signal, () =>
     keepWatching(activities.watch, {

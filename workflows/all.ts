@@ -11,6 +11,7 @@ export { restoreControlPlane } from './steps/restore-control-plane.ts';
 export { restartMachine } from './steps/restart-machine.ts';
 export { stopControlPlane } from './steps/stop-control-plane.ts';
 export * from './requests/requests.ts';
+export { acceptReaders, answerReader } from './requests/readers.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { deleteCluster } from './steps/delete-cluster.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
-import { currentActor } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { ConflictError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
@@ -32,7 +32,7 @@ const timeoutMs = { look: 3 * 60_000, takeOver: 30 * 60_000 };
  */
 export async function adoptKubeadm(flags: AdoptKubeadmFlags): Promise<void> {
   const { host: hosts, name, takeOver, manifest, output } = flags;
-  const input = { hosts, actor: currentActor(), ...defined({ name, takeOver }) };
+  const input = { hosts, ...currentCaller(), ...defined({ name, takeOver }) };
   const { report, machines } = await withTemporal((session) =>
     runWorkflow(session, {
       type: 'adoptKubeadm',

@@ -11,7 +11,7 @@ import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
-import { currentActor } from '../actor.ts';
+import { currentActor, currentCaller } from '../actor.ts';
 import { readCronFlags } from '../arguments/cron-flags.ts';
 import { UsageError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
@@ -52,6 +52,9 @@ type ScheduleChange =
 export async function changeSchedule(cluster: string, flags: ScheduleFlags): Promise<void> {
   const change = readChange(flags);
   const schedule = await withTemporal(async (session) => {
+    if (change.kind === 'show') {
+      return askBackups(session, { type: 'showBackupSchedule', cluster, what: 'backup-schedule', input: { cluster } });
+    }
     const input = { cluster, change: await keepWithCluster(session, cluster, change), actor: currentActor() };
     return askBackups(session, {
       type: 'changeBackupSchedule',
@@ -80,7 +83,7 @@ async function keepWithCluster(session: TemporalSession, cluster: string, change
   const { result } = await sendCommand(session, {
     cluster,
     command: 'schedule',
-    request: { change: changeRequest, actor: currentActor() },
+    request: { change: changeRequest, ...currentCaller() },
   });
   return change.kind === 'set' || result === 'changed' ? { kind: 'show', settled: true } : change;
 }

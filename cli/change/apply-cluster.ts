@@ -5,7 +5,7 @@ import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../.
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError } from '../errors.ts';
 import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
@@ -175,7 +175,7 @@ async function sendApply(
       workflowIdReusePolicy: 'ALLOW_DUPLICATE',
       ...requestMetadata(clusterWorkflowId(desired.name)),
     });
-  const request = { desired, placement, ...onFailureOrDefault(flags), ...callerWith(flags), ...changeRequest };
+  const request = { desired, placement, ...onFailureOrDefault(flags), ...currentCaller(), ...changeRequest };
   return deliverToCluster(session, {
     cluster: desired.name,
     next: [`slipway describe cluster ${desired.name}`],

@@ -12,7 +12,7 @@ import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { ConflictError, InvalidManifestError, NotFoundError, NotSupportedError } from '../errors.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 
 /** Flags of commands that change an existing cluster. */
@@ -20,7 +20,6 @@ export type ChangeFlags = FollowFlags & {
   readonly cluster?: string;
   readonly dryRun?: true;
   readonly yes?: true;
-  readonly reason?: string;
 };
 
 /**
@@ -93,13 +92,13 @@ const errorOf = {
  */
 export async function replaceMachine(
   machine: string,
-  flags: FollowFlags & { readonly yes?: true; readonly reason?: string; readonly cluster?: string },
+  flags: FollowFlags & { readonly yes?: true; readonly cluster?: string },
   first?: (session: TemporalSession) => Promise<void>,
 ): Promise<boolean> {
   return withTemporal(async (session) => {
     const state = await findMachineCluster(session, { machine, cluster: flags.cluster });
     const cluster = state.identity.name;
-    const replacement = { cluster, command: 'replace', request: { machine, ...callerWith(flags) } } as const;
+    const replacement = { cluster, command: 'replace', request: { machine, ...currentCaller() } } as const;
     // The plan may contain more than this Machine, because it also continues what a cancelled operation left
     // unfinished.
     writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { AdoptKubeadmFlags } from '../adopt/adopt-kubeadm.ts';
-import { currentActor } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { ClusterUnreadableError, ConflictError } from '../errors.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { collectArgument } from '../flags.ts';
+import { reasonFlag, collectArgument } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import { renderNext } from '../render/next.ts';
 import { parseNameOf, requireName } from '../arguments/resources.ts';
@@ -22,9 +22,10 @@ export function register(command: Command): void {
         "store, the machines' labels and the member list. No machine is touched.",
     )
     .argument('<cluster...>', 'cluster/NAME or cluster NAME')
+    .option(...reasonFlag)
     .action(async (args: readonly string[]) => {
       const name = parseNameOf('cluster', args);
-      const input = { name, actor: currentActor() };
+      const input = { name, ...currentCaller() };
       const { machines } = await withTemporal(async (session) => {
         const adopt = () =>
           runWorkflow(session, {
@@ -65,6 +66,7 @@ function registerKubeadm(command: Command): void {
     .option('--take-over', 'bring it under management')
     .option('--manifest <file>', 'write the manifest that describes it ("-": to standard output)')
     .addOption(outputOption(['table', 'json', 'yaml']))
+    .option(...reasonFlag)
     .action(async (flags: AdoptKubeadmFlags) => (await import('../adopt/adopt-kubeadm.ts')).adoptKubeadm(flags));
 }
 

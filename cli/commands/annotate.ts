@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
+import { reasonFlag } from '../flags.ts';
 import type { AnnotationChange } from '../../domain/commands/annotate.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { UsageError } from '../errors.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
@@ -16,13 +17,14 @@ export function register(command: Command): void {
     )
     .argument('<machine...>', 'machine NAME or machine/NAME, then KEY=VALUE, or KEY- to remove it')
     .option('--cluster <name>', 'the cluster of the machine')
+    .option(...reasonFlag)
     .action(async (args: readonly string[], flags: { readonly cluster?: string }) => {
       const change = parseAnnotate(args);
       await withTemporal(async (session) => {
         const { identity } = await findMachineCluster(session, { machine: change.machine, cluster: flags.cluster });
         await carryOut(
           session,
-          { cluster: identity.name, command: 'annotate', request: { ...change, ...callerWith({}) } },
+          { cluster: identity.name, command: 'annotate', request: { ...change, ...currentCaller() } },
           { detach: true },
         );
       });

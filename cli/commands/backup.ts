@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { addFollowFlags, durationArgument, type FollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags, durationArgument, type FollowFlags } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { keepArgument } from '../backup/keep-argument.ts';
@@ -33,7 +33,7 @@ function registerCreate(command: Command): void {
     .summary('take a backup now')
     .description('Takes a backup now, and follows it. It stays until somebody deletes it.')
     .argument(...cluster)
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .action(async (argument: string, flags: FollowFlags & { readonly reason?: string }) =>
       (await import('../backup/create-backup.ts')).createBackup(parseNameOf('cluster', [argument]), flags),
     );
@@ -90,6 +90,7 @@ function registerRest(command: Command): void {
     .argument(...cluster)
     .argument(...id)
     .option('-y, --yes', 'do not ask')
+    .option(...reasonFlag)
     .action(async (argument: string, backup: string, flags: { readonly yes?: true }) =>
       (await import('../backup/delete-backup.ts')).deleteBackup({ cluster: parseNameOf('cluster', [argument]), id: backup }, flags),
     );
@@ -100,6 +101,7 @@ function registerRest(command: Command): void {
     .argument(...cluster)
     .argument(...id)
     .option('-f, --filename <file>', 'where to (default: ID.slipway-backup here)')
+    .option(...reasonFlag)
     .action(async (argument: string, backup: string, flags: { readonly filename?: string }) =>
       (await import('../backup/download-backup.ts')).downloadBackup({ cluster: parseNameOf('cluster', [argument]), id: backup }, flags),
     );
@@ -131,6 +133,7 @@ function registerSchedule(command: Command): void {
     .option('--trigger', 'take one now, unless one is under way')
     .option('--remove', 'no more schedule; backups stay')
     .addOption(outputOption(['table', 'json', 'yaml']))
+    .option(...reasonFlag)
     .action(async (argument: string, flags) =>
       (await import('../backup/schedule.ts')).changeSchedule(parseNameOf('cluster', [argument]), flags),
     );
@@ -144,12 +147,14 @@ function registerKey(command: Command): void {
       "Writes the keys that open this installation's backups to a file (mode 0600). Keep it where this installation is not: without it, and\nwithout the installation, no backup can be opened. describe calls backups unhealthy until this was done.",
     )
     .requiredOption('-f, --filename <file>', 'where to; there must be no such file')
+    .option(...reasonFlag)
     .action(async ({ filename }: { readonly filename: string }) => (await import('../backup/keys.ts')).exportKeys(filename));
   command
     .command('rotate')
     .summary('seal new backups to a new key')
     .description('Makes a new key, to which backups are sealed from now on. Older backups still open with the older one; export again.')
     .option('-y, --yes', 'do not ask')
+    .option(...reasonFlag)
     .action(async (flags: { readonly yes?: true }) => (await import('../backup/keys.ts')).rotateKey(flags));
   command
     .command('list')

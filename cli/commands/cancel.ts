@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { OperationCancelledError } from '../errors.ts';
-import { addFollowFlags, type FollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { clusterOfOperation } from '../temporal/clusters.ts';
@@ -15,11 +15,11 @@ export function register(command: Command): void {
         'unless it was asked for with --on-failure=undo: then what it made is removed.',
     )
     .argument('<operation...>', 'an operation such as demo-create-1 (slipway get operations)')
-    .option('--reason <text>', 'why, for the history')
-    .action(async (args: readonly string[], flags: FollowFlags & { readonly reason?: string }) => {
+    .option(...reasonFlag)
+    .action(async (args: readonly string[], flags: FollowFlags) => {
       const operationId = parseNameOf('operation', args);
       const cluster = clusterOfOperation(operationId);
-      const request = { operationId, ...callerWith(flags) };
+      const request = { operationId, ...currentCaller() };
       await withTemporal((session) => untilCancelled(carryOut(session, { cluster, command: 'cancel', request }, flags)));
     });
 }

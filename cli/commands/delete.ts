@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { askToConfirm } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
-import { addFollowFlags, type FollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
 import { forgetCluster } from '../kubeconfig/forget-cluster.ts';
 import { replaceMachine } from '../change/change-after-plan.ts';
 import { parseOneResource } from '../arguments/resources.ts';
@@ -12,7 +12,7 @@ import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { canAsk, writeStory } from '../terminal.ts';
 
-type DeleteFlags = FollowFlags & { readonly yes?: true; readonly reason?: string; readonly cluster?: string };
+type DeleteFlags = FollowFlags & { readonly yes?: true; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -22,7 +22,7 @@ export function register(command: Command): void {
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
     .option('-y, --yes', 'do not ask')
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of a machine')
     .action(async (args: readonly string[], flags: DeleteFlags) => {
       const { kind, name } = parseOneResource(args, ['cluster', 'machine']);
@@ -31,7 +31,7 @@ export function register(command: Command): void {
       await withTemporal(async (session) => {
         const state = await fetchCluster(session, name);
         if (flags.yes !== true && !(await confirm(state))) return writeStory(`cluster ${name} stays as it is`);
-        const answer = await sendCommand(session, { cluster: name, command: 'delete', request: callerWith(flags) });
+        const answer = await sendCommand(session, { cluster: name, command: 'delete', request: currentCaller() });
         writeStory(answer.message);
         // Removes the cluster from the user's kubeconfig now, because the deletion cannot be undone any more, and with
         // --detach this process does not wait for its end.

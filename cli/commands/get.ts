@@ -12,6 +12,7 @@ type GetFlags = KubeconfigFlags & {
   readonly watch?: true;
   readonly blocked?: true;
   readonly timeout?: number;
+  readonly reason?: string;
   /** Set by --no-headers, under the name that commander uses. */
   readonly headers: boolean;
 };
@@ -42,6 +43,7 @@ export function register(command: Command): void {
       'kubeconfig: how long the certificate is valid, 10m to 8760h (default: 24h with --user, else 8760h)',
       durationArgument,
     )
+    .option('--reason <text>', 'kubeconfig: why, for the history')
     .action(async (first: string, rest: readonly string[], flags: GetFlags) => {
       const { kind, names } = parseResources(
         [first, ...rest],
@@ -74,7 +76,7 @@ export function register(command: Command): void {
     });
 }
 
-const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'ttl'] as const;
+const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'ttl', 'reason'] as const;
 const listFlags = ['cluster', 'watch', 'timeout', 'blocked'] as const;
 
 function refuseFlags(flags: GetFlags, refused: readonly (keyof GetFlags)[], why: string): void {

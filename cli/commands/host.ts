@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { parseNameOf } from '../arguments/resources.ts';
-import { addFollowFlags, collectArgument, type FollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags, collectArgument, type FollowFlags } from '../flags.ts';
 import type { AddFlags } from '../hosts/add-host.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { ImportFlags } from '../hosts/import-hosts.ts';
@@ -9,7 +9,6 @@ import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
 
 const host = ['<host>', 'its name, as slipway host list shows it'] as const;
 const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;
-const reason = ['--reason <text>', 'why, for whoever looks at it'] as const;
 const trust = ['--trust-on-first-use', 'take the host key that is shown: in a network that you trust'] as const;
 
 /**
@@ -46,6 +45,7 @@ function registerAdd(command: Command): void {
     .option('--failure-domain <name>', 'what fails together: a rack, a room')
     .addOption(new Option('--fingerprint <sha256>', 'of its host key, "SHA256:…"').conflicts('trustOnFirstUse'))
     .option(...trust)
+    .option(...reasonFlag)
     .action(async (address: string, flags: AddFlags) => (await import('../hosts/add-host.ts')).addHost(address, flags));
 }
 
@@ -65,6 +65,7 @@ function registerImport(command: Command): void {
     .option('--key-file <file>', 'of hosts that say none')
     .option('--pool <pool>', 'of hosts that say none')
     .option(...trust)
+    .option(...reasonFlag)
     .action(async (flags: ImportFlags) => (await import('../hosts/import-hosts.ts')).importHosts(flags));
 }
 
@@ -98,6 +99,7 @@ function registerCheck(command: Command): void {
     .option('--clean', 'clean those that nobody uses and that are not clean')
     .option('-y, --yes', "do not ask, also where another cluster's files are removed")
     .addOption(outputOption(['table', 'json', 'yaml']))
+    .option(...reasonFlag)
     .action(async (names: readonly string[], flags: CheckFlags) => (await import('../hosts/check-hosts.ts')).checkHosts(names, flags));
 }
 
@@ -107,13 +109,14 @@ function registerUse(command: Command): void {
     .summary('have no other Machine made on a host')
     .description('Has no other Machine made on a host; the one that is there stays.')
     .argument(...host)
-    .option(...reason)
+    .option(...reasonFlag)
     .action(async (name: string, flags: { readonly reason?: string }) => (await import('../hosts/change-host.ts')).cordonHost(name, flags));
   command
     .command('uncordon')
     .summary('let Machines be made there again')
     .description('Lets Machines be made on a host again.')
     .argument(...host)
+    .option(...reasonFlag)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).uncordonHost(name));
   addFollowFlags(command.command('drain'))
     .summary('have its Machine replaced on another host')
@@ -122,7 +125,7 @@ function registerUse(command: Command): void {
     )
     .argument(...host)
     .option('-y, --yes', 'do not ask')
-    .option(...reason)
+    .option(...reasonFlag)
     .action(async (name: string, flags: FollowFlags & { readonly yes?: true; readonly reason?: string }) =>
       (await import('../hosts/drain-host.ts')).drainHost(name, flags),
     );
@@ -131,6 +134,7 @@ function registerUse(command: Command): void {
     .summary('take a host back')
     .description('Takes a host that nobody uses out of the inventory, and deletes its key there. Nothing is changed on the host.')
     .argument(...host)
+    .option(...reasonFlag)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).removeHost(name));
 }
 
@@ -145,7 +149,7 @@ function registerPatch(command: Command): void {
     .option('--machine <name>', 'only the host of this Machine; may be repeated', collectArgument)
     .option('--dry-run', 'show the steps, and do nothing')
     .option('-y, --yes', 'do not ask')
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .action(async (argument: string, flags: PatchFlags) =>
       (await import('../hosts/patch-hosts.ts')).patchHosts(parseNameOf('cluster', [argument]), flags),
     );
@@ -157,6 +161,7 @@ function registerPatch(command: Command): void {
     .option('--cron <expression>', 'when: minute hour day month weekday, or @weekly and the like')
     .option('--time-zone <name>', 'where these times count, such as Europe/Berlin (default: UTC)')
     .addOption(new Option('--remove', 'remove the schedule; a running patch continues').conflicts(['cron', 'timeZone']))
+    .option(...reasonFlag)
     .action(async (argument: string, flags: PatchScheduleFlags) =>
       (await import('../hosts/patch-hosts.ts')).changePatchSchedule(parseNameOf('cluster', [argument]), flags),
     );

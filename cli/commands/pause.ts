@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { callerWith } from '../actor.ts';
+import { reasonFlag } from '../flags.ts';
+import { currentCaller } from '../actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { withTemporal } from '../temporal/session.ts';
@@ -11,10 +12,10 @@ export function register(command: Command): void {
         'A delete goes on all the same, and so does a recovery that is asked for later.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
-    .option('--reason <text>', 'why, for everybody who looks')
-    .action(async (args: readonly string[], flags: { readonly reason?: string }) => {
+    .option(...reasonFlag)
+    .action(async (args: readonly string[]) => {
       const { name } = parseOneResource(args, ['cluster']);
-      const request = { paused: true, ...callerWith(flags) };
+      const request = { paused: true, ...currentCaller() };
       await withTemporal((session) => carryOut(session, { cluster: name, command: 'pause', request }, { detach: true }));
     });
 }

@@ -2,7 +2,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { UsageError } from '../errors.ts';
-import { addFollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags } from '../flags.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';
 import { recoverOnto } from '../recover/recover-onto.ts';
 
@@ -27,7 +27,7 @@ export function register(command: Command): void {
     )
     .option('--key <file>', 'what slipway backup key export wrote, for an installation that does not have the key; it keeps it')
     .option('-y, --yes', 'do not ask')
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .action((name: string, { from, allowClone, ...flags }: RecoverFlags & { readonly from?: string; readonly allowClone?: true }) => {
       if (from !== undefined) return recoverOnto(name, { ...flags, from, ...defined({ allowClone }) });
       if (allowClone === true) {

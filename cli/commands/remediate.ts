@@ -1,14 +1,14 @@
 import { Option, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
-import { callerWith } from '../actor.ts';
-import { addFollowFlags, type FollowFlags } from '../flags.ts';
+import { currentCaller } from '../actor.ts';
+import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-type RemediateFlags = FollowFlags & { readonly rung?: RemediationAction; readonly reason?: string; readonly cluster?: string };
+type RemediateFlags = FollowFlags & { readonly rung?: RemediationAction; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -21,13 +21,13 @@ export function register(command: Command): void {
     )
     .argument('<machine...>', 'machine NAME or machine/NAME')
     .addOption(new Option('--rung <rung>', 'begin with this (default: the next that was not tried)').choices(REMEDIATION_ACTIONS))
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of the machine')
     .action(async (args: readonly string[], { rung, cluster: of, ...flags }: RemediateFlags) => {
       const machine = parseNameOf('machine', args);
       await withTemporal(async (session) => {
         const { identity } = await findMachineCluster(session, { machine, cluster: of });
-        const request = { machine, ...callerWith(flags), ...defined({ rung }) };
+        const request = { machine, ...currentCaller(), ...defined({ rung }) };
         await carryOut(session, { cluster: identity.name, command: 'remediate', request }, flags);
       });
     });

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { ResumeHow } from '../../domain/commands/resume.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { ConflictError, UsageError } from '../errors.ts';
 import { findWaits } from '../describe/find-waits.ts';
-import { addFollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags } from '../flags.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut, sendCommand } from '../change/send-command.ts';
 import { clusterOfOperation } from '../temporal/clusters.ts';
@@ -27,7 +27,7 @@ export function register(command: Command): void {
     .option('--abort', 'go back to what the cluster was before the operation')
     .option('--dry-run', 'with --abort: show the steps, and do nothing')
     .option('-y, --yes', 'with --abort: do not ask before Machines are removed')
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .action(async (args: readonly string[], flags: ResumeFlags) => {
       const asked = parseOneResource(args, ['cluster', 'operation']);
       const operation = asked.kind === 'operation' ? { operationId: asked.name } : {};
@@ -38,8 +38,8 @@ export function register(command: Command): void {
         throw new UsageError({ what: '--dry-run goes with --abort', unchanged: 'nothing was changed' });
       }
       await withTemporal(async (session) => {
-        if (how === undefined) return unpause(session, name, flags);
-        const request = { how, ...operation, ...callerWith(flags) };
+        if (how === undefined) return unpause(session, name);
+        const request = { how, ...operation, ...currentCaller() };
         // Going back removes Machines that the operation has created, so it needs a plan and a confirmation like any
         // removal.
         if (how === 'abort') return changeAfterPlan(session, { cluster: name, command: 'resume', request, what: 'going back' }, flags);
@@ -49,8 +49,8 @@ export function register(command: Command): void {
     });
 }
 
-async function unpause(session: TemporalSession, cluster: string, flags: ResumeFlags): Promise<void> {
-  const request = { paused: false, ...callerWith(flags) };
+async function unpause(session: TemporalSession, cluster: string): Promise<void> {
+  const request = { paused: false, ...currentCaller() };
   const { result, message } = await sendCommand(session, { cluster, command: 'pause', request });
   if (result !== 'unchanged') return writeStory(message);
   throw new ConflictError({

@@ -1,17 +1,16 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ChangeFlags } from '../change/change-after-plan.ts';
-import { addFollowFlags, countArgument, durationArgument } from '../flags.ts';
+import { reasonFlag, addFollowFlags, countArgument, durationArgument } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
 import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
 
 const targetHelp = `${ownerHelp}; or cluster/NAME for all of a cluster`;
 const clusterFlag = ['--cluster <name>', 'the cluster, where two have an owner of that name'] as const;
-const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
 
 type DataFormat = Extract<OutputFormat, 'table' | 'json' | 'yaml'>;
 type StatusFlags = { readonly watch: boolean; readonly timeout?: number; readonly cluster?: string; readonly output: DataFormat };
 type HistoryFlags = { readonly revision?: number; readonly cluster?: string; readonly output: DataFormat };
-type WordFlags = { readonly cluster?: string; readonly reason?: string };
+type WordFlags = { readonly cluster?: string };
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
 export function register(command: Command): void {

@@ -1,8 +1,8 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { Owner } from '../../domain/state/owner.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { addFollowFlags } from '../flags.ts';
+import { reasonFlag, addFollowFlags } from '../flags.ts';
 import { ownerHelp, parseOwner } from '../arguments/owner-argument.ts';
 import { findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
@@ -22,14 +22,14 @@ export function register(command: Command): void {
     .option('--cluster <name>', 'the cluster, where two have an owner of that name')
     .option('--dry-run', 'show the steps, and do nothing')
     .option('-y, --yes', 'do not ask before Machines are removed')
-    .option('--reason <text>', 'why, for the history')
+    .option(...reasonFlag)
     .action(async (argument: string, flags: ScaleFlags) => scale(parseOwner(argument, usage), flags));
 }
 
 async function scale(owner: Owner, flags: ScaleFlags): Promise<void> {
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
-    const request = { owner, replicas: flags.replicas, ...callerWith(flags) };
+    const request = { owner, replicas: flags.replicas, ...currentCaller() };
     return changeAfterPlan(session, { cluster, command: 'scale', request, what: 'scaling down' }, flags);
   });
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { reasonFlag } from '../flags.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
 import { machineWithShell } from '../machine/machine-reference.ts';
 import { requireName } from '../arguments/resources.ts';
@@ -16,6 +17,7 @@ export function register(command: Command): void {
     .argument('<machine>', 'MACHINE or machine/MACHINE')
     .argument('[command...]', 'after --')
     .option('--cluster <name>', 'where to look for the machine')
+    .option(...reasonFlag)
     .action(async (argument: string, remote: readonly string[], flags: { readonly cluster?: string }) => {
       const name = requireName(argument.replace(/^machines?\//, ''));
       const access = await withTemporal(async (session) => {

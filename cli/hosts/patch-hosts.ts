@@ -2,7 +2,7 @@ import { describeTime, inTimeZone } from '../../api/backup-schedule.ts';
 import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
-import { callerWith, currentActor } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { readCronFlags } from '../arguments/cron-flags.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { sendCommand } from '../change/send-command.ts';
@@ -15,7 +15,7 @@ import { writeData, writeStory } from '../terminal.ts';
 export type PatchFlags = ChangeFlags & { readonly machine?: readonly string[] };
 
 export async function patchHosts(cluster: string, flags: PatchFlags): Promise<void> {
-  const request = { ...defined({ machines: flags.machine }), ...callerWith(flags) };
+  const request = { ...defined({ machines: flags.machine }), ...currentCaller() };
   await withTemporal((session) => changeAfterPlan(session, { cluster, command: 'patch', request, what: 'a patch' }, flags));
 }
 
@@ -30,7 +30,7 @@ export async function changePatchSchedule(cluster: string, flags: PatchScheduleF
   const { patchSchedule } = await withTemporal(async (session) => {
     if (cron !== undefined || flags.remove === true) {
       const schedule = cron === undefined ? undefined : { cron, ...inTimeZone(timeZone) };
-      await sendCommand(session, { cluster, command: 'schedulePatches', request: { actor: currentActor(), ...defined({ schedule }) } });
+      await sendCommand(session, { cluster, command: 'schedulePatches', request: { ...currentCaller(), ...defined({ schedule }) } });
     }
     return fetchCluster(session, cluster);
   });

@@ -1,5 +1,5 @@
 import { describeOwner, type Owner } from '../../domain/state/owner.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { ConflictError } from '../errors.ts';
 import { sendCommand } from '../change/send-command.ts';
 import { findOwnerCluster } from '../temporal/clusters.ts';
@@ -10,14 +10,11 @@ import { writeStory } from '../terminal.ts';
  * Pauses or resumes the rollout of an owner.
  * @throws ConflictError if a rollout to resume is not paused
  */
-export async function sayPause(
-  owner: Owner,
-  changeRequest: { readonly paused: boolean; readonly cluster?: string; readonly reason?: string },
-): Promise<void> {
+export async function sayPause(owner: Owner, changeRequest: { readonly paused: boolean; readonly cluster?: string }): Promise<void> {
   const { paused } = changeRequest;
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, changeRequest.cluster);
-    const request = { owner, paused, ...callerWith(changeRequest) };
+    const request = { owner, paused, ...currentCaller() };
     const { result, message } = await sendCommand(session, { cluster, command: 'pauseRollout', request });
     if (paused || result !== 'unchanged') return writeStory(message);
     throw new ConflictError({

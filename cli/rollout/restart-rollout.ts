@@ -1,5 +1,5 @@
 import type { Owner } from '../../domain/state/owner.ts';
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
@@ -9,6 +9,6 @@ export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
     // The plan's hash is not checked, because it contains the time at which the plan was made, and the restart has a
     // later one.
-    return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...callerWith(flags) }, what: 'a restart' }, flags);
+    return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...currentCaller() }, what: 'a restart' }, flags);
   });
 }

@@ -1,4 +1,4 @@
-import { callerWith } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { NotFoundError } from '../errors.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
@@ -30,7 +30,7 @@ export async function undoRollout(target: RolloutTarget, flags: ChangeFlags & { 
       });
     }
     writeStory(`back to revision ${answer.undo.revision}:`);
-    const request = { ...scope, target: answer.undo, ...callerWith(flags) };
+    const request = { ...scope, target: answer.undo, ...currentCaller() };
     return changeAfterPlan(session, { cluster, command: 'undo', request, what: 'going back', holdsToPlan: true }, flags);
   });
 }

@@ -7,6 +7,7 @@ import {
   ConflictError,
   DeletedClusterError,
   GeneralError,
+  NotAllowedError,
   NotFoundError,
   NotSupportedError,
   SetupError,
@@ -23,6 +24,7 @@ type ErrorClass = new (facts: ErrorFacts) => CliError;
 const byType: Readonly<Record<string, ErrorClass>> = {
   Conflict: ConflictError,
   ChangeNotSupported: NotSupportedError,
+  NotAllowed: NotAllowedError,
   NotFound: NotFoundError,
   AdmissionRefused: ConflictError,
   ClusterDeleted: DeletedClusterError,

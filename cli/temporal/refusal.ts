@@ -1,4 +1,6 @@
+import { z } from 'zod';
 import { PayloadKeyError } from '../../api/encrypted-payloads.ts';
+import { loadTemporalConfig } from '../../node-image/temporal-config.mjs';
 import { NotAllowedError, SetupError, type CliError } from '../errors.ts';
 
 // Codes of google.rpc.Code, which gRPC uses.
@@ -11,14 +13,48 @@ export function explainRefusal(error: unknown): CliError | undefined {
   if (keyError !== undefined) {
     return new SetupError({ what: keyError.message, next: ['with the key, check whether the request was carried out'], cause: error });
   }
-  const code = grpcCode(error);
-  if (code !== PERMISSION_DENIED && code !== UNAUTHENTICATED) return undefined;
+  if (!isDenied(error)) return undefined;
+  const reader = findReader();
+  if (reader !== undefined) {
+    return new NotAllowedError({
+      what: `${reader.user} may only read in namespace ${reader.namespace}, and this command needs the role write`,
+      unchanged: 'nothing was changed, and no credential was issued',
+      next: [
+        `ask for a token with the permission ${reader.namespace}:write`,
+        'get, describe, history, logs and watch work with this token',
+      ],
+      cause: error,
+    });
+  }
   return new NotAllowedError({
     what: `Temporal refuses the request: ${causesOf(error).at(-1)?.message}`,
     unchanged: 'clusters go on running, and so does work that was accepted before',
-    next: ['check that the token of SLIPWAY_TEMPORAL_TOKEN_FILE or TEMPORAL_API_KEY has not expired, and may write in this namespace'],
+    next: [
+      'check that the token of SLIPWAY_TEMPORAL_TOKEN_FILE or TEMPORAL_API_KEY has not expired',
+      'check its role in this namespace: read to look, write to change anything',
+    ],
     cause: error,
   });
+}
+
+export function isDenied(error: unknown): boolean {
+  const code = grpcCode(error);
+  return code === PERMISSION_DENIED || code === UNAUTHENTICATED;
+}
+
+const claimsSchema = z.object({ sub: z.string().regex(/^\P{C}{1,200}$/u), exp: z.number().optional(), permissions: z.array(z.string()) });
+
+/** Returns the token's subject if the token is a JWT that has not expired and grants only the read role. Does not check the signature. */
+function findReader(): { readonly user: string; readonly namespace: string } | undefined {
+  try {
+    const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
+    const [, payload = ''] = String(connectionOptions.apiKey).split('.');
+    const { sub: user, exp = Infinity, permissions } = claimsSchema.parse(JSON.parse(Buffer.from(payload, 'base64url').toString()));
+    const has = (role: string): boolean => permissions.includes(`${namespace}:${role}`);
+    return exp * 1000 > Date.now() && has('read') && !has('write') && !has('admin') ? { user, namespace } : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 export function grpcCode(error: unknown): number | undefined {

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isGrpcServiceError } from '@temporalio/client';
 import type { SearchAttributePair } from '@temporalio/common';
 import type * as workflows from '../../workflows/all.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
@@ -8,8 +7,10 @@ import { translateFailure } from './failures.ts';
 import { noWorker, type Attempt } from './no-answer.ts';
 import { writeTrace } from '../terminal.ts';
 import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
-import { requestsDivision, clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
-import { currentActor } from '../actor.ts';
+import { isRead, readersWorkflowId, readQuery, readWorkflowId } from '../../workflows/contracts/reads.ts';
+import { isDenied } from './refusal.ts';
+import { clusterNameKey, startUnlisted } from '../../workflows/contracts/search-attributes.ts';
+import { currentActor, currentCaller } from '../actor.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 
@@ -58,7 +59,7 @@ export async function runWorkflow<Type extends WorkflowType>(
   const abort = new AbortController();
   const startedAt = performance.now();
   const { typedSearchAttributes = [], ...metadata } = requestMetadata(idPrefix);
-  const start = (...attributes: readonly SearchAttributePair[]) =>
+  const start = (attributes: readonly SearchAttributePair[]) =>
     withDeadline(session, () =>
       session.client.start<(...args: readonly unknown[]) => Promise<ResultOf<Type>>>(type, {
         taskQueue: controlTaskQueue,
@@ -66,11 +67,18 @@ export async function runWorkflow<Type extends WorkflowType>(
         args: input === undefined ? [] : [input],
         workflowExecutionTimeout: timeoutMs,
         typedSearchAttributes: [...typedSearchAttributes, ...attributes],
+        memo: currentCaller(),
         ...metadata,
       }),
     );
   try {
-    const handle = await (listed.has(type) ? start() : startUnlisted(start));
+    const starting = listed.has(type)
+      ? start([])
+      : startUnlisted(start, (details) => writeTrace(`Temporal lists this request among the clusters' workflows: ${details}`));
+    const handle = await starting.catch((error: unknown) => {
+      if (!isRead(type) || !isDenied(error)) throw error;
+      return startAsReader<ResultOf<Type>>(session, type, input);
+    });
     try {
       return await Promise.race([
         session.connection.withDeadline(Date.now() + timeoutMs + 5_000, () =>
@@ -91,16 +99,12 @@ export async function runWorkflow<Type extends WorkflowType>(
   }
 }
 
-/** Starts a workflow in the division of requests, or in the main list if the server reserves divisions for itself (ADR 26). */
-async function startUnlisted<Handle>(start: (...attributes: readonly SearchAttributePair[]) => Promise<Handle>): Promise<Handle> {
-  try {
-    return await start(requestsDivision);
-  } catch (error) {
-    const cause = error instanceof Error ? error.cause : undefined;
-    if (!isGrpcServiceError(cause) || !cause.details.includes(requestsDivision.key.name)) throw error;
-    writeTrace(`Temporal lists this request among the clusters' workflows: ${cause.details}`);
-    return start();
-  }
+/** Asks a worker to start a request that only reads, for a user who may not start workflows (ADR 30). */
+async function startAsReader<Result>(session: TemporalSession, type: WorkflowType, input: unknown) {
+  writeTrace('Temporal lets this user start no workflow: a worker starts it');
+  const read = { nonce: randomBytes(8).toString('hex'), type, input, actor: currentActor() };
+  await withDeadline(session, () => session.client.getHandle(readersWorkflowId).query(readQuery, read));
+  return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
 }
 
 async function failWithoutWorker(session: TemporalSession, attempt: Omit<Attempt, 'session'>, signal: AbortSignal): Promise<never> {

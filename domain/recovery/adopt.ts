@@ -31,8 +31,10 @@ export type AdoptableCluster = {
  * Rebuilds the state of the cluster workflow. Each Machine gets the later one of its recorded and its observed phase,
  * because the record may be older than the last step but never newer.
  */
-export function adoptedState(found: AdoptableCluster & { readonly actor: string; readonly now: number }): ClusterState {
-  const { actor, now } = found;
+export function adoptedState(
+  found: AdoptableCluster & { readonly actor: string; readonly reason?: string; readonly now: number },
+): ClusterState {
+  const { actor, reason, now } = found;
   const state: ClusterState = {
     schemaVersion: 1,
     identity: found.identity,
@@ -54,7 +56,7 @@ export function adoptedState(found: AdoptableCluster & { readonly actor: string;
     steps: [],
     version: found.version,
   };
-  return startOperation(state, { verb: 'adopt', actor, onFailure: 'block', now });
+  return startOperation(state, { verb: 'adopt', actor, onFailure: 'block', now, ...defined({ reason }) });
 }
 
 /**

@@ -11,9 +11,9 @@ const { findAdoptableCluster } = proxyActivities<ReturnType<typeof createAdoptAc
  * Brings a cluster back under management after the loss of Temporal's database. It uses the store's record, the labels
  * of the Machines and the list of Nodes. No Machine is changed.
  */
-export async function adoptCluster(input: AdoptInput): Promise<AdoptResult> {
-  const found = await findAdoptableCluster({ name: input.name });
-  const state = adoptedState({ ...found, actor: input.actor, now: Date.now() });
-  await startCluster({ state, how: 'adopted', from: 'the store', actor: input.actor });
+export async function adoptCluster({ name, ...caller }: AdoptInput): Promise<AdoptResult> {
+  const found = await findAdoptableCluster({ name });
+  const state = adoptedState({ ...found, ...caller, now: Date.now() });
+  await startCluster({ state, how: 'adopted', from: 'the store', actor: caller.actor });
   return { identity: state.identity, machines: state.machines.length };
 }

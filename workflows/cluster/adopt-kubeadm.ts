@@ -12,11 +12,11 @@ const { takeOverKubeadmCluster } = proxyActivities<Activities>(making);
  * Examines an existing kubeadm cluster. If `takeOver` is set and there is no obstacle, writes it to the store as if
  * Slipway had created it, and then adopts it from there.
  */
-export async function adoptKubeadm({ hosts, name, takeOver, actor }: AdoptKubeadmInput): Promise<AdoptKubeadmResult> {
+export async function adoptKubeadm({ hosts, name, takeOver, ...caller }: AdoptKubeadmInput): Promise<AdoptKubeadmResult> {
   const request = name === undefined ? { hosts } : { hosts, name };
   if (takeOver !== true) return { report: await lookAtKubeadmCluster(request) };
   const report = await takeOverKubeadmCluster(request);
   if (!report.canBeAdopted) return { report };
-  const { machines } = await adoptCluster({ name: report.cluster, actor });
+  const { machines } = await adoptCluster({ name: report.cluster, ...caller });
   return { report, machines };
 }

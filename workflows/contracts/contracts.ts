@@ -123,4 +123,6 @@ export const workflowTypes = {
   recoverLost: 'recoverLostCluster',
   recoverOnto: 'recoverOntoNew',
   autoscale: 'autoscaleCluster',
+  acceptReaders: 'acceptReaders',
+  answerReader: 'answerReader',
 } as const;

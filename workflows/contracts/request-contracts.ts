@@ -53,7 +53,7 @@ export type MachineReference = SshReach & { readonly name: string; readonly uid:
 /**
  * Input of `adoptCluster`, which starts a cluster workflow again from the store, the Machines' labels and the Nodes.
  */
-export type AdoptInput = { readonly name: string; readonly actor: string };
+export type AdoptInput = { readonly name: string; readonly actor: string; readonly reason?: string };
 export type AdoptResult = { readonly identity: ClusterIdentity; readonly machines: number };
 
 /** Input of `adoptKubeadm`, which examines an existing kubeadm cluster. It changes nothing unless `takeOver` is set. */
@@ -64,6 +64,7 @@ export type AdoptKubeadmInput = {
   readonly name?: string;
   readonly takeOver?: true;
   readonly actor: string;
+  readonly reason?: string;
 };
 export type AdoptKubeadmResult = {
   readonly report: KubeadmReport;

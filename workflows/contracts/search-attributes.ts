@@ -1,4 +1,4 @@
-import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
+import { defineSearchAttributeKey, SearchAttributeType, type SearchAttributePair } from '@temporalio/common';
 
 /**
  * Search attribute of all workflows that belong to a cluster. It finds the cluster workflow, its steps, and requests
@@ -20,3 +20,18 @@ export const requestsDivision = {
   key: defineSearchAttributeKey('TemporalNamespaceDivision', SearchAttributeType.KEYWORD),
   value: 'requests',
 };
+
+/** Starts a workflow in the division of requests, or in the main list if the server reserves divisions for itself (ADR 26). */
+export async function startUnlisted<Handle>(
+  start: (attributes: SearchAttributePair[]) => Promise<Handle>,
+  onRefusal?: (details: string) => void,
+): Promise<Handle> {
+  try {
+    return await start([requestsDivision]);
+  } catch (error) {
+    const details = error instanceof Error && error.cause instanceof Error ? error.cause.message : '';
+    if (!details.includes(requestsDivision.key.name)) throw error;
+    onRefusal?.(details);
+    return start([]);
+  }
+}

@@ -41,6 +41,10 @@ export const { verifyBackup, checkBackup } = reading;
 /** The timeout is longer, because the cluster workflow may be busy before it updates its schedule. */
 export const { changeBackupSchedule } = proxyActivities<Requests>({ ...interactive, startToCloseTimeout: '60 seconds' });
 
+export async function showBackupSchedule({ cluster }: { readonly cluster: string }) {
+  return changeBackupSchedule({ cluster, change: { kind: 'show' }, actor: '' });
+}
+
 /** Checks a backup before a new cluster is created from it. `answers`: the cluster in the backup still answers. */
 export async function checkSource(input: Parameters<Requests['checkSource']>[0]) {
   const checked = await reading.checkSource(input);

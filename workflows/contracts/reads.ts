@@ -1,0 +1,48 @@
+import { defineQuery } from '@temporalio/workflow';
+import { workflowGeneration } from './contracts.ts';
+
+/** How a user with Temporal's read role asks a worker (ADR 30). */
+
+/** Requests that change nothing and return no credential. */
+const reads = [
+  'collectSupport',
+  'describeBackup',
+  'describeInstallation',
+  'listBackupKeys',
+  'listBackups',
+  'listHosts',
+  'observeBackups',
+  'observeCluster',
+  'readAutoscalerLedger',
+  'readHistory',
+  'readMachineLogs',
+  'readRevisions',
+  'showBackupSchedule',
+  'simulateAutoscaling',
+] as const;
+
+export function isRead(type: string): type is (typeof reads)[number] {
+  return reads.some((read) => read === type);
+}
+
+export type Read = {
+  /** Random text that makes the ID of the answering workflow unique. */
+  readonly nonce: string;
+  /** Name of the request's workflow. */
+  readonly type: string;
+  readonly input: unknown;
+  readonly actor: string;
+};
+
+export type ReaderSinks = { readonly readers: { readonly start: (read: Read) => void } };
+
+/** Workflow ID of `acceptReaders`, which receives `readQuery`. */
+export const readersWorkflowId = `installation/readers-${workflowGeneration}`;
+
+/** Returns after the worker has started the workflow `readWorkflowId`, whose result is the answer. */
+export const readQuery = defineQuery<void, [Read]>('read');
+
+/** The prefix keeps a reader from taking the ID of any other workflow. */
+export function readWorkflowId({ nonce }: Pick<Read, 'nonce'>): string {
+  return `read/${nonce}`;
+}

@@ -1,0 +1,43 @@
+import { ApplicationFailure, condition, proxyActivities, proxySinks, setHandler } from '@temporalio/workflow';
+import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import { sshReach } from '../../domain/network/reach.ts';
+import { interactive } from '../contracts/activity-options.ts';
+import { isRead, readQuery, type Read, type ReaderSinks } from '../contracts/reads.ts';
+import * as requests from './requests.ts';
+
+/** Workflows for users with Temporal's read role, who may send queries but may not start workflows (ADR 30). */
+
+const { readers } = proxySinks<ReaderSinks>();
+const { lookUpCluster } = proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
+
+/** Passes each query to the worker, which starts `answerReader` with its own credentials. Never ends. */
+export async function acceptReaders(): Promise<void> {
+  setHandler(readQuery, (read) => readers.start(read));
+  await condition(() => false);
+}
+
+/** Runs a request that only reads, and refuses all others. */
+export async function answerReader({ type, input }: Read): Promise<unknown> {
+  if (!isRead(type)) throw ApplicationFailure.nonRetryable('this request needs the role write. Nothing was changed.', 'NotAllowed');
+  return Reflect.apply({ ...requests, ...withOwnAddresses }[type], undefined, [input]);
+}
+
+/** These requests contain addresses. They are replaced by the cluster's own, so that a reader cannot choose where a worker connects. */
+const withOwnAddresses = {
+  async observeCluster(request: Parameters<typeof requests.observeCluster>[0]) {
+    const { cluster } = await findCluster(request.cluster.identity.name);
+    return requests.observeCluster({ cluster });
+  },
+  async readMachineLogs(request: Parameters<typeof requests.readMachineLogs>[0]) {
+    const { cluster, machines } = await findCluster(request.cluster.identity.name);
+    const machine = machines.find(({ name }) => name === request.machine.name);
+    if (machine === undefined) throw ApplicationFailure.nonRetryable(`there is no Machine ${request.machine.name}`, 'NotFound');
+    return requests.readMachineLogs({ ...request, cluster, machine: { name: machine.name, uid: machine.uid, ...sshReach(machine) } });
+  },
+};
+
+async function findCluster(name: string) {
+  const { state } = await lookUpCluster({ name });
+  if (state?.allocation === undefined) throw ApplicationFailure.nonRetryable(`there is no cluster ${name} with addresses`, 'NotFound');
+  return { cluster: { identity: state.identity, allocation: state.allocation }, machines: state.machines };
+}
