@@ -1,7 +1,7 @@
 import { LineCounter } from 'yaml';
 import { isMap } from './read/manifest-document.ts';
-import { findRepeatedKey } from './read/repeated-key.ts';
 import { composeDocuments, type StreamLimits } from './read/yaml-stream.ts';
+import { toValues } from './read/yaml-values.ts';
 
 /** A Kubernetes object, parsed from a text that a ClusterResourceSet delivers. */
 export type DeliveredObject = Readonly<Record<string, unknown>> & {
@@ -10,11 +10,8 @@ export type DeliveredObject = Readonly<Record<string, unknown>> & {
   readonly metadata: { readonly name: string; readonly namespace?: unknown };
 };
 
-/** Largest number of YAML aliases in a delivered text. Add-ons use far fewer; a text that expands without end uses more. */
-const MAX_ALIASES = 1000;
-
 /** Largest depth and number of values in a delivered text. CustomResourceDefinitions are large and deeply nested. */
-const LIMITS: StreamLimits = { depth: 500, values: 100_000, merge: true };
+const LIMITS: StreamLimits = { depth: 500, values: 100_000, schema: 'kubectl' };
 
 /**
  * Returns the Kubernetes objects in a text that a ClusterResourceSet delivers: YAML documents, a List or a JSON list. undefined
@@ -32,21 +29,18 @@ const itemsOf = (value: unknown): readonly unknown[] => {
 };
 
 const readValues = (text: string): readonly unknown[] | undefined => {
-  try {
-    const composed = composeDocuments(text, new LineCounter(), LIMITS);
-    if (
-      'stopped' in composed ||
-      composed.documents.some((document) => document.errors.length > 0 || findRepeatedKey(document) !== undefined)
-    ) {
-      return undefined;
-    }
-    const values = composed.documents.map((document): unknown => document.toJS({ maxAliasCount: MAX_ALIASES }));
-    return values.filter((value) => value !== null && value !== undefined);
-  } catch {
-    // The text has too many aliases or is nested too deeply. The library's message is dropped, because it would quote
-    // the text.
-    return undefined;
-  }
+  const composed = composeDocuments(text, new LineCounter(), LIMITS);
+  if ('stopped' in composed || composed.documents.some(({ errors }) => errors.length > 0)) return undefined;
+  const problems: number[] = [];
+  const options = {
+    toPosition: () => ({ line: 1, column: 1 }),
+    find: (offset: number) => void problems.push(offset),
+    warn: () => undefined,
+    // Twice the limit of the text, to leave room for aliases.
+    budget: { nodes: 2 * LIMITS.values, depth: LIMITS.depth },
+  };
+  const values = composed.documents.map((parsed) => toValues({ parsed, ...options }).value);
+  return problems.length > 0 ? undefined : values.filter((value) => value !== null);
 };
 
 const isObject = (value: unknown): value is DeliveredObject => {

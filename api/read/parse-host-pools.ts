@@ -17,11 +17,17 @@ export type HostPoolsResult =
  * @param options.source the file's name, for messages
  */
 export const parseHostPools = (text: string, { source }: { readonly source?: string } = {}): HostPoolsResult => {
-  const { documents, resources, problems, isComplete } = checkManifest(readDocuments(text, source));
+  const read = readDocuments(text, source);
+  const { documents, resources, problems, isComplete } = checkManifest(read);
   const missing =
     isComplete && !resources.some(({ kind }) => kind === 'SSHHostPool') ? [describeNoPool(source, documents.length === 0)] : [];
   if (problems.length + missing.length > 0) return { ok: false, problems: listProblems([...problems, ...missing]) };
-  const warnings = sortProblems([...findWarnings(resources), ...warnOfWritten(documents), ...warnOfMade(documents)]);
+  const warnings = sortProblems([
+    ...listProblems(read.warnings),
+    ...findWarnings(resources),
+    ...warnOfWritten(documents),
+    ...warnOfMade(documents),
+  ]);
   return { ok: true, hosts: convertHostPools(resources), warnings };
 };
 

@@ -42,6 +42,7 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
   if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
   const warnings = sortProblems([
+    ...listProblems(read.warnings),
     ...findWarnings(resources),
     ...findEndingAuthorities(resources),
     ...warnOfWritten(documents),

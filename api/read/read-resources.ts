@@ -1,5 +1,6 @@
 import { defined } from '../defined.ts';
 import { findVersion, isKind, KIND_NAMES, type Kind, type Version } from '../kinds.ts';
+import { readWord } from './kubectl-yaml.ts';
 import { isMap, problemAt, valueAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { schemaOf, type Manifests } from '../schema/manifests.ts';
@@ -64,26 +65,29 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
   return { resources, problems, hasUnreadable, hasOtherKinds };
 };
 
-const [YES, NO] = [/^(y|yes|on)$/i, /^(n|no|off)$/i];
+/** Match the forms that only YAML 1.1 has. Other booleans and numbers are text only if the user has quoted them. */
+const [OLD_BOOLEAN, OLD_NUMBER] = [/^(y|yes|on|n|no|off)$/i, /_|^[-+]?0[a-z]/i];
 
 /**
- * Validates a document, and accepts the words that kubectl reads as true and false (YAML 1.1). Only fields that are booleans
- * take them so, because elsewhere `off` is a text.
+ * Validates a document, and accepts the booleans and numbers of kubectl's YAML 1.1, such as `yes` and `1_000`. Converts
+ * them only in fields that refuse them as text, so `off` and `2024_01` stay valid labels.
  */
-const parseAsKubectl = <Parsed extends { readonly error?: { readonly issues: readonly Issue[] } | undefined }>(
+export const parseAsKubectl = <Parsed extends { readonly error?: { readonly issues: readonly Issue[] } | undefined }>(
   document: ManifestDocument,
   parse: (value: unknown) => Parsed,
 ): Parsed => {
   const parsed = parse(document.value);
   const value = (parsed.error?.issues ?? []).reduce<unknown>((before, issue) => {
-    if (issue.code !== 'invalid_type' || issue.expected !== 'boolean') return before;
-    return change(before, issue.path, (word) => (YES.test(String(word)) ? true : NO.test(String(word)) ? false : word));
+    const isBoolean = issue.code === 'invalid_type' && issue.expected === 'boolean';
+    const isNumber = ['invalid_union', 'custom'].includes(issue.code) || (issue.code === 'invalid_type' && issue.expected === 'number');
+    if (!isBoolean && !isNumber) return before;
+    return change(before, issue.path, (word) => ((isBoolean ? OLD_BOOLEAN : OLD_NUMBER).test(word) ? readWord(word) : word));
   }, document.value);
   return value === document.value ? parsed : parse(value);
 };
 
 /** Returns a copy of `value` in which the value at `path` is changed. */
-const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (before: unknown) => unknown): unknown => {
+const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (before: string) => unknown): unknown => {
   if (first === undefined) return typeof value === 'string' ? to(value) : value;
   if (Array.isArray(value)) return value.map((item: unknown, index) => (index === first ? change(item, rest, to) : item));
   return isMap(value) ? { ...value, [first]: change(value[String(first)], rest, to) } : value;

@@ -35,7 +35,11 @@ const splitList = (document: ManifestDocument): readonly ManifestDocument[] => {
 /** Text of a file. `source` is the file's name, for messages. */
 export type ManifestText = { readonly text: string; readonly source: string };
 
-export type ReadDocuments = { readonly documents: readonly ManifestDocument[]; readonly problems: readonly ManifestProblem[] };
+export type ReadDocuments = {
+  readonly documents: readonly ManifestDocument[];
+  readonly problems: readonly ManifestProblem[];
+  readonly warnings: readonly ManifestProblem[];
+};
 
 export const TOO_LARGE: Wrong = {
   reason: 'Too long',
@@ -53,14 +57,23 @@ const A_LIST: Wrong = {
   expected: 'write each object as a document of its own, with --- between them',
 };
 
+/** Matches the tags whose values kubectl checks. It ignores all other tags. */
+const TYPE_TAG = /^!!(int|float|bool|null)$/;
+const UNKNOWN_TAG: Wrong = { reason: 'Not used', message: 'the tag has no effect', expected: 'leave it out' };
+
 /**
- * Parses YAML documents into plain values. Returns problems instead of throwing: size, syntax, duplicate keys, aliases
- * that expand too far, types that JSON does not have. `documents` contains only those without such problems.
+ * Parses YAML documents into plain values. Returns problems instead of throwing: size, syntax, and aliases that
+ * expand too far. `documents` contains only those without such problems.
  */
-export const readDocuments = (text: string, source?: string, budget: Budget = { nodes: LIMITS.yamlNodes }): ReadDocuments => {
+export const readDocuments = (
+  text: string,
+  source?: string,
+  budget: Budget = { nodes: LIMITS.yamlNodes, depth: LIMITS.yamlDepth },
+): ReadDocuments => {
   const named = source === undefined ? {} : { source };
   const refuse = (wrong: Wrong, position?: Position): ReadDocuments => ({
     documents: [],
+    warnings: [],
     problems: [problemOfText({ source, wrong, ...defined({ position }) })],
   });
   if (isTooLarge(text)) return refuse(TOO_LARGE);
@@ -75,16 +88,22 @@ export const readDocuments = (text: string, source?: string, budget: Budget = { 
   const composed = composeDocuments(unmarked, lineCounter);
   if ('stopped' in composed) return refuse(composed.stopped.wrong, toPosition(composed.stopped.offset));
 
-  const [documents, problems]: [ManifestDocument[], ManifestProblem[]] = [[], []];
+  const [documents, problems, warnings]: [ManifestDocument[], ManifestProblem[], ManifestProblem[]] = [[], [], []];
   let number = 0;
   for (const one of composed.documents) {
     if (isEmpty(one)) continue;
     number += 1;
     const found: ManifestProblem[] = [];
     const find: Find = (offset, wrong) => void found.push(problemOfText({ source, document: number, position: toPosition(offset), wrong }));
+    const warn: Find = (offset, wrong) =>
+      void warnings.push(problemOfText({ source, document: number, position: toPosition(offset), wrong }));
+    const ignored = new Set(
+      one.warnings.filter(({ code, pos }) => code === 'TAG_RESOLVE_FAILED' && !TYPE_TAG.test(unmarked.slice(pos[0], pos[1]))),
+    );
+    for (const { pos } of ignored) warn(pos[0], UNKNOWN_TAG);
     // Only the first error is reported, because the YAML library continues after it and later errors mostly follow from
     // it.
-    const [first] = [...one.errors, ...one.warnings].toSorted((a, b) => a.pos[0] - b.pos[0]);
+    const [first] = [...one.errors, ...one.warnings.filter((warning) => !ignored.has(warning))].toSorted((a, b) => a.pos[0] - b.pos[0]);
     if (first !== undefined) {
       const cause = findCause(unmarked, first.pos[0]);
       find(cause?.offset ?? first.pos[0], cause?.wrong ?? describeSyntaxError(first.code));
@@ -92,20 +111,24 @@ export const readDocuments = (text: string, source?: string, budget: Budget = { 
     if (found.length === 0) {
       // An unquoted `{{ .Values.name }}` is valid YAML: a map whose key is a map. It is reported as a template instead.
       const findValue: Find = (offset, wrong) => find(offset, findTemplateAction(lineAt(unmarked, offset)) ?? wrong);
-      const { value, ...places } = toValues({ parsed: one, toPosition, find: findValue, budget });
+      const { value, ...places } = toValues({ parsed: one, toPosition, find: findValue, warn, budget });
       if (found.length === 0 && isMap(value)) documents.push(...splitList({ ...named, number, value, ...places }));
       else if (found.length === 0 && value !== null) find(one.contents?.range?.[0] ?? 0, Array.isArray(value) ? A_LIST : NOT_A_MAP);
     }
     problems.push(...found);
   }
-  return { documents, problems };
+  return { documents, problems, warnings };
 };
 
 /** Parses a manifest that consists of several files. The limit on the number of values applies to all files together. */
 export const readFiles = (files: readonly ManifestText[]): ReadDocuments => {
-  const budget: Budget = { nodes: LIMITS.yamlNodes };
+  const budget: Budget = { nodes: LIMITS.yamlNodes, depth: LIMITS.yamlDepth };
   const read = files.map(({ text, source }) => readDocuments(text, source, budget));
-  return { documents: read.flatMap(({ documents }) => documents), problems: read.flatMap(({ problems }) => problems) };
+  return {
+    documents: read.flatMap(({ documents }) => documents),
+    problems: read.flatMap(({ problems }) => problems),
+    warnings: read.flatMap(({ warnings }) => warnings),
+  };
 };
 
 const lineAt = (text: string, offset: number): string => {

@@ -17,7 +17,6 @@ const MESSAGES: Readonly<Record<string, readonly [message: string, expected: str
   BAD_SCALAR_START: ['a value begins with a character that YAML reserves', 'quote the value'],
   BLOCK_AS_IMPLICIT_KEY: ['a field begins within the line of another one', 'begin it on a line of its own, or quote the value'],
   BLOCK_IN_FLOW: ['a block stands within [] or {}', 'close the bracket before'],
-  DUPLICATE_KEY: ['a field is there twice', 'keep one of them'],
   IMPOSSIBLE: ['the YAML is not valid here', INDENT],
   KEY_OVER_1024_CHARS: ['a field name is longer than 1024 characters', 'quote the value, or put ":" right behind the name'],
   MISSING_CHAR: ['a character is missing, such as ":", "-" or a closing quote or bracket', 'complete the line, or quote the value'],
@@ -28,7 +27,7 @@ const MESSAGES: Readonly<Record<string, readonly [message: string, expected: str
   NON_STRING_KEY: ['a field name is not a string', 'write it as a plain or quoted string'],
   RESOURCE_EXHAUSTION: ['the YAML is nested too deeply', 'use fewer levels'],
   TAB_AS_INDENT: ['a tab is used for indentation', 'use spaces'],
-  TAG_RESOLVE_FAILED: ['a tag or a type that JSON does not know is used', 'use strings, numbers, true and false, maps and lists'],
+  TAG_RESOLVE_FAILED: ['a value does not have the type that its tag names', 'correct the value, or leave the tag out'],
   UNEXPECTED_TOKEN: ['something unexpected follows', 'check the quotes and brackets before, or quote the value'],
   UNRESOLVED_ALIAS: ['an alias refers to an anchor that is not there before it', 'write the value out'],
 };

@@ -1,5 +1,6 @@
-import { Composer, Lexer, Parser, type CST, type Document, type LineCounter, type ScalarTag } from 'yaml';
+import { Composer, Lexer, Parser, type CST, type Document, type LineCounter } from 'yaml';
 import { LIMITS } from '../limits.ts';
+import { createLenientLexer, TAGS } from './kubectl-yaml.ts';
 import { describeSyntaxError } from './yaml-errors.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
@@ -27,30 +28,21 @@ const TOO_MANY_TOKENS: Wrong = {
 
 type Stopped = { readonly offset: number; readonly wrong: Wrong };
 
-// Options of the YAML library. uniqueKeys is off, because its search takes quadratic time; findRepeatedKey does it
-// instead.
-const OPTIONS = { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const;
-
-/** kubectl reads a number with a leading zero as octal, as in `defaultMode: 0644`. The YAML library would read 644. */
-const OCTAL: ScalarTag = {
-  tag: 'tag:yaml.org,2002:int',
-  default: true,
-  test: /^[-+]?0[0-7]+$/,
-  resolve: (text) => Number.parseInt(text, 8),
-};
+// uniqueKeys is off, because kubectl accepts repeated keys and the library's search for them takes quadratic time.
+// resolveKnownTags is off, because JSON has no sets and dates.
+const OPTIONS = { prettyErrors: false, uniqueKeys: false, resolveKnownTags: false, logLevel: 'silent' } as const;
 
 /** Lexemes that begin a value. The library emits the first one before each unquoted value. */
 const BEGIN_VALUES: ReadonlySet<string> = new Set(['\u001F', '-', '[', '{']);
 
 /**
  * Limits of a YAML text. The allowed number of tokens is proportional to `values`. `schema` decides how plain values
- * are typed. With `merge`, the library resolves merge keys (`<<`).
+ * are typed.
  */
 export type StreamLimits = {
   readonly depth: number;
   readonly values: number;
-  readonly schema?: 'core' | 'failsafe';
-  readonly merge?: boolean;
+  readonly schema?: keyof typeof TAGS;
 };
 
 const OF_MANIFESTS: StreamLimits = { depth: LIMITS.yamlDepth, values: LIMITS.yamlNodes };
@@ -67,7 +59,7 @@ const BEGINNING = 20_000;
 type Counted = { readonly lexemes: readonly string[]; readonly excess?: Stopped };
 
 /** Splits a text into lexemes, which is much cheaper than parsing, and stops at the first one beyond a limit. */
-const countLexemes = (text: string, values: number): Counted => {
+const countLexemes = (text: string, values: number, lexer: Lexer): Counted => {
   const lexemes: string[] = [];
   const most = (values / LIMITS.yamlNodes) * LIMITS.yamlTokens;
   // Number of further lexemes that may begin a value. At most two lexemes belong to one value, for example a key and
@@ -80,7 +72,7 @@ const countLexemes = (text: string, values: number): Counted => {
     if (left < 0) return TOO_MANY;
     return lexemes.length < most ? undefined : TOO_MANY_TOKENS;
   };
-  for (const lexeme of new Lexer().lex(text)) {
+  for (const lexeme of lexer.lex(text)) {
     if (BEGIN_VALUES.has(lexeme)) left -= 1;
     if (lexeme === '---') documents += 1;
     const wrong = findExcess();
@@ -119,19 +111,31 @@ const findJsonInARow = (): ((lexeme: string) => boolean) => {
   };
 };
 
+type Composed = { readonly documents: readonly Document.Parsed[] } | { readonly stopped: Stopped };
+
+const hasErrors = (composed: Composed): boolean => 'documents' in composed && composed.documents.some(({ errors }) => errors.length > 0);
+
 /**
- * Parses the documents of a text token by token. Stops at the first token beyond a limit, so that the rest of a huge
- * text costs nothing.
+ * Parses the documents of a text. Tries YAML's strict indentation first, because it finds a missing quote or bracket in
+ * the line where it is missing.
  */
-export const composeDocuments = (
-  text: string,
-  lineCounter: LineCounter,
-  { depth, values, schema = 'core', merge = false }: StreamLimits = OF_MANIFESTS,
-): { readonly documents: readonly Document.Parsed[] } | { readonly stopped: Stopped } => {
-  const [parser, composer] = [
-    new Parser(lineCounter.addNewLine),
-    new Composer({ ...OPTIONS, schema, merge, customTags: (tags) => (schema === 'core' ? [OCTAL, ...tags] : tags) }),
-  ];
+export const composeDocuments = (text: string, lineCounter: LineCounter, limits: StreamLimits = OF_MANIFESTS): Composed => {
+  lineCounter.addNewLine(0);
+  for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) lineCounter.addNewLine(at + 1);
+  const strict = composeWith(new Lexer(), text, limits);
+  if (!hasErrors(strict)) return strict;
+  const lenient = composeWith(createLenientLexer(), text, limits);
+  return 'stopped' in lenient || hasErrors(lenient) ? strict : lenient;
+};
+
+/** Parses token by token, and stops at the first one beyond a limit, so that the rest of a huge text costs nothing. */
+const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core' }: StreamLimits): Composed => {
+  const parser = new Parser();
+  const composer = new Composer({
+    ...OPTIONS,
+    schema: schema === 'failsafe' ? schema : 'core',
+    customTags: (tags) => [...TAGS[schema], ...tags],
+  });
   const documents: Document.Parsed[] = [];
   let directives = 0;
   const findExcess = (lexeme: string): Wrong | undefined => {
@@ -146,8 +150,7 @@ export const composeDocuments = (
     for (const token of parsed) documents.push(...composer.next(token));
   };
   const isNextJson = findJsonInARow();
-  lineCounter.addNewLine(0);
-  const { lexemes, excess } = countLexemes(text, values);
+  const { lexemes, excess } = countLexemes(text, values, lexer);
   for (const lexeme of excess === undefined ? lexemes : lexemes.slice(0, BEGINNING)) {
     const wrong = findExcess(lexeme);
     if (wrong !== undefined) return { stopped: { offset: parser.offset, wrong } };
@@ -158,13 +161,12 @@ export const composeDocuments = (
     }
     compose(parser.next(lexeme));
   }
-  if (excess !== undefined) {
-    for (let at = text.indexOf('\n', parser.offset); at !== -1 && at < excess.offset; at = text.indexOf('\n', at + 1)) {
-      lineCounter.addNewLine(at + 1);
-    }
-    return { stopped: excess };
-  }
+  if (excess !== undefined) return { stopped: excess };
   compose(parser.end());
   documents.push(...composer.end());
+  // kubectl accepts a comment directly after a quote or bracket.
+  for (const document of documents) {
+    document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
+  }
   return { documents };
 };

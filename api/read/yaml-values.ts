@@ -1,6 +1,6 @@
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
-import { LIMITS } from '../limits.ts';
 import { isMap as isFields, type ManifestDocument, type Path, type Position } from './manifest-document.ts';
+import { findEncryption } from '../validation/foreign-text.ts';
 import { showKey } from '../validation/hidden.ts';
 import { describeLookalike, findLookalike } from '../validation/lookalikes.ts';
 import type { Wrong } from '../validation/wrong.ts';
@@ -10,8 +10,8 @@ import { TOO_DEEP, TOO_MANY } from './yaml-stream.ts';
 /** Reports a problem at an offset of the text. */
 export type Find = (offset: number, wrong: Wrong) => void;
 
-/** Number of values that may still be created, for all documents of a text together. */
-export type Budget = { nodes: number };
+/** Number of values that may still be created, for all documents of a text together, and their deepest level. */
+export type Budget = { nodes: number; readonly depth: number };
 
 /** Offsets at which a value and its key begin, and the same for the values inside it. */
 type Place = { readonly value: number; readonly key: number; readonly below: Places };
@@ -39,6 +39,8 @@ const ENCRYPTED: Wrong = {
   expected: 'decrypt it first: sops -d FILE | slipway plan -f -',
 };
 
+const IN_VAULT = { message: 'the value is encrypted with Ansible Vault', expected: 'write the decrypted value' };
+
 /**
  * Converts a parsed document to plain values, with the position of each. Expands aliases within the budget, because the
  * YAML library would expand them without limit.
@@ -47,11 +49,13 @@ export const toValues = ({
   parsed,
   toPosition,
   find,
+  warn,
   budget,
 }: {
   readonly parsed: Document.Parsed;
   readonly toPosition: (offset: number) => Position;
   readonly find: Find;
+  readonly warn: Find;
   readonly budget: Budget;
 }): { readonly value: unknown } & Pick<ManifestDocument, 'locate' | 'locateKey'> => {
   const root: Places = new Map();
@@ -60,7 +64,7 @@ export const toValues = ({
   const isAffordable = (path: Path, offset: number): boolean => {
     if (!Number.isFinite(budget.nodes)) return false;
     budget.nodes -= 1;
-    if (budget.nodes >= 0 && path.length <= LIMITS.yamlDepth) return true;
+    if (budget.nodes >= 0 && path.length <= budget.depth) return true;
     find(offset, budget.nodes < 0 ? TOO_MANY : TOO_DEEP);
     // Stops all further visits, so that the limit is reported only once.
     budget.nodes = Number.NEGATIVE_INFINITY;
@@ -82,12 +86,15 @@ export const toValues = ({
     { path, offset, below }: { readonly path: Path; readonly offset: number; readonly below: Places },
   ) => {
     const entries = new Map<string, unknown>();
-    const merged = new Map<string, Field>();
-    for (const { key: node, value } of items) {
-      const written: unknown = isScalar(node) ? node.value : undefined;
+    // As for kubectl, the last value of a key counts, also if it comes from a merge key.
+    const ownKeys = new Set<string>();
+    for (const { key: written, value } of items) {
+      const node = isAlias(written) ? anchors.get(written.source) : written;
+      if (isScalar(node) && node.anchor !== undefined) anchors.set(node.anchor, node);
+      const scalar: unknown = isScalar(node) ? node.value : undefined;
       // kubectl converts such keys to text, for example the ports in a ConfigMap.
-      const key = typeof written === 'number' || typeof written === 'boolean' ? String(written) : written;
-      const at = isScalar(node) ? (node.range?.[0] ?? offset) : offset;
+      const key = typeof scalar === 'number' || typeof scalar === 'boolean' ? String(scalar) : scalar;
+      const at = isScalar(node) ? (offsetOf(written) ?? offset) : offset;
       const lookalike = typeof key === 'string' ? describeKey(key) : undefined;
       if (typeof key !== 'string') find(at, KEY_NOT_TEXT);
       else if (key === '<<' && isScalar(node) && node.type === 'PLAIN') {
@@ -95,22 +102,19 @@ export const toValues = ({
         const maps = listMaps(visit(value, { path: [...path, key], keyOffset: at, siblings: own }), own.get(key));
         if (maps === undefined) find(at, MERGES_NO_MAP);
         for (const [name, field] of maps ?? []) {
-          // A merged field is also set before the merge key. YAML uses the map's own value, but kubectl's library uses
-          // the merged one.
-          if (entries.has(name)) find(at, describeMergedTwice(path, name));
-          else if (!merged.has(name)) merged.set(name, field);
+          if (ownKeys.delete(name)) warn(at, describeMergedTwice(path, name));
+          entries.set(name, field.value);
+          if (field.place !== undefined) below.set(name, field.place);
         }
       }
       // Reported, because YAML libraries silently ignore this key.
       else if (key === '__proto__') find(at, PROTO_KEY);
       else if (lookalike !== undefined) findOnce('lookalike', at, lookalike);
-      else if (entries.has(key)) find(at, describeRepeated(path, key));
-      else entries.set(key, visit(value, { path: [...path, key], keyOffset: at, siblings: below }));
-    }
-    for (const [name, { value, place }] of merged) {
-      if (entries.has(name)) continue;
-      entries.set(name, value);
-      if (place !== undefined) below.set(name, place);
+      else {
+        if (ownKeys.has(key)) warn(at, describeRepeated(path, key));
+        ownKeys.add(key);
+        entries.set(key, visit(value, { path: [...path, key], keyOffset: at, siblings: below }));
+      }
     }
     return Object.fromEntries(entries);
   };
@@ -136,9 +140,9 @@ export const toValues = ({
     if (isMap(node)) return visitMap(node.items, { path, offset, below });
     const value: unknown = node.value;
     if (typeof value === 'string' && SOPS_VALUE.test(value)) findOnce('encrypted', offset, ENCRYPTED);
-    if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return value;
-    find(offset, describeSyntaxError('TAG_RESOLVE_FAILED'));
-    return undefined;
+    const vault = node.tag === '!vault' ? findEncryption(String(value)) : undefined;
+    if (vault !== undefined) findOnce('encrypted', offset, { ...vault, ...IN_VAULT });
+    return value;
   };
 
   const value = visit(parsed.contents, { path: [], keyOffset: offsetOf(parsed.contents) ?? 0, siblings: root });
@@ -162,13 +166,13 @@ const describeKey = (key: string): Wrong | undefined => {
 
 type Field = { readonly value: unknown; readonly place: Place | undefined };
 
-/** Returns the fields that a merge key adds, those of the first map first; undefined if one of its values is not a map. */
+/** Returns the fields that a merge key adds, those of the first map last, because they win; undefined if one of its values is not a map. */
 const listMaps = (value: unknown, place: Place | undefined): readonly (readonly [name: string, field: Field])[] | undefined => {
   if (Array.isArray(value)) {
     const maps = (value as readonly unknown[]).map((one, index) =>
       Array.isArray(one) ? undefined : listMaps(one, place?.below.get(index)),
     );
-    return maps.every((map) => map !== undefined) ? maps.flat() : undefined;
+    return maps.every((map) => map !== undefined) ? maps.toReversed().flat() : undefined;
   }
   if (!isFields(value)) return undefined;
   return Object.entries(value).map(([name, field]) => [name, { value: field, place: place?.below.get(name) }]);
@@ -176,13 +180,13 @@ const listMaps = (value: unknown, place: Place | undefined): readonly (readonly 
 
 const describeMergedTwice = (path: Path, key: string): Wrong => ({
   reason: 'Duplicate value',
-  message: `the field ${showKey(path, key)} stands before a merge key (<<) that brings it, too`,
-  expected: 'write the merge key first: fields behind it count',
+  message: `the field ${showKey(path, key)} is overwritten by the merge key (<<) after it`,
+  expected: 'write the merge key first to keep the field',
 });
 
 const describeRepeated = (path: Path, key: string): Wrong => ({
   reason: 'Duplicate value',
-  message: `the field ${showKey(path, key)} is there twice`,
+  message: `the field ${showKey(path, key)} is repeated, and only its last value counts`,
   expected: 'keep one of them',
 });
 

@@ -2,6 +2,7 @@ import type { DesiredAutoscaler } from '../../api/autoscaler.ts';
 import { readAutoscalerFields } from '../../api/convert/autoscaler.ts';
 import { defined } from '../../api/defined.ts';
 import { whyNoPods, workloadSchema } from '../../api/schema/workloads.ts';
+import { parseAsKubectl } from '../../api/read/read-resources.ts';
 import { readFiles } from '../../api/read/yaml-documents.ts';
 import type { ExtraPods } from '../../domain/autoscaler/read/add-pods.ts';
 import { podsOf } from '../../domain/autoscaler/read/read-workloads.ts';
@@ -65,8 +66,9 @@ export async function readPods(paths: readonly string[]): Promise<readonly Extra
     if (why !== undefined) writeStory(`${nameObject(value) ?? `${source}, document ${number}`} is passed over: ${why}`);
   }
   if (making.length === 0) throw new UsageError({ what: `no Pods in ${nameFiles(files)}`, unchanged: 'nothing was asked' });
-  return making.map(({ value, number, source }) => {
-    const result = workloadSchema.safeParse(value);
+  return making.map((document) => {
+    const { number, source } = document;
+    const result = parseAsKubectl(document, (value) => workloadSchema.safeParse(value));
     if (result.success) return podsOf(result.data);
     const [issue] = result.error.issues;
     const where = issue === undefined || issue.path.length === 0 ? '' : ` ${issue.path.join('.')}:`;

@@ -1,6 +1,7 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import http from 'node:http';
+import { join, relative } from 'node:path';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { WantedHost } from '../../api/host-pool.ts';
@@ -11,24 +12,27 @@ import { problemOfText } from '../../api/read/text-problem.ts';
 import { readFiles, TOO_LARGE, type ManifestText } from '../../api/read/yaml-documents.ts';
 import { InvalidManifestError, UsageError } from '../errors.ts';
 import { renderProblems } from '../render/problems.ts';
-import { shellWord } from '../render/shell-word.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 
-/** Paths of manifests: files, folders, or "-" for standard input. `what`: name of the input in messages. */
-export type ManifestPaths = { readonly paths: readonly string[]; readonly what?: string };
+/** Paths of manifests: files, folders, URLs, or "-" for standard input. `what`: name of the input in messages. */
+export type ManifestPaths = { readonly paths: readonly string[]; readonly recursive?: true | undefined; readonly what?: string };
 
-/** Matches files that are read from a folder, as `kubectl apply -f` does. Ignores hidden files of editors and file managers. */
-const manifestName = /^[^.].*\.(json|ya?ml)$/;
+const manifestName = /\.(json|ya?ml)$/;
+/** Matches paths through hidden files and folders, such as .sops.yaml, .github and the files of editors. */
+const hiddenPath = /(^|\/)\./;
+const isUrl = (path: string): boolean => /^https?:\/\//.test(path) && URL.canParse(path);
+
+const DOWNLOAD_TIMEOUT_MS = 60_000;
 
 /**
- * Reads manifests from files, folders and standard input.
+ * Reads manifests from files, folders, URLs and standard input.
  * @throws UsageError if one cannot be read; InvalidManifestError if they are too large or have an unknown encoding
  */
-export async function readManifests({ paths, what = 'the manifest' }: ManifestPaths): Promise<readonly ManifestText[]> {
+export async function readManifests({ paths, recursive, what = 'the manifest' }: ManifestPaths): Promise<readonly ManifestText[]> {
   const files: ManifestText[] = [];
   let length = 0;
-  const listed = await Promise.all([...new Set(paths)].map(async (path) => listFiles(path, what)));
-  for (const path of listed.flat()) {
+  const listed = await Promise.all(paths.flatMap(expandPath).map(async (path) => listFiles(path, what, recursive === true)));
+  for (const path of new Set(listed.flat())) {
     const file = await readManifest(path, what);
     length += file.text.length;
     // Stops at the limit, so that a large folder is not read completely.
@@ -38,27 +42,62 @@ export async function readManifests({ paths, what = 'the manifest' }: ManifestPa
   return files;
 }
 
-async function listFiles(path: string, what: string): Promise<readonly string[]> {
-  const entries = await readdir(path, { withFileTypes: true }).catch(() => undefined);
+/** Expands lists with commas and patterns such as `*.yaml`, as kubectl does, unless a file has that very name. */
+function expandPath(path: string): readonly string[] {
+  if (path === '-' || isUrl(path) || existsSync(path)) return [path];
+  if (path.includes(',')) return path.split(',').flatMap(expandPath);
+  const matches = globSync(path);
+  return matches.length > 0 ? matches.toSorted() : [path];
+}
+
+async function listFiles(path: string, what: string, recursive: boolean): Promise<readonly string[]> {
+  const entries = await readdir(path, { withFileTypes: true, recursive }).catch(() => undefined);
   if (entries === undefined) return [path];
-  const names = entries.filter((entry) => !entry.isDirectory() && manifestName.test(entry.name)).map(({ name }) => name);
-  if (names.length > 0) return names.toSorted().map((name) => join(path, name));
+  const files = entries
+    .filter((entry) => !entry.isDirectory() && manifestName.test(entry.name))
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((file) => !hiddenPath.test(relative(path, file)));
+  if (files.length > 0) return files.toSorted();
   throw new UsageError({ what: `${what} ${path} is a folder without .yaml, .yml and .json files`, unchanged: 'nothing was started' });
 }
 
-async function readManifest(path: string, what: string): Promise<ManifestText> {
-  if (/^https?:\/\//.test(path)) {
-    throw new UsageError({
-      what: `${what} ${path} is an address, and only files are read`,
-      unchanged: 'nothing was started',
-      next: [`curl -fsSLo manifest.yaml ${shellWord(path)}   (then the same command with -f manifest.yaml)`],
-    });
+/** Returns the body of a URL. Uses the proxy of the environment, and a user and password in the URL, as kubectl does. */
+async function* download(address: string): AsyncIterable<Uint8Array> {
+  const url = new URL(address);
+  const login = decodeURIComponent(`${url.username}:${url.password}`);
+  const headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
+  [url.username, url.password] = ['', ''];
+  // Node has this function from 24.14.
+  const restoreProxy = 'setGlobalProxyFromEnv' in http ? http.setGlobalProxyFromEnv() : undefined;
+  try {
+    const response = await fetch(url, { headers, signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) });
+    if (!response.ok) {
+      await response.body?.cancel();
+      throw new Error(`the server answered ${response.status} ${response.statusText}`);
+    }
+    yield* response.body ?? [];
+  } catch (error) {
+    // fetch says only "fetch failed", and has the reason in its cause.
+    throw error instanceof TypeError && error.cause instanceof Error ? error.cause : error;
+  } finally {
+    restoreProxy?.();
   }
+}
+
+/** Returns the bytes of a path, and its name for messages. The name of a URL lacks login and query, which may be secret. */
+function open(path: string): readonly [bytes: AsyncIterable<Uint8Array>, source: string] {
+  if (path === '-') return [process.stdin, 'stdin'];
+  if (!isUrl(path)) return [createReadStream(path), path];
+  const { origin, pathname } = new URL(path);
+  return [download(path), `${origin}${pathname}`];
+}
+
+async function readManifest(path: string, what: string): Promise<ManifestText> {
   if (path === '-' && process.stdin.isTTY) writeStory(`reading ${what} from standard input (end with Ctrl-D)`);
-  const [bytes, source] = path === '-' ? [process.stdin, 'stdin'] : [createReadStream(path), path];
+  const [bytes, source] = open(path);
   const decoded = await decodeManifest(bytes, source).catch((cause: unknown) => {
     throw new UsageError({
-      what: `${what} ${path} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `${what} ${source} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`,
       unchanged: 'nothing was started',
       cause,
     });

@@ -10,9 +10,10 @@ export function register(command: Command): void {
         'Hosts of the manifest (SSHHostPool) that the inventory lacks come into it first.\n' +
         'Applied again it says unchanged, follows what is under way, or goes on with what stopped.',
     )
-    .requiredOption('-f, --filename <file...>', 'the manifest: files, or folders of them; - reads standard input')
-    .action(async (flags: ConfirmedApplyFlags & { readonly filename: readonly string[] }) => {
-      const files = await readManifests({ paths: flags.filename });
+    .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')
+    .option('-R, --recursive', 'also read the folders inside a folder')
+    .action(async (flags: ConfirmedApplyFlags & { readonly filename: readonly string[]; readonly recursive?: true }) => {
+      const files = await readManifests({ paths: flags.filename, recursive: flags.recursive });
       const { cluster: desired, hosts } = parseOrExplain(files);
       const applied = await (
         await import('../change/apply-cluster.ts')

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { isMap, isScalar, isSeq, LineCounter, parse, Scalar, YAMLMap, YAMLSeq, type Document, type ParsedNode } from 'yaml';
-import { findRepeatedKey } from '../../api/read/repeated-key.ts';
+import { findRepeatedKey } from './repeated-key.ts';
 import { composeDocuments } from '../../api/read/yaml-stream.ts';
 import { GeneralError } from '../errors.ts';
 import { errnoOf } from '../local/errno.ts';

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { InvalidManifestError, UsageError } from '../../../cli/errors.ts';
 import { nameFiles, parseOrExplain, readManifests } from '../../../cli/change/manifest-input.ts';
@@ -114,12 +116,26 @@ test.for([
   expect(nameFiles(sources.map((source) => ({ source })))).toBe(name);
 });
 
-test('the error for a URL in place of a file suggests a command that downloads it', async () => {
-  const { error } = await explained(async () => readManifests({ paths: ['https://example.com/a.yaml?raw=1&b=2'] }));
-  expect(error).toMatchObject({
-    facts: {
-      what: 'the manifest https://example.com/a.yaml?raw=1&b=2 is an address, and only files are read',
-      next: ["curl -fsSLo manifest.yaml 'https://example.com/a.yaml?raw=1&b=2'   (then the same command with -f manifest.yaml)"],
-    },
-  });
+test('-R reads the folders inside a folder, and -f takes patterns and lists with commas', async () => {
+  for (const name of ['a.yaml', 'b.yml', 'pools/c.yaml', '.github/d.yaml']) await write(`tree/${name}`, TEXT);
+  const tree = join(folder, 'tree');
+  const read = async (path: string, recursive?: true) =>
+    (await readManifests({ paths: [path], recursive })).map(({ source }) => source.slice(tree.length + 1));
+  expect(await read(tree, true)).toEqual(['a.yaml', 'b.yml', 'pools/c.yaml']);
+  expect(await read(`${tree}/*.yml,${tree}/pools`)).toEqual(['b.yml', 'pools/c.yaml']);
+});
+
+test('reads a URL with redirect and login, and keeps its password and query out of messages', async () => {
+  const server = createServer(({ url = '', headers }, response) => {
+    if (url.startsWith('/moved')) response.writeHead(302, { location: '/a.yaml' }).end();
+    else if (url === '/a.yaml' && headers.authorization === `Basic ${btoa('me:p@ss')}`) response.end(TEXT);
+    else response.writeHead(404).end();
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const address = server.address();
+  const host = `127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
+  const read = async (path: string) => readManifests({ paths: [`http://me:p%40ss@${host}/${path}?token=a,b`] });
+  expect(await read('moved')).toEqual([{ text: TEXT, source: `http://${host}/moved` }]);
+  await expect(read('none')).rejects.toThrow(`the manifest http://${host}/none cannot be read: the server answered 404 Not Found`);
 });

@@ -96,6 +96,9 @@ describe("limits of a manifest's size", () => {
   });
 });
 
+/** Returns the MachineDeployment of a manifest that has an unquoted 1_0 at `path`. */
+const pool = (path: readonly string[]) => parseGood(writeManifest({ kind: 'MachineDeployment', path, value: '1_0' })).cluster.machineDeployments[0];
+
 describe('YAML as kubectl reads it', () => {
   test('reads leading zeros as octal, keys as text, and a List whose items are null', () => {
     const { documents } = readDocuments('{a: 010, b: "010", 8080: web, true: c}\n---\n{kind: List, items: null}');
@@ -111,6 +114,59 @@ describe('YAML as kubectl reads it', () => {
     expect(parseGood(text).cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: word }, append }]);
   });
 
+  // The values are those that kubectl v1.37 sends to an API server.
+  test.for([
+    ['{a: {b: 1}, a: {c: 2}}', { a: { c: 2 } }, ['the field a is repeated, and only its last value counts']],
+    ['{a: 1, <<: {a: 2}}', { a: 2 }, ['the field a is overwritten by the merge key (<<) after it']],
+    ['{<<: {a: 1}, <<: {a: 2}}', { a: 2 }, []],
+    ['!!binary |\n  aG\n  k=', 'hi', []],
+    ['[!mine 1, !!float 1, !!timestamp 2001-01-01]', ['1', 1, '2001-01-01'], ['the tag has no effect', 'the tag has no effect']],
+    ['{&a k: 1, b: {*a : 2}}', { k: 1, b: { k: 2 } }, []],
+    ['\n  k: [a,\nb\nc, {d: 1,\ne: 2}\n]\n  l: |\n    m', { k: ['a', 'b c', { d: 1, e: 2 }], l: 'm\n' }, []],
+    ['\n  k: "a\nb\n\nc"\n  l: m', { k: 'a b\nc', l: 'm' }, []],
+    ['["a"]#comment', ['a'], []],
+  ] as const)('reads %j in a manifest and in a ClusterResourceSet', ([yaml, x, warnings]) => {
+    const text = `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nx: ${yaml}\n`;
+    const read = readDocuments(text);
+    expect([read.problems, read.documents[0]?.value['x'], readObjects(text)?.[0]?.['x']]).toEqual([[], x, x]);
+    expect(read.warnings.map(({ message }) => message)).toEqual(warnings);
+  });
+
+  test('a repeated key is a warning of the manifest, at the line of the value that counts', () => {
+    const { cluster, warnings } = parseGood(FULL.replace('  replicas: 3\n', '  replicas: 2\n  replicas: 5\n'));
+    const line = FULL.split('\n').indexOf('  replicas: 3') + 2;
+    expect(cluster.controlPlane.replicas).toBe(5);
+    expect(warnings).toContainEqual(expect.stringContaining(`:${line}:3: Duplicate value`));
+  });
+
+  test('reads 1_0 as a number only where a field is one', () => {
+    expect(pool(['spec', 'replicas'])?.replicas).toBe(10);
+    expect(JSON.stringify(pool(['spec', 'strategy', 'rollingUpdate', 'maxSurge']))).toContain('"maxSurge":10');
+    expect(JSON.stringify(pool(['metadata', 'labels', 'build']))).toContain('"build":"1_0"');
+  });
+
+  test('types all unquoted words in the objects of a ClusterResourceSet', () => {
+    const words = '[yes, "yes", Off, yEs, 1_0, 1_0.5, 0x_1F, -0b11, 0o17, 0_17, 08, 1e3, _1, 1:30, 1.2.3, 2001-01-01]';
+    expect(readObjects(`{apiVersion: v1, kind: Pod, metadata: {name: a}, x: ${words}}`)?.[0]?.['x']).toEqual([
+      true,
+      'yes',
+      false,
+      'yEs',
+      10,
+      10.5,
+      31,
+      -3,
+      15,
+      15,
+      8,
+      1000,
+      '_1',
+      '1:30',
+      '1.2.3',
+      '2001-01-01',
+    ]);
+  });
+
   test('reads file modes, merge keys and Lists in the objects of a ClusterResourceSet', () => {
     const item = '{apiVersion: v1, kind: Pod, metadata: {name: a}, one: &one {defaultMode: 0400}, two: {<<: *one}}';
     expect(readObjects(`{apiVersion: v1, kind: List, items: [${item}]}`)).toMatchObject([{ two: { defaultMode: 0o400 } }]);
@@ -119,18 +175,9 @@ describe('YAML as kubectl reads it', () => {
 
 describe('invalid YAML', () => {
   test.for([
-    ['a: 1\na: 2', [[1, 2, 1, 'Duplicate value', 'the field a is there twice']]],
-    [
-      'm:\n  k: 1\n  k: 2\n  k: 3',
-      [
-        [1, 3, 3, 'Duplicate value', 'the field k is there twice'],
-        [1, 4, 3, 'Duplicate value', 'the field k is there twice'],
-      ],
-    ],
     ['a: *nowhere', [[1, 1, 4, 'Syntax error', 'an alias refers to an anchor that is not there before it']]],
     ['a: b\n<<: c', [[1, 2, 1, 'Syntax error', 'a merge key (<<) has no map to merge']]],
     ['a: b\n<<: [{c: d}, [{e: f}]]', [[1, 2, 1, 'Syntax error', 'a merge key (<<) has no map to merge']]],
-    ['a: b\n<<: {a: c}', [[1, 2, 1, 'Duplicate value', 'the field a stands before a merge key (<<) that brings it, too']]],
     ['name: {{ .Values.name }}', [[1, 1, 7, 'Syntax error', 'a template of Helm stands here, which is not filled in']]],
     ['{{- if .Values.a }}\na: b\n{{- end }}', [[1, 1, 1, 'Syntax error', 'a template of Helm stands here, which is not filled in']]],
     ['$ANSIBLE_VAULT;1.1;AES256\n6231', [[1, 1, 1, 'Syntax error', 'the file is encrypted with Ansible Vault']]],
@@ -143,8 +190,10 @@ describe('invalid YAML', () => {
       'a: "ENC[AES256_GCM,data:8QmB,type:str]"\nsops: {mac: "ENC[AES256_GCM,data:aGk=,type:str]"}',
       [[1, 1, 4, 'Unsupported value', 'the document is encrypted with SOPS']],
     ],
-    ['a: !!binary aGk=', [[1, 1, 13, 'Syntax error', 'a tag or a type that JSON does not know is used']]],
-    ['a: !mine b', [[1, 1, 4, 'Syntax error', 'a tag or a type that JSON does not know is used']]],
+    ['a: !!binary "*"', [[1, 1, 4, 'Syntax error', 'a value does not have the type that its tag names']]],
+    ['a: !!int b', [[1, 1, 4, 'Syntax error', 'a value does not have the type that its tag names']]],
+    ['a: !vault |\n  $ANSIBLE_VAULT;1.1;AES256', [[1, 1, 11, 'Syntax error', 'the value is encrypted with Ansible Vault']]],
+    ['a: "b\nc: "d"', [[1, 1, 6, 'Syntax error', 'a character is missing, such as ":", "-" or a closing quote or bracket']]],
     ['? [a]\n: b', [[1, 1, 1, 'Syntax error', 'a field name is not a string']]],
     ['a: "b', [[1, 1, 6, 'Syntax error', 'a character is missing, such as ":", "-" or a closing quote or bracket']]],
     ['a: `b', [[1, 1, 4, 'Syntax error', 'a value begins with a character that YAML reserves']]],
@@ -163,13 +212,13 @@ describe('invalid YAML', () => {
   });
 
   test('an error in one of several JSON objects names its own line and column', () => {
-    const read = readDocuments('{"a": 1}\n{"b": 2,\n "b": 3} {"c": 4}\n{"d": [}\n');
+    const read = readDocuments('{"a": 1}\n{"b": 2,\n "b" 3} {"c": 4}\n{"d": [}\n');
     expect(read.documents.map(({ number, value }) => [number, value])).toEqual([
       [1, { a: 1 }],
       [3, { c: 4 }],
     ]);
     expect(read.problems.map(({ document, line, column }) => [document, line, column])).toEqual([
-      [2, 3, 2],
+      [2, 3, 6],
       [4, 4, 8],
     ]);
   });

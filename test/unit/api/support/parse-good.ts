@@ -28,7 +28,7 @@ export const parseFields = (documents: readonly Fields[]): ManifestResult => {
     const place = () => ({ line: index + 1, column: 1 });
     return { number: index + 1, value: copyOf(fields), locate: place, locateKey: place };
   });
-  return parseDocuments({ documents: places, problems: [] });
+  return parseDocuments({ documents: places, problems: [], warnings: [] });
 };
 
 export const parseGoodFields = (documents: readonly Fields[]): Good => takeGood(parseFields(documents));
