@@ -3,6 +3,7 @@ import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { collectSecrets } from '../api/secrets/map-secrets.ts';
 import { apiAddress, describeAddress } from '../domain/network/reach.ts';
 import type { CommandedSchedule } from '../domain/state/commanded-schedule.ts';
+import type { PatchSchedule } from '../domain/state/patch-schedule.ts';
 import type { ClusterPlacement } from '../domain/state/identity.ts';
 import { pendingRecovery, type RecoveryKeys } from '../domain/state/recovery.ts';
 import type { CheckedSource } from '../domain/recovery/checked-source.ts';
@@ -43,8 +44,9 @@ export type NewSeedRequest = {
 type SeededCluster = {
   readonly desired: DesiredCluster;
   readonly placement: ClusterPlacement;
-  /** The schedule that `slipway backup schedule` set for the backed-up cluster. The new cluster keeps it. */
+  /** The schedules that commands had set for the backed-up cluster. The new cluster keeps them. */
   readonly backupSchedule?: CommandedSchedule;
+  readonly patchSchedule?: PatchSchedule;
 };
 
 /** Checks and stores what a new cluster needs to start from another cluster's backup. */
@@ -131,8 +133,8 @@ export function createRecoverOntoActivities(
       const texts = { interned: pick(interned, wanted), delivered: pick(delivered, wanted) };
       const references = await secrets.restore(uid, { ...texts, ...(keys === 'kept' ? { pki } : {}) });
       const desired = renameCluster(replaceReferences(before, references, `backup ${id} of cluster ${of.name}`), name);
-      const { backupSchedule } = read.manifest.sayings ?? {};
-      return { desired, placement: { installation, uid, host }, ...defined({ backupSchedule }) };
+      const { backupSchedule, patchSchedule } = read.manifest.sayings ?? {};
+      return { desired, placement: { installation, uid, host }, ...defined({ backupSchedule, patchSchedule }) };
     },
 
     async concludeSeed(seed: { readonly name: string; readonly uid: string; readonly used: boolean }): Promise<void> {

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { sortRemovals, takeBack } from '../progress/take-back.ts';
-import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
+import { noWayBack, noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
@@ -10,6 +11,7 @@ import { ownerOf, ownersIn } from '../state/owner.ts';
 import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
 import { touches, withDesired } from './change-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
+import { older } from '../version/oldest-version.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
 
@@ -32,7 +34,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
     return refuse('Conflict', `${id} has nothing to go back to. Use --retry`);
   }
   const desired = withScopeOf(state.desired, previous, scope);
-  const against = noWayBackInPlace(state, desired);
+  const against = whyTooLate(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);
   const reasons = [
@@ -54,6 +56,14 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   };
   const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope }) } as const;
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
+}
+
+/** Returns why the control plane cannot return to the version of `desired`. Empty: it can. */
+function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly string[] {
+  const inPlace = noWayBackInPlace(state, desired);
+  const { version } = desired.controlPlane;
+  const isDowngrade = older(version, state.desired.controlPlane.version) === version;
+  return inPlace.length === 0 && isDowngrade ? noWayBack(state, desired) : inPlace;
 }
 
 /** Ends a Blocked patch. Installed updates stay, and its step has uncordoned the Node already. */

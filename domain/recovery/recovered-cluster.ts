@@ -1,3 +1,4 @@
+import { findNextTime } from '../../api/cron-times.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { newCluster, startOperation } from '../state/accept-command.ts';
@@ -5,6 +6,7 @@ import { bump } from '../state/update-state.ts';
 import type { CommandedSchedule } from '../state/commanded-schedule.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
+import type { PatchSchedule } from '../state/patch-schedule.ts';
 import { older } from '../version/oldest-version.ts';
 import { atVersion, type Restorable } from './accept-recovery.ts';
 import type { RecoverySource } from '../state/recovery.ts';
@@ -19,18 +21,20 @@ export function recoveredCluster(request: {
   readonly restorable: Restorable;
   readonly from: RecoverySource;
   /**
-   * Backup schedule that a command had set on the other cluster. Other settings made by commands are not taken over,
+   * Schedules that commands had set on the other cluster. Other settings made by commands are not taken over,
    * because they concern its Machines.
    */
   readonly backupSchedule?: CommandedSchedule;
+  readonly patchSchedule?: PatchSchedule;
   readonly changeRequest: { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 }): ClusterState {
-  const { placement, restorable, from, backupSchedule, changeRequest } = request;
+  const { placement, restorable, from, backupSchedule, patchSchedule, changeRequest } = request;
   const { id, createdAt, kubernetesVersion } = restorable;
   const desired = atVersions(restorable.desired, kubernetesVersion);
   const state: ClusterState = {
     ...newCluster({ placement, desired, now: changeRequest.now }),
     ...defined({ backupSchedule }),
+    ...(patchSchedule === undefined ? {} : { patchSchedule: { ...patchSchedule, nextAt: findNextTime(patchSchedule, changeRequest.now) } }),
     // The snapshot contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     recovery: { backup: { id, createdAt, kubernetesVersion }, from, acceptedAt: changeRequest.now, lost: [], stopped: true },

@@ -42,11 +42,11 @@ async function seedState({ name, checked, allowClone, changes, actor, reason }: 
   const { backup, source } = checked;
   const { etcdRevision: _revision, bytes: _bytes, cluster, ...restorable } = backup;
   const keys = keysFor({ allowClone });
-  const { desired, placement, backupSchedule } = await seedNewCluster({ name, uid, of: cluster, id: backup.id, keys });
+  const { desired, placement, backupSchedule, patchSchedule } = await seedNewCluster({ name, uid, of: cluster, id: backup.id, keys });
   return recoveredCluster({
     placement,
     restorable: { ...restorable, desired },
-    ...defined({ backupSchedule }),
+    ...defined({ backupSchedule, patchSchedule }),
     from: { cluster, endpoint: source.endpoint, keys },
     changeRequest: { actor, changes, now: Date.now(), ...defined({ reason }) },
   });

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { undo, type UndoRequest, type UndoTarget } from '../../../../domain/commands/undo.ts';
 import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
+import { resume } from '../../../../domain/commands/resume.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, now } from '../support/clusters.ts';
 import { controlPlaneOwner, poolOwner, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
@@ -24,7 +25,7 @@ function replaced(count: number, leaving = 0): ClusterState {
   return { ...upgrading, machines };
 }
 
-describe('undo of a minor upgrade of the control plane', () => {
+describe('undo and abort of a minor upgrade of the control plane', () => {
   test.each([
     ['before the first Machine', replaced(0), 'started'],
     ['after the first', replaced(1), 'started'],
@@ -33,6 +34,10 @@ describe('undo of a minor upgrade of the control plane', () => {
     ['when all are replaced', replaced(3), 'refused'],
   ])('%s', (_when, state, outcome) => {
     expect(resultOf(decide(state, { target: before }))).toBe(outcome);
+    const operations = state.operations.map((operation) =>
+      operation.phase === 'Running' ? { ...operation, phase: 'Blocked' as const } : operation,
+    );
+    expect(resultOf(resume({ ...state, operations }, { how: 'abort', actor: 'ada@laptop' }, now))).toBe(outcome);
   });
 
   test('after the point of no return, the refusal lists what is still possible and names the snapshot', () => {

@@ -38,6 +38,13 @@ describe("a new cluster made from another cluster's backup", () => {
     expect(currentOperation(state)).toMatchObject({ id: 'new-recover-1', verb: 'recover', phase: 'Running', changes: ['told'] });
   });
 
+  test('keeps the patch schedule, with its next time after the recovery', () => {
+    const patchSchedule = { cron: '0 * * * *', actor: 'ada@laptop', nextAt: 0 };
+    const changeRequest = { actor: 'ada@laptop', changes: [], now: Date.UTC(2026, 0, 1, 10, 30) };
+    const state = recoveredCluster({ placement, restorable: backup(), from, patchSchedule, changeRequest });
+    expect(state.patchSchedule).toEqual({ ...patchSchedule, nextAt: Date.UTC(2026, 0, 1, 11) });
+  });
+
   test('has the steps of an ordinary create, except that its first control plane is restored', () => {
     const bare = made();
     expect(kinds(bare)).toEqual(['EnsureInfrastructure']);
