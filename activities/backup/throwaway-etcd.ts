@@ -31,6 +31,8 @@ type RestoreRequest = {
   /** A private, empty folder for the temporary etcd. The caller deletes it. */
   readonly folder: string;
   readonly tools: EtcdTools;
+  /** Version of the backed-up cluster, which decides the version of etcd that set-up installs. */
+  readonly kubernetesVersion: string;
   readonly expected: SnapshotFacts;
   readonly where: string;
   readonly signal: AbortSignal;
@@ -48,7 +50,7 @@ export async function restoreThrowaway(request: RestoreRequest): Promise<Restore
   for (const tool of [tools.etcd, tools.etcdctl, tools.etcdutl]) {
     if (!existsSync(tool)) {
       throw new EtcdToolsMissingError(
-        `${tool} is not on this host: there is no etcd ${expected.version} to restore into. Nothing was changed. Run: slipway setup`,
+        `${tool} is not on this host: there is no etcd ${expected.version} to restore into. Nothing was changed. Run: slipway setup --kubernetes-version ${request.kubernetesVersion}`,
       );
     }
   }

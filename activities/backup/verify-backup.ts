@@ -48,6 +48,7 @@ export async function verifyBackup(
       snapshot,
       folder,
       tools: restore(kubernetesVersion),
+      kubernetesVersion,
       expected,
       where,
       signal,

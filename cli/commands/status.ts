@@ -25,13 +25,16 @@ export function register(command: Command): void {
 
 /**
  * Returns the command that repairs the unhealthy components. For Docker that is `slipway setup`, because `slipway up`
- * does not start it.
+ * does not start it. Set-up starts only the default engine.
  */
 function nextStep({ components }: LocalStatus): string {
   const disk = components.find(({ name }) => name === 'disk');
   if (disk !== undefined) return 'make room on that disk: the rest then goes on by itself';
   const failing = components.filter(({ healthy }) => !healthy).map(({ name }) => name);
-  if (failing.every((name) => name === 'docker')) return 'slipway setup';
+  if (failing.every((name) => name === 'docker')) {
+    const chosen = process.env['DOCKER_HOST'];
+    return chosen === undefined || chosen === '' ? 'slipway setup' : `start the Docker engine at ${chosen}   (DOCKER_HOST names it)`;
+  }
   return failing.includes('simulator') ? 'slipway up --simulator' : 'slipway up';
 }
 

@@ -1,4 +1,6 @@
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { chmod, mkdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -6,8 +8,8 @@ import { z } from 'zod';
 import { createSimulatorClient } from '../../activities/simulator/client.ts';
 import type { CliOptions } from '../e2e/harness/cli.ts';
 import { killProcess, requireProcess } from '../e2e/harness/local-processes.ts';
-import { followSuggestions, suggestionsOf, wordsOf } from '../e2e/harness/suggestions.ts';
-import { untilTrue } from '../e2e/harness/until.ts';
+import { followSuggestions, paste, slipway, suggestionsOf, wordsOf } from '../e2e/harness/suggestions.ts';
+import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../e2e/harness/views.ts';
 
@@ -18,6 +20,7 @@ const example = join(import.meta.dirname, '../../examples/in-memory.yaml');
 const pool = 'machinedeployment/in-memory-md-0';
 
 const suggestedBy = async (line: string) => suggestionsOf(await installed().run(wordsOf(line)));
+const run = (line: string, options?: CliOptions) => installed().run(wordsOf(line), options);
 const succeed = (line: string) => installed().succeed(wordsOf(line));
 const follow = (line: string, options?: CliOptions) => followSuggestions(installed(), line, options);
 const simulator = () => createSimulatorClient({ accessFile: join(installed().home.run, 'simulator-access.json') });
@@ -142,6 +145,60 @@ test('a recovery that is refused suggests commands that succeed', async () => {
   expect(stderr).toContain('recover cluster/NEW --from cluster/copy');
   await succeed('recover cluster/second --from cluster/copy --yes');
   await succeed('delete cluster second --yes');
+});
+
+test('the suggested commands schedule backups and export their key', async () => {
+  await paste(installed(), await run('backup schedule cluster/in-memory'), slipway('backup schedule cluster/in-memory --cron'));
+  await succeed('backup schedule cluster/in-memory --remove');
+  await paste(installed(), await run('backup create cluster/in-memory'), slipway('backup key export'));
+  expect(await succeed('describe cluster in-memory')).not.toContain('never exported');
+});
+
+test('the commands that describe suggests end a pause, and recover a cluster without a majority', async () => {
+  await succeed('pause cluster in-memory');
+  const [client, { uid: cluster }] = [simulator(), await getCluster(installed(), 'in-memory')];
+  const controlPlanes = (await getMachines(installed(), 'in-memory')).filter(({ role }) => role === 'control-plane');
+  for (const { name } of controlPlanes.slice(1)) await client.call('control/setPower', { cluster, machine: name, on: false }, anyAnswer());
+  client.close();
+  const described = await until('the advice to recover', async () => {
+    const result = await run('describe cluster in-memory');
+    return result.stdout.includes('recover cluster/') ? result : undefined;
+  });
+  const recover = /recover cluster\/\S+/.exec(described.stdout)?.[0];
+  await succeed(`${recover} --yes --detach`);
+  await paste(installed(), await run('describe cluster in-memory'), slipway('resume cluster in-memory'));
+  await succeed('watch cluster in-memory');
+});
+
+test('the command that status suggests starts a simulator that has ended', async () => {
+  await killProcess(requireProcess(installed().home, 'simulator'));
+  await paste(installed(), await run('status'), slipway('up --simulator'));
+  await succeed('describe cluster in-memory');
+});
+
+test.each([
+  ['store/data', 0o777, /chmod go-w \S+/],
+  ['keys/store.json', 0o644, /chmod 600 \S+/],
+])('the worker starts after the suggested chmod of %s', async (path, mode, command) => {
+  await killProcess(requireProcess(installed().home, 'worker'));
+  await chmod(join(installed().home.root, path), mode);
+  await paste(installed(), await run('up'), command);
+  await succeed('up');
+});
+
+test('the suggested kill frees a port whose process has lost its folder', async () => {
+  const [, port] = requireProcess(installed().home, 'temporal').address.split(':');
+  await succeed('down');
+  const cwd = join(installed().home.root, 'gone');
+  await mkdir(cwd);
+  const holder = spawn(process.execPath, ['-e', `net.createServer().listen(${port}, '127.0.0.1', () => console.log())`], { cwd });
+  onTestFinished(() => void holder.kill());
+  await once(holder.stdout, 'data');
+  await rm(cwd, { recursive: true });
+  const ended = once(holder, 'exit');
+  await paste(installed(), await run('up'), new RegExp(`kill ${holder.pid}(?= )`));
+  await ended;
+  await succeed('up');
 });
 
 test.each(['worker', 'temporal'] as const)('without the process "%s", the suggested commands bring it back', async (name) => {

@@ -1,3 +1,6 @@
+import { execFile } from 'node:child_process';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import type { CliOptions, CliResult } from './cli.ts';
 import type { Installation } from './installation.ts';
@@ -24,3 +27,22 @@ export async function followSuggestions(installation: Installation, line: string
   for (const command of commands) await installation.succeed(wordsOf(command), options);
   return commands;
 }
+
+/**
+ * Runs the printed command that `pattern` matches in a shell, as a user who pastes it. It must succeed. Returns its
+ * standard output. It runs in the installation's home, with this checkout's `slipway`.
+ */
+export async function paste(installation: Installation, printed: CliResult, pattern: RegExp, env: NodeJS.ProcessEnv = {}): Promise<string> {
+  const output = `${printed.stdout}${printed.stderr}`;
+  expect(output).toMatch(pattern);
+  const command = pattern.exec(output)?.[0].replace(/^(npx slipway|node \S+) /, 'slipway ');
+  const bin = join(import.meta.dirname, '../../../cli/bin.mjs');
+  const { stdout } = await promisify(execFile)('sh', ['-c', `slipway() { node '${bin}' "$@"; }; ${command}`], {
+    cwd: installation.home.root,
+    env: { ...installation.env, PATH: `${dirname(process.execPath)}:${installation.env['PATH']}`, ...env },
+  });
+  return stdout;
+}
+
+/** Returns a pattern for `paste` that matches a Slipway command with these first words, up to its explanation or line end. */
+export const slipway = (words: string): RegExp => new RegExp(`(npx slipway|slipway|node \\S+) ${words}.*?(?= {3}\\(|$)`, 'm');

@@ -21,6 +21,7 @@ const fail = (said: string, code = 1): string =>
 
 /** Shell commands that replace etcd's own programs. */
 type Answers = {
+  readonly tools?: { readonly etcd: string };
   readonly status?: string;
   readonly restore?: string;
   readonly etcd?: string;
@@ -43,11 +44,23 @@ async function restore(answers: Answers) {
   };
   const own = join(folder, 'own');
   await mkdir(own);
-  return restoreThrowaway({ snapshot: 'snapshot.db', folder: own, tools, expected, where: 'backup b of cluster demo', signal });
+  return restoreThrowaway({
+    snapshot: 'snapshot.db',
+    folder: own,
+    tools: { ...tools, ...answers.tools },
+    kubernetesVersion: 'v1.34.4',
+    expected,
+    where: 'backup b of cluster demo',
+    signal,
+  });
 }
 
 test('a snapshot is valid if a temporary etcd can serve it', async () => {
   expect(await restore({})).toMatchObject({ etcdVersion: expected.version, revision: expected.revision, totalKeys: 7 });
+});
+
+test("without etcd, the error suggests set-up for the backup's version, which may not be the default", async () => {
+  await expect(restore({ tools: { etcd: '/absent/etcd' } })).rejects.toThrow(/Run: slipway setup --kubernetes-version v1\.34\.4$/);
 });
 
 // Answers of etcdutl 3.6.5 for snapshots with overwritten pages.
