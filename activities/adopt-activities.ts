@@ -38,8 +38,8 @@ export function createAdoptActivities(deps: {
         ...defined({ allocation }),
         machines: record.machines,
         ...defined({ standing: record.standing }),
-        // Without an answer from the API server the load balancer may be stopped too, so the workflow creates what is
-        // missing.
+        // If the API server does not answer, the load balancer may be stopped too. The workflow then checks the infrastructure and
+        // creates what is missing.
         infrastructurePresent: answers,
         provisioned: machines.filter((machine) => machine.state === 'running').map((machine) => machine.machine),
         nodes: nodes.map((node) => node.name),

@@ -22,7 +22,7 @@ type KubeadmRun = MachineTask & {
   readonly stage: KubeadmStage;
   readonly generation: number;
   readonly options: KubeadmOptions;
-  /** What to write the command's input files from. They are not rewritten if an earlier attempt has started the command. */
+  /** Data for the command's input files. A retry does not rewrite the files if an earlier attempt has started the command. */
   readonly data?: Pick<BootstrapData, 'role' | 'desired'>;
   readonly backup?: string;
 };

@@ -32,7 +32,7 @@ type UpgradeTask = MachineTask & {
   readonly version: string;
   /** Generation of the workflow step. Each step runs its part once. */
   readonly step: number;
-  /** Grows with each attempt of the workflow step. */
+  /** Attempt number of the workflow step. It increases with each attempt. */
   readonly generation: number;
 };
 

@@ -36,7 +36,7 @@ const readValues = (text: string): readonly unknown[] | undefined => {
     toPosition: () => ({ line: 1, column: 1 }),
     find: (offset: number) => void problems.push(offset),
     warn: () => undefined,
-    // Twice the limit of the text, to leave room for aliases.
+    // Allows twice as many values as the text may have, because aliases expand.
     budget: { nodes: 2 * LIMITS.values, depth: LIMITS.depth },
   };
   const values = composed.documents.map((parsed) => toValues({ parsed, ...options }).value);

@@ -314,7 +314,7 @@ export type DesiredCluster = {
   readonly network: ClusterNetwork;
   readonly controlPlane: DesiredControlPlane;
   readonly machineDeployments: readonly DesiredMachineDeployment[];
-  /** Only for clusters of hosts. undefined there: the address of the only control-plane Machine. */
+  /** API endpoint of a cluster on hosts. If undefined, clients use the address of the only control-plane Machine. */
   readonly endpoint?: DesiredEndpoint;
   /** Failure domains of the cluster, sorted by name; undefined if there are none. */
   readonly failureDomains?: readonly FailureDomain[];

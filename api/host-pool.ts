@@ -31,11 +31,11 @@ export type WantedHost = {
   readonly address: string;
   readonly port: number;
   readonly user: string;
-  /** For example "ssh-ed25519 AAAA…", without a comment. */
+  /** The host's public SSH key without a comment, for example "ssh-ed25519 AAAA…". */
   readonly hostKey?: string;
   /**
-   * For example "SHA256:…", without padding. Never set together with hostKey. If both are undefined, the user has to
-   * confirm the key at the first connection.
+   * Fingerprint of the host's SSH key, for example "SHA256:…", without padding. Never set together with hostKey. If both are
+   * undefined, the user has to confirm the key at the first connection.
    */
   readonly hostKeyFingerprint?: string;
   readonly failureDomain?: string;

@@ -56,7 +56,7 @@ export type MachineHealthCheck = {
 export type ControlPlaneRemediation = {
   /** Largest number of times that the replacement of a Machine is itself replaced; undefined: 3. */
   readonly maxRetry?: number;
-  /** Seconds between two such replacements; undefined: 0. */
+  /** Seconds to wait before a failed replacement is replaced; undefined: 0. */
   readonly retryPeriodSeconds?: number;
   /** Seconds after which a new failure counts as a first one and not as a retry; undefined: 3600. */
   readonly minHealthyPeriodSeconds?: number;

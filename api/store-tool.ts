@@ -13,7 +13,7 @@ export type StoreCopy = {
   readonly digest: string;
 };
 
-/** What the CLI asks of workers/store-tool.ts. It sends this as a message, because an address may contain a password. */
+/** Request of the CLI to workers/store-tool.ts. It is sent as a message, not as arguments, because an address may contain a password. */
 export type StoreToolRequest =
   | { readonly kind: 'copy'; readonly from: StoreAddress; readonly to: StoreAddress }
   | { readonly kind: 'generateKey'; readonly path: string };

@@ -64,7 +64,7 @@ export function publishedCase(): AutoscalerInput {
   };
 }
 
-/** The same Pods in the form in which the API returns them. */
+/** Returns the Pods of Cluster Autoscaler's published example as Kubernetes API objects. */
 export function publishedPods(): readonly KubernetesPod[] {
   return shapes.flatMap(({ name, count, cpu, memory }) =>
     Array.from({ length: count }, (_, place): KubernetesPod => ({

@@ -13,9 +13,9 @@ type Round = {
   readonly backup: number;
   /** Seconds from the start of `slipway recover` until the endpoint's API server is ready. */
   readonly serving: number;
-  /** Seconds until three members have joined. */
+  /** Seconds until the recovered cluster has three etcd members again. */
   readonly threeMembers: number;
-  /** Seconds until the command has ended. */
+  /** Seconds until `slipway recover` has ended. */
   readonly all: number;
 };
 

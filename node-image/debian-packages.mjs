@@ -1,8 +1,8 @@
 // @ts-check
-/** What machines and load balancers are made of, apart from Kubernetes itself. */
+/** Debian packages for the images of Machines and load balancers, apart from Kubernetes itself. */
 
 export const basePackages = Object.freeze([
-  // The system itself: a kubeadm machine is administered through systemd.
+  // The base system, with systemd, which runs the kubelet.
   'systemd',
   'systemd-sysv',
   'dbus',
@@ -13,11 +13,11 @@ export const basePackages = Object.freeze([
   'util-linux',
   'mount',
   'kmod',
-  // The container runtime and what it calls.
+  // The container runtime and its dependencies.
   'containerd',
   'runc',
   'containernetworking-plugins',
-  // kubeadm's preflight and kube-proxy look for these.
+  // Programs that kubeadm's preflight checks and kube-proxy require.
   'iptables',
   'ipset',
   'conntrack',
@@ -25,17 +25,17 @@ export const basePackages = Object.freeze([
   'ebtables',
   'socat',
   'iproute2',
-  // The load balancer, to whose runtime socket socat speaks. Machines are rid of it.
+  // HAProxy, and socat for its runtime socket. The Machine image removes them again.
   'haproxy',
-  // Pack container images in a fraction of the time that gzip and sha256sum take.
+  // Tools that pack container images much faster than gzip and sha256sum.
   'zstd',
   'openssl',
-  // For a person who looks into a machine.
+  // Tools for troubleshooting on a Machine.
   'curl',
   'iputils-ping',
 ]);
 
-/** Run in an image's root folder: nobody reads manuals in a machine. Folders stay, because packages put links into them. */
+/** Command that deletes manuals from an image, run in its root folder. The folders stay, because packages put links into them. */
 export const removeManuals = [
   'find usr/share/man usr/share/locale ! -type d -delete',
   'find usr/share/doc ! -type d ! -name copyright -delete',

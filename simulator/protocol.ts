@@ -146,7 +146,7 @@ export const requests = {
   'control/stopKubelet': z.object(machine),
   'control/setUnreachable': z.object({ ...machine, unreachable: z.boolean() }),
   'control/setAlarm': z.object({ ...machine, alarm: z.enum(['NOSPACE', 'CORRUPT']), active: z.boolean() }),
-  /** Sets the number of free machines that Slipway is told. With 0 it upgrades in place, as on hosts without a spare one. */
+  /** Sets the number of free machines that the simulator reports. With 0, Slipway upgrades in place, as on hosts without a spare one. */
   'control/setFreeMachines': z.object({ cluster, count: z.number().int().min(0) }),
   'control/setEtcdVersion': z.object({ ...machine, version: name }),
   /** Sets a condition as a problem detector on the Machine would. */

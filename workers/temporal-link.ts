@@ -15,9 +15,9 @@ type Pair = { readonly options: Options; readonly client: Connection; readonly n
 /** A worker process's connections to Temporal. */
 export type TemporalLink = {
   readonly namespace: string;
-  /** For clients. It stays valid when certificates are renewed. */
+  /** Connection for Temporal's clients. It stays valid when certificates are renewed. */
   readonly connection: Connection;
-  /** For creating Temporal's workers. */
+  /** Connection for Temporal's workers. */
   readonly native: NativeConnection;
   /** Gives the connections each new token and certificate of the configuration, until the signal aborts. */
   readonly keepRenewing: (workers: readonly Worker[], signal: AbortSignal) => Promise<void>;
@@ -65,7 +65,8 @@ export async function connectTemporal(): Promise<TemporalLink> {
 async function connectPair(options: Options): Promise<Pair> {
   const client = Connection.lazy(options);
   try {
-    // First the native one, because its errors say why a TLS handshake failed. No compression, because messages are small.
+    // Opens the native connection first, because its errors say why a TLS handshake failed. No compression, because messages are
+    // small.
     const native = await NativeConnection.connect({ ...options, grpcCompression: { codec: 'none' } });
     return { options, client, native };
   } catch (error) {

@@ -116,7 +116,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
       };
     },
     async ownerOf(id, signal) {
-      // Only lists names, because keys begin with the cluster's name.
+      // Lists object names without reading the objects, because each key begins with its cluster's name.
       const objects = isBackupId(id) ? await destination.list('', signal) : [];
       const owners = new Set(
         objects.filter(({ key }) => key.endsWith(`/${id}${EXTENSION}`)).flatMap(({ key }) => key.split('/').slice(0, 1)),

@@ -45,7 +45,7 @@ export async function openBackup(request: OpenRequest): Promise<OpenedBackup> {
   try {
     return await readManifest(request);
   } catch (error) {
-    // Closes the file, because it is not read to its end now.
+    // Closes the backup's file, because nothing will read it to its end.
     request.object.destroy();
     throw error;
   }

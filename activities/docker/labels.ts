@@ -15,7 +15,7 @@ export const label = {
   clusterUid: 'dev.slipway.cluster-uid',
   machine: 'dev.slipway.machine',
   machineUid: 'dev.slipway.machine-uid',
-  /** control-plane, worker, load-balancer or probe. */
+  /** Label for a container's role: control-plane, worker, load-balancer or probe. */
   role: 'dev.slipway.role',
   owner: 'dev.slipway.owner',
   version: 'dev.slipway.version',

@@ -1,4 +1,4 @@
-/** The members of etcd report different member lists. No Machine joins until a user has looked at them. */
+/** The members of etcd report different member lists. No Machine joins until a user has checked them. */
 export class MemberListsDifferError extends Error {
   override readonly name = 'MemberListsDifferError';
 

@@ -9,7 +9,7 @@ import { discardSnapshotScript, snapshotFolder, snapshotOperation, takeSnapshotS
 
 type Announced = { readonly id: string; readonly sha256: string };
 
-/** One hour, enough for the largest reasonable etcd on a very slow disk. */
+/** Timeout for a snapshot: one hour, enough for the largest reasonable etcd on a very slow disk. */
 const takeTimeoutSeconds = 3600;
 const discardTimeoutMs = 30_000;
 /** Timeout for computing the checksum of a large file. */

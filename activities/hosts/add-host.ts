@@ -18,7 +18,7 @@ const keyTimeoutMs = 10_000;
 /** Milliseconds. Restarting a kubelet can take a while, because it has to stop first. */
 const moveTimeoutMs = 60_000;
 
-export type AddedHost = { readonly host: Host; /** True if it existed. */ readonly updated: boolean } | { readonly refused: HostRefusal };
+export type AddedHost = { readonly host: Host; /** True if the host was in the inventory already. */ readonly updated: boolean } | { readonly refused: HostRefusal };
 
 /**
  * Adds a host to the inventory, or updates it. Requires that its host key is the expected one, that the login works and

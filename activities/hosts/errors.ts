@@ -115,7 +115,7 @@ export class OwnersEndpointError extends Error {
   }
 }
 
-/** An upgrade in place would overwrite packages and settings of the host's owner. */
+/** Error for an upgrade in place that would overwrite packages and settings which Slipway has not installed. */
 export class NotInstalledBySlipwayError extends Error {
   override readonly name = 'NotInstalledBySlipwayError';
 

@@ -27,7 +27,7 @@ export type KubeadmLook = {
   readonly isServing: (where: Pick<Whereabouts, 'servers' | 'caCertificate'>, signal: AbortSignal) => Promise<boolean>;
 };
 
-/** What was found on one host. `caCertificate` is only needed to check the API server's certificate. */
+/** Result of inspecting one host for a kubeadm cluster. `caCertificate` is only needed to check the API server's certificate. */
 type Looked = { readonly entry: HostEntry; readonly seen: KubeadmHost['seen'] } & Pick<ReadHost, 'caCertificate'>;
 
 /**

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const timeoutMs = 8 * 60_000;
 
 type PackedFile = {
-  /** What the file contains, as a part of its name. Older files of the same subject are deleted. */
+  /** Describes the file's content, and is part of its name. Older files with the same subject are deleted. */
   readonly subject: string;
   /** Twelve characters that change with the file's content. */
   readonly id: string;

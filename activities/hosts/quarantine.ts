@@ -5,7 +5,7 @@ import type { Inventory } from './inventory.ts';
 /** Actor of quarantines that Slipway sets and ends itself. */
 export const quarantineActor = 'slipway';
 
-/** Reason of a quarantine while `host check --clean` works. */
+/** Quarantine reason of a host while `host check --clean` is cleaning it. */
 export const beingCleaned = 'it is being cleaned';
 
 /** Deletes the Node that a host registered again after its Machine was removed. */

@@ -75,7 +75,7 @@ export async function setUpCarriers(request: {
       );
     }
   }
-  // One after the other, so that the first host takes the address.
+  // Sets the load balancer hosts up one after the other, so that the first one takes the virtual address.
   for (const { host, look, links, address } of carriers) {
     const keepalived = renderKeepalivedConfig({
       virtualAddress: endpoint.host,

@@ -60,7 +60,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       return runner.run(target, stopControlPlaneScript(), { signal, timeoutMs: stopTimeoutMs });
     },
     async restartServices(target, generation, signal) {
-      // Each step has an operation of its own, because a Machine never repeats an operation that has succeeded.
+      // Each step uses its own name for the remote command, because a Machine never repeats a command that has succeeded.
       const operation = `restart-services-${Math.floor(generation / 1000)}`;
       const command = { operation, generation, script: restartServicesScript, timeoutSeconds: restartTimeoutSeconds };
       return runner.runDurable(target, command, { signal, onOutput: () => undefined });

@@ -13,7 +13,7 @@ export type SnapshotRequest = {
 export type TakenSnapshot = {
   readonly etcd: SnapshotFacts;
   /** Size and checksum of the tar archive with the requested files. */
-  readonly files: { readonly bytes: number; /** Hexadecimal. */ readonly sha256: string };
+  readonly files: { readonly bytes: number; /** SHA-256 of the snapshot, in hexadecimal. */ readonly sha256: string };
 };
 
 export type SnapshotPart = 'etcd-snapshot.db' | 'control-plane-files.tar';

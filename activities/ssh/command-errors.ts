@@ -38,7 +38,7 @@ export class CommandFailedError extends SshError {
     retryable?: boolean;
   }) {
     const output = lastLines(scrub(result.stderr), 8) || lastLines(scrub(result.stdout), 8);
-    // Lists and progress lines show only the first line of a message, so that line has the program's last words.
+    // Lists and progress lines show only the first line of a message, so that line includes the program's last line of output.
     const last = lastLines(output, 1).trim().replace(/[.:]$/, '');
     const more = output.includes('\n') ? ` Its last lines:\n${output}\n` : '';
     super({

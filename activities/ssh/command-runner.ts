@@ -19,7 +19,7 @@ export type SshLimits = PoolLimits & {
   readonly silenceMs: number;
 };
 
-/** With these limits a frozen Machine is detected after (3 + 1) × 5 s. */
+/** With these keepalive limits, SSH detects a frozen Machine after (3 + 1) × 5 s. */
 const DEFAULT_LIMITS: SshLimits = {
   connectTimeoutMs: 10 * SECOND,
   keepaliveIntervalMs: 5 * SECOND,

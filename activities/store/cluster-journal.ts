@@ -31,7 +31,7 @@ const entrySchema = z.looseObject({
   phases: z.array(phaseSchema).exactOptional(),
 });
 
-/** Bytes at the journal's end that an append searches for its entries, in addition to twice their own size. */
+/** Number of bytes at the journal's end that an append searches for duplicates, in addition to twice the size of its own entries. */
 const SEARCHED_BYTES = 32 * 1024;
 
 /**

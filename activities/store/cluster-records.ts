@@ -113,7 +113,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
     load,
     list,
     async findByName(name) {
-      // A cluster that is made from a backup has a seed until it has taken its name, so seeds are read before names.
+      // A cluster that is being restored from a backup has only a seed entry until it claims its name, so this reads seeds before
+      // names.
       const seeded = (await createClusterSeeds(store).list()).filter((seed) => seed.name === name).map(({ uid }) => uid);
       const records = await Promise.all([...new Set([...seeded, ...(await listUids(store, name))])].toSorted().map(load));
       const live = records.filter((record) => record !== undefined).filter(({ deletedAt }) => deletedAt === undefined);

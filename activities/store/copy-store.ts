@@ -46,7 +46,7 @@ export async function copyStore(from: Place, openDestination: () => Promise<Plac
   return { id, from: from.shown, to: to.shown, ...copy };
 }
 
-/** Lists all keys except those that say which store and which copy this is. */
+/** Lists all keys except the store's identity and its copy mark. */
 async function listContent(values: StoreValues): Promise<readonly string[]> {
   return (await values.list('')).filter((key) => key !== IDENTITY_KEY && key !== COPY_KEY);
 }

@@ -40,7 +40,7 @@ function runKeyCommand(command: string): Promise<string> {
           : `failed (${error.signal ?? `exit status ${error.code}`})`;
       reject(new StoreKeyFileError(`SLIPWAY_STORE_KEY_COMMAND ${how}. Nothing was changed. Run it by hand to see why.`));
     });
-    // A command that asks for a passphrase fails at once.
+    // Closes standard input, so that a key command which prompts for a passphrase fails at once.
     child.stdin?.end();
   });
 }

@@ -27,7 +27,7 @@ const GET = `
   select value, (select string_agg(line, ''::bytea order by number) from slipway_lines where key = $1) as lines
   from slipway_values where key = $1`;
 
-/** Follows the index from the newest line backwards, and stops as soon as it has $2 bytes. */
+/** SQL query for the end of a value: reads its appended lines from the newest backwards until it has $2 bytes. */
 const GET_END = `
   with recursive newest as (
     (select number, line, length(line) as bytes from slipway_lines where key = $1 order by number desc limit 1)
@@ -91,7 +91,7 @@ export async function openPostgresValues(
   };
 
   try {
-    // Looks first, so that a role which may not create tables can use existing ones.
+    // Checks for the tables before creating them, so that a database role without that permission can use existing ones.
     const [tables] = await run<{ missing: boolean }>('open', `select to_regclass('slipway_lines') is null as missing`);
     if (tables?.missing === true) {
       if (!create) throw new StoreUnavailableError(`there is no store in ${shown}`);

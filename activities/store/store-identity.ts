@@ -14,7 +14,7 @@ const versionSchema = z.object({ schemaVersion: z.int().positive() });
 const identitySchema = versionSchema.extend({ id: z.uuid() });
 const copySchema = z.object({ store: z.string(), at: z.number() });
 
-/** Says that the values are a copy of the store with the ID `store`, made `at` epoch milliseconds. */
+/** Marks a store as a copy of the store with the ID `store`, made at the time `at` (epoch milliseconds). */
 export type CopyMark = z.infer<typeof copySchema>;
 
 /**

@@ -9,7 +9,7 @@ import { createKeyFile } from './store-key.ts';
 
 const MARK_KEY = 'key-id.json';
 
-/** Names the store's key. `fingerprint` tells it from a damaged key with the same ID. Neither reveals the key. */
+/** Identifies the store's key without revealing it. `fingerprint` detects a damaged key with the right ID. */
 const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
 type KeyMark = z.infer<typeof markSchema>;
 
@@ -40,7 +40,7 @@ export async function unlockStore(store: Store, source: KeySource): Promise<Secr
   const mark = recorded ?? (await readMark(store)) ?? own;
   if (mark.fingerprint === own.fingerprint) return box;
   if (!madeFile) throw other([mark.keyId]);
-  // The worker of another host was the first. Nothing was encrypted with the key that this one generated.
+  // A worker on another host has registered its key first. The key generated here has encrypted nothing, so it is deleted.
   await removeFile(source.path);
   throw refusal([mark.keyId], `${describeSource(source)} does not exist`);
 }

@@ -18,7 +18,7 @@ export type GenerateOptions = {
   readonly apiVersion?: 'v1beta1' | 'v1beta2';
   /** Who provides the machines. Default: docker. ssh: hosts from the inventory. */
   readonly infrastructure?: 'docker' | 'ssh';
-  /** Only for hosts; required if there are several control-plane Machines. */
+  /** API endpoint of a cluster on hosts. Required if there are several control-plane Machines. */
   readonly controlPlaneEndpoint?: { readonly host: string; readonly port?: number };
 };
 

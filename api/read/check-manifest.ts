@@ -22,7 +22,7 @@ import type { ReadDocuments } from './yaml-documents.ts';
 type CheckedManifest = {
   readonly documents: readonly ManifestDocument[];
   readonly resources: readonly Resource[];
-  /** In the order in which the checks found them. {@link listProblems} sorts them. */
+  /** Problems in the order in which the checks found them. {@link listProblems} sorts them. */
   readonly problems: readonly ManifestProblem[];
   /** False when a document could not be read. An object that seems to be missing may be in that document. */
   readonly isComplete: boolean;

@@ -107,7 +107,7 @@ export const toValues = ({
           if (field.place !== undefined) below.set(name, field.place);
         }
       }
-      // Reported, because YAML libraries silently ignore this key.
+      // The key __proto__ is an error, because YAML libraries would silently ignore it.
       else if (key === '__proto__') find(at, PROTO_KEY);
       else if (lookalike !== undefined) findOnce('lookalike', at, lookalike);
       else {

@@ -31,7 +31,6 @@ const IN_INFRASTRUCTURE = 'leave it out; an SSHCluster has one, for machines of 
 /** Schema of the endpoint's host and port, which a Docker cluster cannot set. */
 export const controlPlaneEndpoint = notSupported(OWN_ENDPOINT, 'leave it out');
 
-/** Schema of a Cluster's metadata. */
 export const clusterMeta = objectMeta(checkName(NAME_LENGTHS.cluster));
 
 /** Fields of a Cluster's spec, except references, that are the same in all versions of Cluster API. */

@@ -109,7 +109,7 @@ export const notSupported = (message: string, expected: string) => {
       if (!isUnset(value)) addWrong(context, { reason: 'Forbidden', message, expected });
     })
     .optional()
-    // doNotSuggest: editors do not offer the field.
+    // doNotSuggest keeps editors from offering the field in their completions.
     .meta({ description: `Refused: ${message}; ${expected}`, doNotSuggest: true });
   notSuggested.add(schema);
   return schema;

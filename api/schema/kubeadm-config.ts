@@ -77,7 +77,7 @@ const patches = object({
 
 const localAPIEndpoint = object({
   advertiseAddress: notSupported("the address is the machine's own", 'leave it out'),
-  // checkRepeatedSettings compares this with the Cluster's apiServerPort.
+  // checkRepeatedSettings checks that bindPort equals the Cluster's apiServerPort.
   bindPort: z.number().optional().describe("The Cluster's apiServerPort, and nothing else."),
 }).optional();
 
@@ -100,7 +100,7 @@ export const commonFields = {
   mounts: mounts
     .optional()
     .describe('Lines of fstab, as lists of two to six fields, mounted before kubeadm runs. Without options: defaults,nofail.'),
-  // Accepted without effect; validation/warnings.ts reports it.
+  // The field ntp is accepted but has no effect; validation/warnings.ts warns about it.
   ntp: object({ enabled: z.boolean().optional(), servers: list(z.string(), { max: 100 }).optional() })
     .optional()
     .describe("No effect: the clock is the host's."),
@@ -140,7 +140,6 @@ const joinConfiguration = {
 /** Accepted without effect; validation/warnings.ts reports it. v1beta2 no longer has this field. */
 const useExperimentalRetryJoin = z.boolean().optional().describe('No effect: Slipway repeats a failed join itself.');
 
-/** Schema of a control plane's KubeadmConfigSpec. */
 export const controlPlaneConfigSchema = object({
   ...commonFields,
   useExperimentalRetryJoin,
@@ -153,7 +152,6 @@ export const controlPlaneConfigSchema = object({
   joinConfiguration: object({ ...joinConfiguration, controlPlane: joinControlPlane }).optional(),
 });
 
-/** Schema of the workers' KubeadmConfigSpec. */
 export const workerConfigSchema = object({
   ...commonFields,
   useExperimentalRetryJoin,

@@ -13,7 +13,6 @@ import { controlPlaneRemediation } from './remediation.ts';
 import { controlPlaneStrategy, rolloutAfter, rolloutBefore } from './rollout.ts';
 import { versionField } from './version.ts';
 
-/** Schema of a KubeadmControlPlane's metadata. */
 export const controlPlaneMeta = objectMeta(checkName(NAME_LENGTHS.controlPlane));
 
 /** Fields of a KubeadmControlPlane that are the same in all versions of Cluster API. */

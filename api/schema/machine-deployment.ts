@@ -27,7 +27,6 @@ const strategy = object({
   remediation: deploymentRemediation,
 }).superRefine(checkAmounts);
 
-/** Schema of a MachineDeployment's metadata. */
 export const deploymentMeta = objectMeta(checkName(NAME_LENGTHS.machineDeployment));
 
 const CLUSTER_NAME = 'Name of the Cluster.';

@@ -11,7 +11,6 @@ import { labelSelector } from './label-selector.ts';
 import { objectMeta, status } from './metadata.ts';
 import { amount } from './rollout.ts';
 
-/** Schema of a MachineHealthCheck's metadata. */
 export const healthCheckMeta = objectMeta(checkObjectName);
 
 /** Fields of a MachineHealthCheck that are the same in all versions of Cluster API. */

@@ -29,7 +29,6 @@ export const labels = checked(textMap({ key: checkLabelKey, value: () => checkLa
 
 const annotations = checked(textMap({ key: checkLabelKey }), checkAnnotationsSize);
 
-/** Schema of an object's metadata. */
 export const objectMeta = (checkObjectName: Check<string>) =>
   object({
     name: text(checkObjectName),

@@ -28,7 +28,7 @@ const rule = object({
     .describe(
       'A condition of a Node with its status (`Ready=Unknown`; `=True` may be left out), `MachineStopped`, `MachineGone`, `NodeGone`, or an alert of Prometheus (`alert/KubeNodeNotReady`).',
     ),
-  // A rule needs `action` or `rung`: the transform below checks it, and `anyOf` says it in the JSON schema.
+  // A rule needs `action` or its older name `rung`. The transform below checks that, and `anyOf` declares it in the JSON schema.
   action: ACTIONS.optional().describe('What Slipway tries first; `ignore`: nothing.'),
   rung: olderName(ACTIONS.optional(), 'action'),
   after: text(checkDuration).optional().meta({ description: 'How long the signal must last before.', default: '0s' }),

@@ -99,7 +99,7 @@ export const checkPodNetworkSize = ({
     };
   }
   const capacity = network.prefix > nodeMask ? 0 : 2 ** (nodeMask - network.prefix);
-  // One more, because a Machine and its replacement exist at the same time.
+  // Needs one spare Node network, because a Machine and its replacement exist at the same time.
   const needed = machines + 1;
   if (capacity >= needed) return undefined;
   const fitting = nodeMask - Math.ceil(Math.log2(needed));

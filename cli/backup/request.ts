@@ -52,7 +52,7 @@ export async function newestBackup(session: TemporalSession, cluster: string): P
   const { backups, location } = await fetchBackups(session, cluster);
   const [newest] = backups;
   if (newest !== undefined) return newest.id;
-  // Only a managed cluster can be backed up, so only then is that the advice.
+  // Suggests `backup create` only for a cluster that Slipway manages, because no other can be backed up.
   const isManaged = (await listClusterNames(session)).includes(cluster);
   throw new NotFoundError({
     what: `cluster ${cluster} has no backup`,

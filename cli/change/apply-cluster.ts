@@ -139,7 +139,7 @@ async function carryOut(
   const { desired, flags, changeRequest, drifted = false } = request;
   const admitted = await admit(session, desired);
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
-  // Without changes there is no message if Machines are missing, because the plan has already reported them.
+  // Prints no "unchanged" message if Machines are missing, because the plan has already reported them.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
   else if (!drifted) writeStory(`${colorsFor(process.stderr).green('✓')} ${accepted.message}`);
   await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);

@@ -39,7 +39,7 @@ export function register(command: Command): void {
         try {
           return await adopt();
         } catch (error) {
-          // Only after this error is it certain that a worker answers and that the store contains the cluster.
+          // Only a ConflictError proves that a worker answers and that the store contains the cluster.
           if (!(error instanceof ConflictError) || !(await endUnreadable(session, name))) throw error;
           return adopt();
         }

@@ -27,7 +27,7 @@ export function register(command: Command): void {
     .summary('print the JSON schema of manifests')
     .description('Prints the JSON schema of manifests, with which editors check and complete them (docs/manifests.md).')
     .action(async () => {
-      // Loaded here, because no other command needs it.
+      // Imports the schema generator lazily, because no other command needs it.
       const { printManifestSchema } = await import('../../api/generate/manifest-schema.ts');
       writeData(printManifestSchema());
     });

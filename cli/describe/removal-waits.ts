@@ -48,7 +48,7 @@ function lastingWait(
   { steps, at }: Progress,
 ): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
   const { phases } = steps[step] ?? { phases: [] };
-  // After a report of the wait, the next activity has no heartbeat for a moment.
+  // Falls back to the wait that the step has reported, because its next activity has no heartbeat yet for a moment.
   const [reason = longWait?.left[0]] = describeWaits(steps[step]);
   const phase = waitToCut({ phases });
   const since = phases.findLast(({ name }) => name === phase)?.startedAt;

@@ -5,8 +5,8 @@ import type { TemporalSession } from '../temporal/session.ts';
 const surveyTimeoutMs = 21 * 60_000;
 
 /**
- * For each request: the beginning of the workflow's ID in the Web UI, the message about what stayed unchanged, and a
- * time limit if it checks many hosts.
+ * Settings for each request: the prefix of its workflow ID, the message about what stayed unchanged, and a timeout if it checks
+ * many hosts.
  */
 const questions = {
   listHosts: { idPrefix: 'inventory/list', unchanged: 'nothing was changed' },

@@ -59,7 +59,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
   const isOther = running.version !== cliVersion() || running.generation !== workflowGeneration;
   // In a checkout, code can change without a new version.
   const isReplaced = isOther || hasCodeChangedSince(productRoot, running.startedAt);
-  // Without SLIPWAY_STORE the user has chosen no store, so a worker that stays may keep its own.
+  // Without SLIPWAY_STORE the user has chosen no store, so a running worker may keep the one that it uses.
   if ((isReplaced || readVariable('SLIPWAY_STORE') !== undefined) && running.store !== undefined && running.store !== shownStore(home)) {
     throw new ConflictError({
       what: `the worker that runs (process ${running.pid}) uses the store in ${running.store}`,

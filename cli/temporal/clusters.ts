@@ -51,7 +51,7 @@ export async function listClusterNames(session: TemporalSession): Promise<readon
   return (await listEntries(session)).map(({ name }) => name);
 }
 
-type Entry = { readonly name: string; /** undefined while the cluster changes. */ readonly summary: ClusterSummary | undefined };
+type Entry = { readonly name: string; /** The cluster's summary from Temporal's workflow list; undefined while the cluster is changing. */ readonly summary: ClusterSummary | undefined };
 
 async function listEntries(session: TemporalSession): Promise<readonly Entry[]> {
   const query = `WorkflowType='${workflowTypes.cluster}' AND ExecutionStatus='Running'`;

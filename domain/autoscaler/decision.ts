@@ -2,7 +2,7 @@ import type { AutoscalerMemory } from './memory.ts';
 import type { LimitHit, NoScaleUp, Refusal, Skip, Stay } from './refusal.ts';
 import type { Expander } from '../../api/autoscaler.ts';
 
-/** What one group, together with similar ones, could do for the waiting Pods. */
+/** A scale-up option: how one node group, together with similar ones, could place the waiting Pods. */
 export type ScaleUpOption = {
   readonly group: string;
   /** Number of Nodes that this option adds, by node group. */

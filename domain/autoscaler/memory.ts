@@ -22,9 +22,9 @@ type Times = Readonly<Record<string, number>>;
 
 /** State that one decision passes to the next. Times are in epoch milliseconds. */
 export type AutoscalerMemory = {
-  /** By Node: since when it has been unneeded. */
+  /** Since when each Node has been unneeded, by its name. */
   readonly unneededSince: Times;
-  /** By Node: those that could not be removed. They are not examined again before `until`. */
+  /** Nodes that could not be removed, by name. The autoscaler does not check them again before `until`. */
   readonly unremovable: Readonly<Record<string, Unremovable>>;
   /** Back-off after failed scale-ups, by node group. All fields below are by node group as well. */
   readonly backOffs: Readonly<Record<string, BackOff>>;

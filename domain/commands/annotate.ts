@@ -4,7 +4,6 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { recordRolloutControl, accept, refuse, type Caller, type Decision } from './command.ts';
 
 export type AnnotationChange = {
-  /** Name of the Machine. */
   readonly machine: string;
   readonly set: Readonly<Record<string, string>>;
   readonly remove: readonly string[];

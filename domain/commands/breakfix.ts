@@ -13,7 +13,7 @@ import { accept, operationFor, refuse, type Caller, type Decision } from './comm
 export const breakfixEnds = ['resolve', 'return', 'retire'] as const;
 export type BreakfixEnd = (typeof breakfixEnds)[number];
 
-export type BreakfixRequest = Caller & { /** Name of the Machine. */ readonly machine: string; readonly how: BreakfixEnd };
+export type BreakfixRequest = Caller & { readonly machine: string; readonly how: BreakfixEnd };
 
 /**
  * Ends the breakfix of a Machine. The Machine returns to the cluster's list, either to serve again or to be removed.

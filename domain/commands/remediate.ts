@@ -48,7 +48,7 @@ function replaceLate(state: ClusterState, late: SeenSignal, now: number): Cluste
 
 function remediateUnhealthy(state: ClusterState, machine: Machine, now: number): ClusterState {
   const underWay = remediationOf(state, machine.name);
-  // The running remediation step reports its result itself.
+  // Does nothing while a remediation step runs, because that step reports its own result.
   if (underWay !== undefined && underWay.phase !== 'Waiting') return state;
   const decision = decideRemediation(state, machine, now);
   switch (decision.action) {
@@ -116,7 +116,7 @@ function startAction(
   return { ...begun, remediations: [...(begun.remediations ?? []), remediation] };
 }
 
-/** A person's request to remediate a Machine. Undefined `rung`: the next action that was not tried. */
+/** A user's request to remediate a Machine. `rung` is the action to begin with; undefined: the next one that was not tried. */
 export type RemediateRequest = Caller & { readonly machine: string; readonly rung?: RemediationAction };
 
 /** Remediates one Machine now, even if a limit holds automatic remediations. */
@@ -190,9 +190,9 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
     const machine = before.machines.find(({ name }) => name === remediation.machine);
     if (machine === undefined) return endReplacement(before, remediation, now);
     if (remediation.phase === 'Replacing') {
-      // A person has aborted the operation, which took the removal back.
+      // The user has aborted the operation, which cancelled the Machine's removal.
       if (isStaying(machine)) return endRemediation(before, remediation, { outcome: 'CalledOff', now });
-      // A running removal has to stop first: see stepsToStop.
+      // A Machine that has recovered is kept only after its running removal step has stopped (see stepsToStop).
       const stays = isWellAgain(before, machine.name) && !isStepRunning(before, machine, ['RemoveMachine']);
       return stays ? keepMachine(before, machine.name, now) : before;
     }

@@ -12,7 +12,7 @@ import type { Scope } from '../state/scope.ts';
 import { agreedBefore, mayBeSideBySide, mayChange, wholeBefore } from './change-cluster.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 
-export type ReplaceRequest = Caller & { /** Name of the Machine. */ readonly machine: string };
+export type ReplaceRequest = Caller & { readonly machine: string };
 
 /**
  * Removes one Machine. Its owner keeps its number of replicas and therefore creates a new one.

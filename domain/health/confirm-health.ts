@@ -32,7 +32,7 @@ export function confirmHealth(
     ...defined({
       quorumLost,
       unseen,
-      // Stays until a second look confirms the end of `unseen`, which reports the signals of these Machines.
+      // Keeps the list of Machines that still have to report until a second check confirms that the API server is back.
       returning: unseen === undefined ? undefined : (seen.returning ?? told.returning),
       expiring: unlessEmpty(
         agree(

@@ -5,9 +5,9 @@ import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from
 
 /** Names of processes. The kernel stores only 15 characters. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
-/** Matches the command lines of Pods' shims. The owner's containers are in other namespaces of containerd. */
+/** Matches the command lines of Pods' shims. The host's other containers are in other namespaces of containerd. */
 const shims = '^[^ ]*/containerd-shim[^ ]* -namespace k8s.io ';
-/** Stopped one by one, because systemctl stops none if one of them does not exist. */
+/** The units are stopped one by one, because systemctl stops none if one of them does not exist. */
 const units = [
   'kubelet',
   'node-problem-detector',
@@ -74,7 +74,7 @@ const endContainers = `if systemctl is-active --quiet containerd; then
 fi
 pkill -KILL -f '${shims}' 2>/dev/null`;
 
-/** Keeps network namespaces with processes. Those of Pods have none any more, so they belong to the owner's containers. */
+/** Keeps network namespaces that have processes. The Pods are stopped, so these belong to the host's other containers. */
 const unmount = `awk '$2 ~ "^/var/lib/kubelet/" { print $2 }' /proc/mounts | sort -r | while read -r point; do umount -l "$point"; done
 for space in /run/netns/cni-*; do
   [ ! -e "$space" ] || [ -n "$(ip netns pids "\${space##*/}" 2>/dev/null)" ] || { umount -l "$space" 2>/dev/null; rm -f "$space"; }

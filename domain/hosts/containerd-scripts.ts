@@ -5,7 +5,10 @@ const config = '/etc/containerd/config.toml';
 const ownersConfig = `${config}.before-slipway`;
 /** The machine image's configuration of containerd, from which the host's is derived. */
 export const configTemplate = '/usr/lib/slipway/containerd.toml';
-/** Exists while Slipway's configuration replaces the owner's. Has its content once containerd has started with it. */
+/**
+ * Marker file that exists while Slipway's containerd configuration replaces the host's own. It gets a copy of that
+ * configuration once containerd has started with it.
+ */
 const appliedConfig = `${hostFolder}/containerd.toml`;
 
 /** Versions of containerd that lack the runtime interface (CRI v1) that kubelets need. */
@@ -14,9 +17,9 @@ export const tooOldContainerd = /^1[.][0-5][.]/;
 export const containerdVersion = `containerd --version | grep -oE '[0-9]+[.][0-9]+[.][0-9]+' | head -n 1`;
 
 /**
- * Sets the owner's configuration of containerd aside, and starts containerd with Slipway's. Idempotent. The kubelet
- * gets the cgroup driver by a flag, because containerd before 2.0 cannot report it. Only a host that is itself a
- * container keeps the image's settings for containers, because it may neither load AppArmor profiles nor lower OOM scores.
+ * Moves the host's own containerd configuration aside, and starts containerd with Slipway's. Idempotent. The kubelet gets the
+ * cgroup driver by a flag, because containerd before 2.0 cannot report it. Only a host that is itself a container keeps the
+ * image's settings for containers, because it may neither load AppArmor profiles nor lower OOM scores.
  */
 export const configureContainerd = `if ${containerdVersion} | grep -qE ${quote(tooOldContainerd.source)}; then
   echo "containerd $(${containerdVersion}) is too old: install 1.6 or newer" >&2
@@ -41,7 +44,7 @@ if [ "$wanted" != "$(cat ${appliedConfig})" ]; then
 fi
 systemctl start containerd`;
 
-/** Gives containerd its owner's configuration back. Changes nothing where Slipway has not replaced it. */
+/** Restores the host's own containerd configuration. Changes nothing if Slipway has not replaced it. */
 export const restoreContainerd = `if [ -e ${appliedConfig} ] || [ -e ${ownersConfig} ]; then
   rm -f ${config} ${appliedConfig}
   [ ! -e ${ownersConfig} ] || mv ${ownersConfig} ${config}

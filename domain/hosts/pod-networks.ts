@@ -38,7 +38,7 @@ done`;
 /** Folder in which CNI plugins store the addresses that they gave to containers, by network. */
 const leasesFolder = '/var/lib/cni';
 
-/** Sets $owners to the names of the networks of the owner's tools, as a pattern: "podman|bridge". Empty: there are none. */
+/** Sets $owners to a pattern of the CNI networks that the host's other tools use, such as "podman|bridge". Empty: there are none. */
 export function nameOwnersNetworks(folder: string = networkFolder): string {
   return `${isOwners}
 owners=$(for file in ${folder}/*; do ! is_owners "$file" || sed -n 's/.*"name": *"\\([^"]*\\)".*/\\1/p' "$file" | head -n 1; done 2>/dev/null | paste -s -d '|')`;

@@ -18,7 +18,7 @@ export function initCommands({
 }: {
   readonly machine: Machine;
   readonly options: KubeadmOptions;
-  /** Flags for the run with the preflight checks. */ readonly flags?: string;
+  /** Flags for the kubeadm run that includes the preflight checks. */ readonly flags?: string;
 }): readonly string[] {
   const { skipPhases, verbosity } = options;
   const run = (part: keyof typeof initRuns, more = ''): string => {

@@ -30,7 +30,7 @@ export const tellLastWords = [
   '  journalctl --unit=kubelet --output=cat --no-pager --since="@$slipway_since" 2>/dev/null |',
   `    grep -E '${ending}' | grep -v 'no such file or directory' | sed 's/^/${prefix}kubelet: /' | tail -n 1`,
   '}',
-  // In a subshell $$ is still the process of the main shell. systemd ends the background process with the unit.
+  // In a subshell, $$ is still the main shell's process ID. systemd ends the background process together with the unit.
   `( while sleep ${watchEverySeconds}; do if slipway_words | grep -E '${permanent}' >&2; then kill $$; exit; fi; done ) &`,
   "trap 'slipway_code=$?; [ $slipway_code -eq 0 ] || slipway_words >&2; exit $slipway_code' EXIT",
 ] as const;

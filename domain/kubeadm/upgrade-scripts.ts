@@ -36,7 +36,7 @@ export type UpgradeRequest = {
   readonly part: UpgradePart;
   /** For `addons`: the only add-on that the cluster has; undefined: both. */
   readonly addon?: string;
-  /** For `node` and `node-preflight`. */
+  /** Options for upgrading one Machine; only the parts `node` and `node-preflight` use them. */
   readonly node?: NodeOptions;
   /** Kubernetes version to upgrade to. */
   readonly version: string;

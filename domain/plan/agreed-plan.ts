@@ -119,7 +119,7 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   // The replacement of this Machine is outdated too and will be removed later, so this removal does not use up an entry
   // of the plan.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
-  // The plan upgrades this Machine in place, so its removal belongs to a scale-down or a remediation.
+  // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';
   return deletion !== undefined || isHeld(state, machine, deployment) || like === 'for good' ? 'asked' : 'ordered';
 }
@@ -175,7 +175,10 @@ export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[]
   return { hash: canonicalHash({ desired, lanes }), lanes };
 }
 
-/** Returns the lane of a step. Steps for the whole cluster belong to the lane of the control plane. */
+/**
+ * Returns a step's lane: the control plane or MachineDeployment whose sequence of steps it belongs to. Steps for the whole
+ * cluster belong to the control plane.
+ */
 function laneOf({ controlPlane }: DesiredCluster, { owner, role }: Pick<ProjectedStep, 'owner' | 'role'>): string {
   return owner === undefined || role === undefined
     ? describeOwner({ role: 'control-plane', name: controlPlane.name })
@@ -209,7 +212,7 @@ export function describeAgreed(step: AgreedStep | undefined): string {
   return step === undefined ? 'nothing more' : `${step.kind} ${step.change}`.trim();
 }
 
-/** Describes the first difference between two orders in each lane. Empty: they are equal. */
+/** Describes, for each control plane or MachineDeployment, where two plans first differ. Empty: they are equal. */
 export function compareOrders(agreed: PlanOrder['lanes'], now: PlanOrder['lanes']): readonly string[] {
   const lanes = [...new Set([...Object.keys(agreed), ...Object.keys(now)])].toSorted();
   return lanes.flatMap((lane) => {

@@ -136,13 +136,10 @@ export function planBesideBlocked(state: ClusterState, operation: Operation, fac
     : { ...members, start, owner: { role: 'control-plane', name: controlPlane.name } };
 }
 
-/**
- * Steps of the control-plane lane that count as replacements. Bootstraps, backups and uploads belong to operations of their
- * own.
- */
+/** Kinds of control-plane steps that count as replacements. Bootstraps, backups and uploads belong to operations of their own. */
 const replacementSteps: readonly StepKind[] = ['PrepareControlPlane', 'JoinControlPlane', 'RemoveMachine', 'RemoveEtcdMember'];
 
-/** Replaces control planes with the checks of its normal lane, which allows one membership change at a time. */
+/** Plans the replacement of control planes with the usual checks, which allow one change of etcd's membership at a time. */
 function replaceControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan {
   const { start, waiting, needsFacts } = planControlPlaneLane(state, operation, facts);
   const unmade = state.machines.filter((machine) => machine.role === 'control-plane' && machine.deletion === undefined && !isMade(machine));

@@ -112,7 +112,7 @@ function startFirstControlPlane(state: ClusterState, operation: Operation): read
   return [{ ...lane, owner: ofControlPlane(state) }];
 }
 
-/** Continues on Machines that have joined and whose Nodes have not been Ready yet. */
+/** Plans the wait for Nodes that have joined and have not been Ready yet. */
 function finishNodes(state: ClusterState): readonly LanePlan[] {
   // During a recovery, the Node of a worker can be read only after the API server answers again.
   const joined = state.machines.filter(

@@ -48,7 +48,7 @@ export type PlanFacts = {
   readonly components: Observed<readonly ObservedComponent[]>;
   /** Expiry of certificates. Undefined: not requested. Machines that did not answer are missing in the list. */
   readonly certificates?: Observed<readonly ObservedCertificates[]>;
-  /** Undefined: not requested, because no decision depends on it. */
+  /** Number of free hosts. Undefined if the planner has not asked for it, because no decision depends on it. */
   readonly freeHosts?: Observed<FreeHosts>;
 };
 

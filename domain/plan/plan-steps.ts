@@ -178,7 +178,8 @@ function waitForAnother(
   state: ClusterState,
   { machine, owner, other }: { readonly machine: string; readonly owner: Owner; readonly other: Operation },
 ): readonly Wait[] {
-  // The other operation ends now and leaves the owner to this one. If both ended, a surplus Machine would stay.
+  // The other operation is a finished restart: it ends now, and this one takes over its Machines. If both ended, a surplus Machine
+  // would stay.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
     return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
   }

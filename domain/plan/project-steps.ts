@@ -71,7 +71,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
 
 /** Returns the time at which a projected step ends. It matters only where the planner compares it with other times. */
 function endOf(kind: StepKind, facts: PlanFacts): number {
-  // An uncordon counts as done only if it has ended after the removal was taken back.
+  // A planned uncordon gets the latest possible time, because it counts only if it ends after the removal was cancelled.
   if (kind === 'UncordonNode') return Number.MAX_SAFE_INTEGER;
   // An upgrade in place renews certificates.
   return kind === 'UpgradeMachine' ? facts.nodes.at : 0;

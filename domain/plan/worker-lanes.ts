@@ -14,7 +14,7 @@ import type { StepKind } from '../state/step.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 
-/** Plans one lane for each MachineDeployment, including removed ones that still have Machines. */
+/** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   const owners = new Set([
     ...state.desired.machineDeployments.map(({ name }) => name),

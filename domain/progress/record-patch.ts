@@ -9,7 +9,7 @@ export function recordPatchEnd(state: ClusterState, step: Step, { outcome, phase
   if (outcome.kind === 'waiting') return state;
   const last = phases.at(-1);
   const isUncordoned = last?.name === 'uncordon' && last.gaveUp === undefined;
-  // The steps that `plan` simulates have no phases.
+  // A step without phases is one that `slipway plan` has only simulated.
   const isProjected = outcome.kind === 'done' && last === undefined;
   const ended = changeMachine(state, step.machine, (machine) => ({ ...machine, patchEndedAt: now }));
   const recorded = isUncordoned || isProjected ? recordUncordoned(ended, step.machine) : ended;

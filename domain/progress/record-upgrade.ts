@@ -30,10 +30,10 @@ export function recordUpgradeEnded(
       const { etcd: _before, ...upgraded } = unmarked;
       return { ...upgraded, version: upgrading.version, template: upgrading.template, upgradedAt: now };
     }
-    // A step that was terminated reports no phases.
+    // A terminated step reports no phases, so kubeadm may have run in it.
     const mayHaveRun = phases.length === 0 || phases.some(({ name }) => name === upgradePartNames.node);
     if (mayHaveRun || upgrading.again === true) return machine;
-    // `takenBack` makes the planner start an UncordonNode step.
+    // If the uncordon failed, `takenBack` makes the planner start an UncordonNode step.
     return phases.some(({ name, failed }) => name === 'uncordon' && failed === true) ? { ...unmarked, takenBack: true } : unmarked;
   });
 }

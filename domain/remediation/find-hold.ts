@@ -17,8 +17,8 @@ type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly run
 export type Hold = {
   readonly reasons: readonly string[];
   /**
-   * What has to happen before the remediation starts, so that "It waits for …" is a sentence. Names no command, because
-   * `findWaits` lists those that work.
+   * What has to happen before the remediation starts, worded to complete the sentence "It waits for …". Names no command,
+   * because `findWaits` lists those that work.
    */
   readonly waitsFor: string;
   /** Epoch milliseconds at which Slipway decides again. Undefined: no time is known. */

@@ -10,7 +10,7 @@ export type SeenSignal = {
   readonly machine: string;
   readonly signal: Signal;
   readonly message: string;
-  /** Epoch milliseconds. */ readonly since: number;
+  /** When the signal began, in epoch milliseconds. */ readonly since: number;
 };
 
 /** Returns the health signals of all Machines that are not to be removed, as far as there is a rule for them. */

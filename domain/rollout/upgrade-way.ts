@@ -99,7 +99,10 @@ export function findObstacle(state: ClusterState, owner: Owner): string | undefi
 
 export const hostsNotCounted = 'whether a host is free for a new Machine is not known yet';
 
-/** True if the owner's way depends on free hosts, and these have not been counted yet for the current templates. */
+/**
+ * True if the choice between replacing and upgrading in place depends on free hosts, and these have not been counted yet for
+ * the current templates.
+ */
 export function needsHostCount(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || abilitiesOf(wanted.infrastructure).upgradesInPlace !== true) return false;

@@ -29,8 +29,7 @@ export function withheldMachines(
   );
   const controlPlanes = state.machines.filter(({ name, phase }) => {
     if (!outdated.has(name) || phase === 'Running') return false;
-    // This Machine's etcd member votes already. It has to become healthy, because only then can the first of the other
-    // Machines be removed.
+    // Never holds back a Machine whose etcd member already votes: it must become healthy before any other Machine can be removed.
     if (phase === 'Joined' && (isAnyAsked || joined.every((other) => other.name === name))) return false;
     return isBlind || failed.includes(phase);
   });

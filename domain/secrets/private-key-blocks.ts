@@ -1,23 +1,23 @@
-/** What stands where a private key was. */
+/** Placeholder for a removed private key. */
 const REMOVED = '[removed: private key]';
 
 const BEGIN = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 const END = /-----END [A-Z0-9 ]*PRIVATE KEY-----/;
 
-/** A body on one line, its line ends escaped. */
+/** Match the body of a key that is written on one line, with escaped line ends. */
 const BODY_BEFORE = /(?<![A-Za-z0-9+/= ])(?:\\+[nr]|[A-Za-z0-9+/= ])+$/;
 const BODY_AFTER = /^(?:\\+[nr]|[A-Za-z0-9+/= ])+/;
 
 /**
- * Follows private keys in PEM through text line by line. Output is often cut to its last lines, so a
- * block without its end, or without its beginning, is one too.
+ * Removes PEM private keys from text, line by line. Output is often cut to its last lines, so a block without its BEGIN or END
+ * line also counts as a key.
  */
 export type PrivateKeyFilter = {
-  /** What may be shown of this line; undefined where it lies inside a key. */
+  /** Returns the line without key material; undefined if the whole line is inside a key. */
   readonly filter: (line: string) => string | undefined;
 };
 
-/** A line of a key's body, alone or behind a log's prefix. Anything else ends a block that has no END. */
+/** True for a line of a key's body, with or without a log prefix. Any other line ends a block that has no END line. */
 function isKeyBody(line: string): boolean {
   const text = line.trim();
   return /^[A-Za-z0-9+/=]*$/.test(text) || /[A-Za-z0-9+/=]{20}/.test(text) || /^(?:Proc-Type|DEK-Info):/.test(text);
@@ -55,7 +55,7 @@ export function createPrivateKeyFilter(): PrivateKeyFilter {
       return `${before}${REMOVED}${filter(after) ?? ''}`;
     }
     const rest = after.replace(BODY_AFTER, '');
-    // Text after the key's characters, as in JSON with line ends escaped: the block was cut, and is over.
+    // If other text follows the key's characters, as in JSON with escaped line ends, the block was truncated and ends here.
     inside = rest === '';
     return `${before}${REMOVED}${rest}`;
   };
@@ -63,13 +63,13 @@ export function createPrivateKeyFilter(): PrivateKeyFilter {
   return { filter };
 }
 
-/** The text without private keys, those with a missing end or beginning included. */
+/** Returns the text without private keys, including keys whose BEGIN or END line is missing. */
 export function removePrivateKeys(text: string): string {
   const { filter } = createPrivateKeyFilter();
   const kept: string[] = [];
   for (const line of text.split('\n')) {
     if (END.test(line) && !BEGIN.test(line)) {
-      // The beginning was cut off: what stands above is the body, unless the filter took it already.
+      // The BEGIN line is missing, so the base64 lines before this one are the key's body and are removed too.
       while (kept.length > 0 && /^\s*[A-Za-z0-9+/=]+\s*$/.test(kept.at(-1) ?? '')) {
         kept.pop();
       }

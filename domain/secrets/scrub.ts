@@ -1,11 +1,9 @@
 import { createPrivateKeyFilter, removePrivateKeys } from './private-key-blocks.ts';
 
 /**
- * Takes key material and tokens out of text that goes into an error, a log or a heartbeat.
- *
- * It is the last line of defence, not the first: secrets are kept out of commands to begin with.
- * When in doubt it removes too much: a container's ID (64 hex digits) looks like a kubeadm
- * certificate key, and goes as well, unless it stands as a digest ("sha256:…"). JSON stays JSON.
+ * Removes key material and tokens from text that goes into an error, a log or a heartbeat. This is the last line of defence:
+ * secrets are kept out of commands in the first place. In doubt it removes too much: a container ID (64 hex digits) looks like
+ * a kubeadm certificate key and is removed too, unless it follows "sha256:". Valid JSON stays valid.
  */
 
 type Rule = { readonly pattern: RegExp; readonly replacement: string };
@@ -19,32 +17,32 @@ const SECRET_NAME = `(?:${[
   'passw(?:or)?d',
   'client-secret',
   'secret-?access-?key',
-  // A kubeconfig's.
+  // Fields of a kubeconfig.
   'client-key-data',
   'client-certificate-data',
   'certificate-authority-data',
 ].join('|')})`;
 
-/** What comes first in a word; in JSON the letter of an escaped line end stands before it: "\\npassword". */
+/** Matches the start of a word, also after an escaped line end in JSON, as in "\\npassword". */
 const BEGIN = String.raw`(?:(?<![a-zA-Z0-9_])|(?<=\\[nrt]))`;
 
-/** `"password": 4711`, where a bare replacement would not be JSON any more. */
+/** Matches an unquoted secret in JSON, such as `"password": 4711`. Its replacement needs quotes to keep the JSON valid. */
 const NAMED_NUMBER = new RegExp(String.raw`("${SECRET_NAME}"\s*:\s*)(?!null|true|false)[\w.+-]+`, 'gi');
 
-/** A value is what follows; a bare word is none ("token is expired" stays readable). */
+/** Matches a secret's name followed by its value. A name alone does not match, so "token is expired" stays readable. */
 const NAMED_VALUE = new RegExp(
   [
-    // The quotes may be escaped: JSON inside JSON.
+    // The quotes may be escaped, as in JSON that is nested in JSON.
     String.raw`((?:--|${BEGIN})${SECRET_NAME}(?:\\*["'])?(?:\s*[:=]\s*(?:\\*["'])?|\s+(?=[a-f0-9]{32})))`,
-    // Stops before an escape: text that is JSON stays JSON.
+    // The value ends before an escape sequence, so that valid JSON stays valid.
     String.raw`(?![[{]|(?:null|true|false)\b)(?:[^\s"'\\,;}\]]|(?:\\\\)+(?![\\"'])|\\(?![\\"'/bfnrtu]))+`,
   ].join(''),
   'gi',
 );
 
-/** In this order: the longer shape first, so that what is left of it does not match a smaller one. */
+/** Rules for longer secrets come first, because a rule for shorter ones would remove only a part of them. */
 const RULES: readonly Rule[] = [
-  // A PEM block and a JSON web token inside base64: "-----BEGIN" and '{"' always begin like this.
+  // Base64 of "-----BEGIN" (a PEM block) and of '{"' (a JSON web token) always begins with these characters.
   { pattern: /LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, replacement: removed('base64 PEM') },
   { pattern: new RegExp(String.raw`${BEGIN}eyJ[\w-]{8,}\.[\w-]+(?:\.[\w-]*)?`, 'g'), replacement: removed('web token') },
   {
@@ -61,14 +59,14 @@ function applyRules(text: string): string {
   return RULES.reduce((rest, rule) => rest.replace(rule.pattern, rule.replacement), text);
 }
 
-/** The same text without key material and tokens. Scrubbing twice changes nothing more. */
+/** Returns the text without key material and tokens. Idempotent. */
 export function scrub(text: string): string {
   return applyRules(removePrivateKeys(text));
 }
 
 /**
- * For output that comes line by line: remembers across lines that a private key's block is open.
- * Undefined where nothing of the line may be shown.
+ * Returns a function that scrubs output line by line, and tracks private keys across lines. It returns undefined for a line
+ * that must not be shown.
  */
 export function createLineScrubber(): (line: string) => string | undefined {
   const { filter } = createPrivateKeyFilter();

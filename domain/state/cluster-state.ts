@@ -55,7 +55,7 @@ export type ClusterState = {
   /** Remediations of unhealthy Machines, oldest first: all that are under way and the newest that have ended. */
   readonly remediations?: readonly Remediation[];
   /** Pools that had too many unhealthy Machines at once within the last few minutes. */
-  readonly storms?: readonly { readonly owner: Owner; /** Epoch milliseconds. */ readonly endedAt: number }[];
+  readonly storms?: readonly { readonly owner: Owner; /** End time in epoch milliseconds. */ readonly endedAt: number }[];
   /** Machines that were taken out of service unchanged. `machines` does not contain them. */
   readonly breakfix?: readonly BreakfixTicket[];
   /** Set if the newest good backup is too old, as of the last scheduled attempt. */
@@ -76,7 +76,7 @@ export type ClusterState = {
    * Set while a person has paused the cluster. Slipway then starts nothing new, except for deletes and for recoveries
    * requested after the pause.
    */
-  readonly paused?: { readonly actor: string; /** Epoch milliseconds, workflow time. */ readonly at: number; readonly reason?: string };
+  readonly paused?: { readonly actor: string; /** Time of the command in epoch milliseconds, by the workflow's clock. */ readonly at: number; readonly reason?: string };
   /** Phases of steps that a person chose to skip in the current operation. */
   readonly skipped?: readonly SkippedPhase[];
   readonly phase: ClusterPhase;

@@ -20,7 +20,7 @@ export type MachinePhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Bootstr
 
 /** A Machine as the cluster workflow and the machine table of the store keep it. */
 export type Machine = SshReach & {
-  /** Also the name of the Node and of the container. Slipway never reuses it. */
+  /** Name of the Machine, and of its Node and container. Slipway never reuses it. */
   readonly name: string;
   readonly uid: string;
   readonly role: MachineRole;

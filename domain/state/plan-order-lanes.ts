@@ -6,7 +6,7 @@ import type { StepKind } from './step.ts';
  */
 export type AgreedStep = { readonly kind: StepKind; readonly change: string };
 
-/** The plan that a person saw and confirmed: the order of steps in each lane, and the hash of the whole. */
+/** The plan that a user saw and confirmed: the order of steps for each control plane or MachineDeployment, and the hash of the whole. */
 export type PlanOrder = {
   readonly hash: string;
   /** Steps by owner, for example "machinedeployment/demo-md-0". */

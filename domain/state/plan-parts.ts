@@ -56,14 +56,17 @@ export function plannedId(cluster: string, { kind, machine, member }: PlannedSte
   return stepId(cluster, kind, member ?? machine);
 }
 
-/** Next steps of one lane. A lane waits for another one only for a reason that it names. */
+/**
+ * Next steps of one lane, the sequence of steps for one control plane or MachineDeployment. A lane waits for another one only
+ * for a reason that it names.
+ */
 export type LanePlan = {
-  /** Owner of the lane's Machines. Undefined for a lane that belongs to no single owner and only starts steps. */
+  /** Control plane or MachineDeployment of this plan's Machines. Undefined if the plan belongs to no single owner and only starts steps. */
   readonly owner?: Owner;
   readonly start: readonly PlannedStep[];
   readonly waiting: readonly Wait[];
   readonly surge?: PlannedSurge;
-  /** True if the lane cannot decide without facts from the running cluster. */
+  /** True if the planner needs facts from the running cluster to decide these steps. */
   readonly needsFacts?: true;
   /** Why no step can help. A person has to decide. */
   readonly stuck?: readonly string[];

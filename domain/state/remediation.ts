@@ -45,7 +45,7 @@ export type Remediation = {
   readonly tried: readonly RemediationAttempt[];
   /** True if a person asked for the remediation. It then runs even if many other Machines are unhealthy. */
   readonly asked?: true;
-  /** Reasons for the phase Waiting. Undefined in other phases. */
+  /** What the remediation waits for in the phase Waiting. Undefined in other phases. */
   readonly waitsFor?: readonly string[];
   readonly endedAt?: number;
 };

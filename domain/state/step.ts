@@ -84,7 +84,7 @@ export type StepOutcome =
 
 export type Milestone =
   | { readonly kind: 'provisioning' | 'provisioned' }
-  | { readonly kind: 'waiting'; /** Undefined: the wait has ended. */ readonly wait?: LongWait };
+  | { readonly kind: 'waiting'; /** The step's current long wait. Undefined: the wait has ended. */ readonly wait?: LongWait };
 
 /** A removal's wait for Pods or volumes that has lasted for a minute or more. */
 export type LongWait = {

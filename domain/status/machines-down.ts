@@ -3,7 +3,7 @@ import { hasJoined } from '../state/machine.ts';
 import type { ClusterObservation } from '../state/observation.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
-export type Down = { readonly state: 'stopped' | 'absent'; /** Epoch milliseconds. Undefined: not known. */ readonly since?: number };
+export type Down = { readonly state: 'stopped' | 'absent'; /** Since when the Machine has been down, in epoch milliseconds. Undefined: not known. */ readonly since?: number };
 
 /**
  * Returns Machines that have joined but do not run, by name. Uses the current state of all Machines if it is given,

@@ -11,8 +11,8 @@ export function failurePauseMs(failures: number): number {
 }
 
 /**
- * Records that a chore has failed. The state's version stays the same, because the cluster has not changed and the
- * store does not need a new record.
+ * Records that a background task of the cluster workflow has failed. The state's version stays the same, because the cluster
+ * has not changed and the store does not need a new record.
  */
 export function recordFailure(
   state: ClusterState,
@@ -43,7 +43,7 @@ export function describeFailures(failures: readonly Failure[]): readonly string[
   );
 }
 
-/** Returns the condition Managed, which is False while a chore of the cluster workflow fails. Empty: all work. */
+/** Returns the condition Managed, which is False while a background task of the cluster workflow fails. Empty if none fails. */
 export function managedConditions({ failures = [] }: ClusterState): readonly Condition[] {
   const [first] = failures;
   if (first === undefined) return [];

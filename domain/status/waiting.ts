@@ -36,13 +36,13 @@ export type Waiting = {
    */
   readonly subject: string;
   readonly operation?: Pick<Operation, 'id' | 'verb' | 'actor'>;
-  /** What is waiting, for example "the repair of Machine demo-md-0-x2f9k". */
+  /** What is waiting, for example "the remediation of Machine demo-md-0-x2f9k". */
   readonly what: string;
   /** Reasons, one line each. */
   readonly why: readonly string[];
   /** Epoch milliseconds since when it waits. Undefined: not known. */
   readonly since?: number;
-  /** What has to happen first, so that "It waits for …" is a sentence. Undefined: `why` says it. */
+  /** What has to happen first, worded to complete the sentence "It waits for …". Undefined if `why` already says it. */
   readonly waitsFor?: string;
   /** True if it continues only after a person has acted. */
   readonly person?: true;

@@ -17,9 +17,9 @@ type EtcdRelease = { readonly minor: number; readonly patch: number };
 type Target = { readonly version: string; readonly imageTag?: string | undefined };
 
 /**
- * By minor version of etcd, the first patch release whose members the next minor version may join. With older ones,
- * members that were removed can come back: 3.5 before 3.5.26 (etcd.io/blog/2025/zombie_members_upgrade). etcd's upgrade
- * guide to 3.7 asks for 3.6.11.
+ * For each minor version of etcd, the oldest patch release that members of the next minor version may join. With older ones,
+ * removed members can come back: 3.5 before 3.5.26 (etcd.io/blog/2025/zombie_members_upgrade). etcd's upgrade guide to 3.7 asks
+ * for 3.6.11.
  */
 const safePatch: Readonly<Record<number, number>> = { 5: 26, 6: 11 };
 
@@ -27,8 +27,8 @@ const safePatch: Readonly<Record<number, number>> = { 5: 26, 6: 11 };
 const firstWith35 = 22;
 
 /**
- * The release of etcd that a control-plane Machine has, "3.6.17": the one that the image tag names, else the one that
- * goes with its Kubernetes version (api/kubernetes-releases.mjs). undefined if the tag or the version tells none.
+ * Returns the etcd release of a control-plane Machine, for example "3.6.17": from its image tag, else from its Kubernetes
+ * version (api/kubernetes-releases.mjs). undefined if neither names one.
  */
 export function etcdOf({ version, imageTag }: Target): string | undefined {
   if (imageTag !== undefined) {

@@ -15,7 +15,7 @@ export function supportWarning(version: string, { now, days = 0 }: { readonly no
   const minor = describeMinor(readVersion(version));
   const end = kubernetesMinors[minor]?.endOfSupport;
   if (end === undefined || now === 0) return undefined;
-  // The last day of support still counts.
+  // Adds a day, because a version is still supported on its end date.
   const endsAt = Date.parse(end) + dayMs;
   if (endsAt - now > days * dayMs) return undefined;
   const verb = endsAt <= now ? 'ended' : 'ends';

@@ -7,7 +7,7 @@ export function sometimes<T extends object>(times: number, arbitrary: fc.Arbitra
 
 export const seldom = <T extends object>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> => sometimes(4, arbitrary);
 
-/** Generates the value in three of four cases. */
+/** Returns a generator that yields the value in three of four cases, and {} otherwise. */
 export function often<T extends object>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> {
   return fc.oneof({ weight: 1, arbitrary: fc.constant({}) }, { weight: 3, arbitrary });
 }

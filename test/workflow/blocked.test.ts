@@ -186,7 +186,7 @@ describe('evidence of a Blocked operation', () => {
     await until(name, isBlocked);
     await send(name, 'resume', { how: 'skip', reason: 'it is a test' });
     const waiting = await until(name, () => refused > 0);
-    // One new Machine has joined and an old one is being removed, so the next has no host yet.
+    // One new Machine has joined and an old one is being removed, so the next new Machine has no host yet.
     expect(waiting.machines).toHaveLength(4);
     expect(waiting.machines.filter(({ phase }) => phase === 'Deleting')).toHaveLength(1);
     world.hanging.clear();

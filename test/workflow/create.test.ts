@@ -58,7 +58,7 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
   });
 
   test.each([
-    // This stage has not changed the etcd membership.
+    // The stage "prepare" does not change etcd's membership, so no member has to be removed.
     { stage: 'prepare', repaired: ['prepare', 'resetMachine', 'writeBootstrapData', 'prepare', 'waitForHealthyMembers', 'etcd', 'serve'] },
     {
       stage: 'etcd',

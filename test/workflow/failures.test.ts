@@ -12,7 +12,7 @@ const { startWorld, apply, create, send, until, untilEnded, handleOf } = useClus
 const scale = (name: string, replicas: number) => send(name, 'scale', { owner: poolOf(name), replicas });
 const pause = (name: string, paused: boolean) => send(name, 'pause', { paused });
 const hasFailures = ({ failures }: ClusterState): boolean => failures !== undefined;
-/** An error that is not retried. */
+/** Creates an error that Temporal does not retry. */
 const final = () => ApplicationFailure.nonRetryable('that can never be', 'RecordConflictError');
 const managed = (state: ClusterState) => clusterConditions(state).conditions.find(({ type }) => type === 'Managed');
 

@@ -191,7 +191,7 @@ describe('while a change would be unsafe', () => {
     expect(held.holdUps).toMatchObject([{ reasons: expect.arrayContaining([expect.stringContaining('APIServerPodHealthy')]) }]);
     const putOff = held.steps.find(({ kind }) => kind === 'RemoveMachine');
     expect(putOff).toMatchObject({ state: 'Cancelled', evidence: expect.stringContaining('put off: ') });
-    // It may be the only one that works, so it stays in service until its turn comes.
+    // The Machine may be the only one that works, so it stays in service until its removal begins.
     expect(held.machines.find((machine) => machine.name === putOff?.machine)?.phase).toBe('Running');
     await expect
       .poll(() => world.calls.some(({ activity, machine }) => activity === 'uncordonNode' && machine === putOff?.machine))

@@ -120,7 +120,7 @@ test('cancelling one of two operations does not affect the other', async () => {
   const ended = await until(name, (state) => hasEnded(first.operationId)(state) && hasEnded(second.operationId)(state));
   expect(standing(ended)).toEqual(['create Succeeded', 'scale Cancelled', 'scale Succeeded']);
   expect(of(ended, 'other').filter(({ phase }) => phase === 'Running')).toHaveLength(2);
-  // Requested again, it continues and starts nothing else.
+  // Repeating the cancelled scale resumes it, and starts nothing else.
   const again = await scale('one');
   const done = await untilEnded(name, again.operationId);
   expect(standing(done)).toEqual(['create Succeeded', 'scale Cancelled', 'scale Succeeded', 'scale Succeeded']);

@@ -53,7 +53,7 @@ test('an abort cancels a removal whose drain can never end, and a later removal 
   await until(name, (state) => operationEnded(state) && operationOf(state).phase === 'Succeeded');
   expect(await unschedulable()).toEqual([kept?.name]);
 
-  // With a single budget, its Pods can be evicted one by one.
+  // Once only one PodDisruptionBudget selects the Pods, they can be evicted one by one.
   await deliver({ ...budget('second'), selector: { app: 'none' } });
   const { operationId: last } = await scale(2);
   const state = await untilEnded(name, last);

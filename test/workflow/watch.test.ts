@@ -40,7 +40,7 @@ test('a lost Machine and a lost quorum in a cluster at rest are found by the wat
   expect(kinds(await until(name, ({ notices = [] }) => notices.length === 0))).toEqual([]);
   expect(again.phase).toBe('Provisioned');
 
-  // Both fail at the same moment, and each gets a report of its own.
+  // Two Machines fail at the same moment, and each gets a report of its own.
   await Promise.all([first, second].map((machine) => world.power(identity.uid, machine, false)));
   await world.lookUntil(name, ({ health }) => health?.lost.length === 2);
   const told = await until(name, ({ notices = [] }) => notices.length === 3 && notices.every(({ delivery }) => delivery !== 'underWay'));

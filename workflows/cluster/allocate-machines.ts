@@ -77,8 +77,8 @@ function blockAll(state: ClusterState, operations: readonly Operation[], evidenc
 }
 
 /**
- * Names the Machines that replace others while an operation is Blocked. The operation cannot block again, so an error
- * counts as a failed chore and is retried.
+ * Names the Machines that replace others while an operation is Blocked. The operation cannot block again, so an error counts as
+ * a failed background task and is retried.
  */
 export async function nameReplacements(inbox: ClusterInbox): Promise<void> {
   const state = inbox.current();

@@ -5,8 +5,8 @@ import type { ClusterInbox } from './cluster-inbox.ts';
 import { toEvidence } from '../details/evidence.ts';
 
 /**
- * Retries chores of the cluster workflow. An error of an activity must not end the workflow: it is shown to users, and
- * the chore is retried after increasing pauses.
+ * Retries the cluster workflow's background tasks (chores). An error of an activity must not end the workflow: it is shown to
+ * users, and the task is retried after increasing pauses.
  */
 export class Failures {
   readonly #inbox: ClusterInbox;
@@ -17,7 +17,7 @@ export class Failures {
   }
 
   /**
-   * Returns true if the chore succeeded. Other errors than failed activities are thrown: they fail the workflow task
+   * Returns true if the background task succeeded. Errors other than failed activities are thrown: they fail the workflow task
    * and not the workflow.
    */
   async attempt(chore: Chore, work: () => Promise<void>): Promise<boolean> {
@@ -37,7 +37,7 @@ export class Failures {
   }
 
   /**
-   * Returns the milliseconds until the next retry of a failed chore. Undefined: none has failed. Commands do not have
+   * Returns the milliseconds until the next retry of a failed background task. Undefined: none has failed. Commands do not have
    * to wait for it.
    */
   recheckMs(): number | undefined {

@@ -66,7 +66,7 @@ const retry: RetryPolicy = {
   nonRetryableErrorTypes: [...finalErrors],
 };
 
-/** For reads and small writes in the Docker engine, the store or the Kubernetes API. */
+/** Activity options for reads and small writes in the Docker engine, the store or the Kubernetes API. */
 export const quick: ActivityOptions = {
   ...common,
   startToCloseTimeout: '60 seconds',
@@ -74,8 +74,8 @@ export const quick: ActivityOptions = {
 };
 
 /**
- * For checks before a command starts, while its user waits. If the Docker engine is down, the user has to start it, so
- * there is no retry.
+ * Activity options for checks before a command starts, while its user waits. If the Docker engine is down, the user has to
+ * start it, so there is no retry.
  */
 export const admission: ActivityOptions = {
   ...quick,
@@ -83,8 +83,8 @@ export const admission: ActivityOptions = {
 };
 
 /**
- * For reads and writes that must succeed before the workflow can continue. Retried without limit, except for errors
- * that can never pass.
+ * Activity options for reads and writes that must succeed before the workflow can continue. Retried without limit, except for
+ * permanent errors.
  */
 export const persistent: ActivityOptions = {
   ...common,
@@ -98,8 +98,8 @@ export const persistent: ActivityOptions = {
 };
 
 /**
- * For chores of the cluster workflow, which can do nothing else meanwhile. After a few attempts it shows the failure
- * and starts again later (Failures).
+ * Activity options for background tasks of the cluster workflow, which can do nothing else meanwhile. After a few attempts it
+ * shows the failure and starts again later (Failures).
  */
 export const chore: ActivityOptions = {
   ...common,
@@ -107,14 +107,14 @@ export const chore: ActivityOptions = {
   retry: { ...retry, maximumAttempts: 4 },
 };
 
-/** For creating containers. One takes seconds, but many at once take minutes. */
+/** Activity options for creating containers. One takes seconds, but many at once take minutes. */
 export const making: ActivityOptions = {
   ...common,
   startToCloseTimeout: '5 minutes',
   retry: { ...retry, maximumAttempts: 8 },
 };
 
-/** For commands on a Machine that take minutes. A new attempt attaches to the running command. */
+/** Activity options for commands on a Machine that take minutes. A new attempt attaches to the running command. */
 export const remote: ActivityOptions = {
   ...common,
   startToCloseTimeout: '10 minutes',
@@ -122,75 +122,75 @@ export const remote: ActivityOptions = {
 };
 
 /**
- * For copying hundreds of megabytes to a Machine. Ten hosts may share one connection. The activity itself notices a
- * transfer that has stalled.
+ * Activity options for copying hundreds of megabytes to a Machine. Ten hosts may share one connection. The activity itself
+ * notices a transfer that has stalled.
  */
 export const delivery: ActivityOptions = { ...remote, startToCloseTimeout: '12 hours' };
 
-/** For attempts that have an alternative. If they do not succeed soon, the caller uses the alternative. */
+/** Activity options for attempts that have a fallback. If they do not succeed soon, the caller uses the fallback. */
 export const brief: ActivityOptions = {
   ...common,
   startToCloseTimeout: '60 seconds',
   retry: { ...retry, maximumAttempts: 3 },
 };
 
-/** For restarting a machine. Physical machines test their memory first, which takes minutes. */
+/** Activity options for restarting a machine. Physical machines test their memory first, which takes minutes. */
 export const boot: ActivityOptions = {
   ...common,
   startToCloseTimeout: '6 minutes',
   retry: { ...retry, maximumAttempts: 3 },
 };
 
-/** For waiting until a condition becomes true. */
+/** Activity options for waiting until a condition becomes true. */
 export const wait: ActivityOptions = {
   ...common,
   startToCloseTimeout: '5 minutes',
   retry: { ...retry, maximumAttempts: 4 },
 };
 
-/** For waiting until Pods have left a Node. Their PodDisruptionBudgets, and the people who own them, may take days. */
+/** Activity options for draining a Node. PodDisruptionBudgets may delay that for days. */
 export const patient: ActivityOptions = {
   ...common,
   startToCloseTimeout: '30 days',
   retry: { ...retry, maximumAttempts: 20 },
 };
 
-/** For messages that no workflow waits for. Retried for about 25 minutes. */
+/** Activity options for messages that no workflow waits for. Retried for about 25 minutes. */
 export const stubborn: ActivityOptions = {
   ...common,
   startToCloseTimeout: '30 seconds',
   retry: { ...retry, initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 },
 };
 
-/** For optional information. It gets one attempt of up to a minute and is otherwise left out. */
+/** Activity options for optional information. It gets one attempt of up to a minute and is otherwise left out. */
 export const once: ActivityOptions = {
   ...common,
   startToCloseTimeout: '60 seconds',
   retry: { ...retry, maximumAttempts: 1 },
 };
 
-/** For answers to a user who waits at a terminal. */
+/** Activity options for answers to a user who waits at a terminal. */
 export const interactive: ActivityOptions = {
   ...common,
   startToCloseTimeout: '20 seconds',
   retry: { ...retry, maximumAttempts: 2 },
 };
 
-/** For examining hosts while a user waits. Hosts that do not answer are reported, and the user can ask again. */
+/** Activity options for checking hosts while a user waits. Hosts that do not answer are reported, and the user can ask again. */
 export const survey: ActivityOptions = {
   ...common,
   startToCloseTimeout: '10 minutes',
   retry: { ...retry, maximumAttempts: 2 },
 };
 
-/** For transferring a backup, which may take hours. A new attempt starts the transfer from the beginning. */
+/** Activity options for transferring a backup, which may take hours. A new attempt starts the transfer from the beginning. */
 export const transfer: ActivityOptions = {
   ...common,
   startToCloseTimeout: '12 hours',
   retry: { ...retry, maximumAttempts: 4 },
 };
 
-/** For reading a whole backup while a user waits. There is no retry, because a damaged backup stays damaged. */
+/** Activity options for reading a whole backup while a user waits. There is no retry, because a damaged backup stays damaged. */
 export const transferOnce: ActivityOptions = {
   ...common,
   startToCloseTimeout: '12 hours',

@@ -20,7 +20,8 @@ async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
   // An earlier run of the step may have joined the Machine. Then only its Node is still missing.
   if (machineTask(input).machine.phase === 'Joined') return;
   await bootstrapMachine(input, run, 'join-worker');
-  // No other step waits for a worker's join. Only a MachineHealthCheck needs it at once, to act on a Node that stays not Ready.
+  // Reports a worker's join only at the end of the step, because nothing waits for it. A MachineHealthCheck needs the report at
+  // once, to act on a Node that stays not Ready.
   await run.joined(input.desired.remediation?.healthChecks === undefined ? 'at the end' : 'at once');
 }
 

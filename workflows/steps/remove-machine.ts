@@ -43,7 +43,10 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
   });
 }
 
-/** True if the Machine was to go because its Node was not Ready, and it is Ready now. The watch may not have seen that yet. */
+/**
+ * True if the Machine is being removed because its Node was not Ready, and the Node is Ready now. The health check may not have
+ * seen that yet.
+ */
 async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
   if (input.staysIfReady !== true) return false;
   const { cluster, allocation, machine } = machineTask(input);
@@ -75,7 +78,7 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
   return drained?.outcome === 'drained' && detached?.left.length === 0;
 }
 
-/** Times after which a wait is reported to the cluster workflow. After the second, a wait without a limit needs a person. */
+/** Durations after which a step reports its wait to the cluster workflow. After the second one, a wait without a timeout needs a person. */
 const reportAfterMs = [60_000, 10 * 60_000] as const;
 
 /**

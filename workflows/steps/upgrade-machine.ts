@@ -32,7 +32,7 @@ export async function upgradeMachine(input: StepInput): Promise<StepReport> {
   });
 }
 
-/** Does all that leaves the Machine's version unchanged. Returns why the control plane cannot do without the Machine now. */
+/** Runs the phases before `kubeadm upgrade`, which change no version. Returns why etcd cannot spare the Machine now; empty if it can. */
 async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgrade): Promise<readonly string[]> {
   const task = machineTask(input);
   const { desired, generation: step } = input;

@@ -14,7 +14,7 @@ export const failureDomainsV1Beta2 = list(object({ name: text(checkFailureDomain
   // Converts the list to the map by name that v1beta1 has.
   .transform((domains) => Object.fromEntries(domains.map(({ name, ...fields }) => [name, fields])));
 
-/** Also used for spec.backend.docker of a DevCluster. */
+/** Fields of a v1beta2 DockerCluster, which spec.backend.docker of a DevCluster has too. */
 export const dockerClusterFieldsV1Beta2 = { ...dockerClusterFields, failureDomains: failureDomainsV1Beta2.optional() };
 
 export const dockerClusterV1Beta2 = object({

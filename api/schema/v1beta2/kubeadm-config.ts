@@ -27,7 +27,6 @@ const timeouts = object({
 
 const nodeRegistration = makeNodeRegistration(argumentList).optional();
 
-/** Schema of a control plane's KubeadmConfigSpec. */
 export const controlPlaneConfigV1Beta2 = object({
   ...commonFields,
   clusterConfiguration: object({
@@ -50,7 +49,6 @@ export const controlPlaneConfigV1Beta2 = object({
   joinConfiguration: object({ nodeRegistration, ...joinFields, timeouts, controlPlane: joinControlPlane }).optional(),
 });
 
-/** Schema of the workers' KubeadmConfigSpec. */
 export const workerConfigV1Beta2 = object({
   ...commonFields,
   ...refusedOfWorkers,

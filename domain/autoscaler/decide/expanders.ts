@@ -7,7 +7,7 @@ import type { AutoscalerSettings } from '../settings.ts';
 export type Candidate = {
   readonly namespace: string;
   readonly group: string;
-  /** Number of Nodes that the option adds. */
+  /** Number of Nodes that this scale-up option adds. */
   readonly nodes: number;
   readonly pods: number;
   /** Resources of one Node of the group. */

@@ -14,7 +14,7 @@ export type LedgerEntry = {
   /** For a scale-up: all options with the scores of the expanders. */
   readonly options: readonly ScaleUpOption[];
   readonly chosen?: string;
-  /** Why the changes were not requested after all. */
+  /** Why the autoscaler dropped this decision instead of requesting its changes. */
   readonly calledOff?: string;
 };
 

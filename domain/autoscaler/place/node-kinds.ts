@@ -9,7 +9,7 @@ import { ZONE_LABELS } from './predicates/volumes.ts';
  */
 export type NodeLike = { readonly name?: string; readonly labels: Labels; readonly taints: readonly Taint[] };
 
-/** One or more equal Nodes, with the number of their kind. */
+/** One or more identical Nodes, with a numeric ID that all Nodes of the same shape share. */
 export type NodeOfKind = { readonly like: NodeLike; readonly kind: number };
 
 export const HOSTNAME = 'kubernetes.io/hostname';

@@ -21,7 +21,10 @@ export function findMissingDevice(
   );
 }
 
-/** Devices that any Node of a group has. Without annotations nothing else tells them after a restart of the worker. */
+/**
+ * Returns the devices, such as GPUs, that any Node of each group has. Without capacity annotations, this is the only source
+ * after the worker restarts.
+ */
 const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
   const devices = new Map<string | undefined, NodeFacts['allocatable']>();
   for (const { group, allocatable } of nodes) {

@@ -108,7 +108,7 @@ function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: n
 
 type PodOfClass = { readonly shape: Shape; readonly index: number };
 
-/** `floor` has the meaning that `levelOfNodes` gives it. */
+/** State of placing one class of Pods. `floor`: number of such Pods on the emptiest Node (see `levelOfNodes`). */
 type Filling = PodOfClass & { readonly pool: Pool; readonly from: number; readonly floor: number; readonly newNodes: NewNodes };
 
 function fill(

@@ -9,7 +9,7 @@ export class SplitMap<Value> {
   readonly #parts: Map<string, Value>[] = [];
   #open = new Map<string, Value>();
 
-  /** Adds a value for a new key. */
+  /** Adds a value. The key must not exist yet. */
   add(key: string, value: Value): void {
     if (this.#parts.length === 0 || this.#open.size >= size) this.#open = this.#parts.find((part) => part.size < size) ?? this.#grow();
     this.#open.set(key, value);

@@ -27,7 +27,7 @@ const read = async (destination: BackupDestination, key: string): Promise<Buffer
 
 const keys = async (destination: BackupDestination, prefix: string) => (await destination.list(prefix, signal)).map(({ key }) => key);
 
-/** Tests what every backup destination must do. */
+/** Contract tests that every backup destination must pass. */
 export function describeDestination(create: () => Promise<BackupDestination>): void {
   test.for([1, 200_000, 40_000_000])('a stored object of %i bytes is listed and can be read unchanged', async (bytes) => {
     const destination = await create();

@@ -43,8 +43,8 @@ export function parseInterruption(text: string): Interruption {
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**
- * Chooses for each type of activity when its worker is killed, unless `always` says so.
- * The same seed gives the same choice. Places take turns, beginning with one that the seed chooses.
+ * Chooses for each type of activity whether its worker is killed before, during or after it, unless `always` decides. The
+ * moments rotate, beginning with one that the seed chooses.
  */
 export function chooseKills(request: {
   readonly types: readonly string[];

@@ -1,11 +1,11 @@
 /** A text that must not be found, or as a control must be found. */
 export type Needle = { readonly name: string; readonly value: Buffer };
-/** A place that is searched. */
+/** A named file or output that the test searches for secrets. */
 export type Source = { readonly name: string; readonly bytes: Buffer };
 
 export function needle(name: string, value: string | Uint8Array): Needle {
   const bytes = Buffer.from(value);
-  // A shorter text could occur by chance.
+  // Refuses secrets under 12 bytes, because they could match by chance.
   if (bytes.length < 12) throw new RangeError(`${name} is too short to be looked for`);
   return { name, value: bytes };
 }

@@ -210,7 +210,7 @@ test('a full disk gives DiskPressure, and the images that the kubelet deletes co
   await expect.poll(conditionOf('DiskPressure'), seldom).toBe('True');
   await expect.poll(() => kubectl('get', 'pods', '-o', 'jsonpath={.items[*].status.phase}'), seldom).not.toContain('Running');
   await expect.poll(() => vm.run('journalctl --unit containerd --grep ImageDelete --output cat'), seldom).toContain('pause');
-  // The restart spares the five minutes for which a kubelet keeps the condition.
+  // Restarts the kubelet, which would otherwise keep DiskPressure for five minutes.
   await vm.run('rm /var/full; systemctl restart kubelet');
   await expect.poll(conditionOf('DiskPressure'), seldom).toBe('False');
   await expectPodServes('after-pressure');

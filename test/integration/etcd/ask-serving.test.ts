@@ -28,7 +28,7 @@ describe('askFirstServing', () => {
   });
 
   test('asks the next Machine at once if one refuses', async () => {
-    // This runs before any timer.
+    // setImmediate fires before any timer, so the answer must arrive without a delay.
     const nextTurn = new Promise((resolve) => setImmediate(resolve, 'too late'));
     expect(await Promise.race([asking({ 'cp-1': refuse, 'cp-2': async () => 'two' }), nextTurn])).toBe('two');
   });

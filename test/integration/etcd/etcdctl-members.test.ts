@@ -100,7 +100,7 @@ describe('observing the members before a change', () => {
       { id: '8e9e05c52164694d', leader: true, version: '3.5.35', alarms: ['NOSPACE'] },
       { id: 'f96366240a8a9fff', leader: false },
     ]);
-    // The second member's endpoint has not answered.
+    // The second member has no version, because its endpoint has not answered.
     expect(observed[1]).not.toHaveProperty('version');
   });
 

@@ -60,7 +60,7 @@ test('returns the facts of this machine to a user with sudo', async () => {
   expect(facts.memoryMiB).toBeGreaterThan(100);
   expect(facts.diskMiB).toBeGreaterThan(0);
   expect(facts.system.name).not.toBe('');
-  // Both times come from the same clock.
+  // The test and the checked host are the same machine, so both times come from one clock.
   expect(facts.clock).toBeGreaterThanOrEqual(before);
   expect(facts.clock).toBeLessThanOrEqual(installation.clock);
 });

@@ -52,7 +52,7 @@ test("a Machine's host that does not answer is reported, and left to the repair 
   }
   await inventory.noteMade('a', { cluster, machine: 'demo-a' }, made);
   await lookAtUsedHosts({ inventory, runner: hosts.runner, signal, now: inAnHour });
-  // The other host has no Machine yet.
+  // Only the silent host is reported, because the other one has no Machine yet.
   expect((await inventory.list()).map(stateOfHost)).toEqual([
     { state: 'in use', reason: 'it does not answer by SSH' },
     { state: 'in use' },

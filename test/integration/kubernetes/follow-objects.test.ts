@@ -33,7 +33,7 @@ beforeAll(async () => {
       watcher = response;
       return;
     }
-    // The list has two pages.
+    // The fake API server returns the list in two pages.
     const [first, ...others] = listed;
     const isFirst = query.get('continue') === null;
     response.end(

@@ -4,7 +4,7 @@ import { ActivityGuard } from '../../../workers/activity-interceptor.ts';
 
 type Told = { readonly workflow: string; readonly run: string | undefined; readonly signal: string; readonly attempt: number };
 
-/** Runs one attempt of an activity, and returns its answer and what its workflow was told. */
+/** Runs one attempt of an activity, and returns its result and the signals that its workflow received. */
 async function attemptAt(request: { readonly attempt: number; readonly workflowType?: string; readonly refuses?: boolean }) {
   const { attempt, workflowType = 'joinMachine', refuses = false } = request;
   const told: Told[] = [];

@@ -15,12 +15,12 @@ export type KeptWorker = {
   readonly struck: readonly Struck[];
   /** Durations in milliseconds of all activities since the map was cleared, by subject. */
   readonly ran: Map<string, readonly number[]>;
-  /** Faults that no activity has met yet. */
+  /** Injected faults that have not been triggered yet. */
   readonly pending: () => readonly Fault[];
   /** Lasting failures that have struck and were not ended yet. */
   readonly lasting: () => readonly Fault[];
   readonly arm: (faults: readonly Fault[]) => Promise<void>;
-  /** Ends a lasting failure. */
+  /** Removes an injected fault that would otherwise last for ever. */
   readonly lift: (subject: string) => Promise<void>;
   /** Removes all faults and records before the next life. */
   readonly forget: () => Promise<void>;

@@ -12,7 +12,7 @@ import { replay } from '../replay-histories.ts';
 import { useClusters } from '../use-clusters.ts';
 import { workflowBundle } from '../workflow-bundle.ts';
 
-/** Only chance decides whether a worker gets the events in two parts, so the test uses eight clusters. */
+/** Whether the worker receives the events in two batches is random, so the test uses eight clusters. */
 const clusters = Array.from({ length: 8 }, (_, index) => `asked-${index}`);
 const { env, apply, until, untilEnded, handleOf } = useClusters();
 
@@ -41,8 +41,8 @@ test('a cluster that was queried while no worker ran can be replayed', async () 
       phases: [],
     });
   };
-  // Only the clusters' workflows continue, the steps stay as they are. The worker is created before the query, which
-  // times out after ten seconds.
+  // Starts a worker for the clusters' workflows only, so their steps make no progress. It is created before the query, which times
+  // out after ten seconds.
   const control = await Worker.create({
     ...workerOptions(env()),
     workflowBundle: workflowBundle(),

@@ -117,7 +117,7 @@ const lists: fc.Arbitrary<readonly EtcdMember[]> = fc
   );
 const runs = { numRuns: 2000 };
 
-/** Counts without the functions under test. */
+/** Checks the majority independently of the functions under test. */
 function hasHealthyMajority(members: readonly EtcdMember[]): boolean {
   const voting = members.filter((candidate) => !candidate.learner);
   return voting.filter((candidate) => candidate.healthy && candidate.alarms === undefined).length * 2 > voting.length;

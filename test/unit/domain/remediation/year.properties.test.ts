@@ -110,7 +110,7 @@ const whileAlone = (least: number): Check => ({
 /** Fails if Slipway removes a Machine that serves, or one that may recover while fewer than `least` of its pool are healthy. */
 function keepServing({ state, faults }: FailingWorld, machine: Machine, least: number): void {
   const staying = state.machines.filter((each) => each.owner === machine.owner && isStaying(each));
-  // The Machine that this one was to replace has recovered, so the pool has one too many.
+  // The Machine that this new one would have replaced has recovered, so the pool has one too many.
   if (isStaying(machine) && staying.length > 5) return;
   const isWell = ({ name, phase }: Machine): boolean => phase === 'Running' && !faults.has(name);
   expect(isWell(machine) && machine.role === 'worker' ? `${machine.name} serves` : '').toBe('');
@@ -136,10 +136,7 @@ function keepQuorum(world: FailingWorld, { kind }: PlannedStep, machine: Machine
   expect(faults.has(machine.name) || !hasJoined(machine) || left >= needed).toBe(true);
 }
 
-/**
- * Fails if a fault lasts without a call about its Machine, its owner or the whole cluster: for 15 minutes if no remediation is
- * running for it, else for an hour.
- */
+/** Fails if Slipway sends no notice about a lasting fault: within 15 minutes if no remediation is running for it, else within an hour. */
 function callInTime({ state, faults, now, calls }: FailingWorld): void {
   const concerns = ({ kind, subject }: Notice, machine: Machine): boolean => {
     if (kind === 'Blocked') return state.operations.some(({ id, scope }) => id === subject && touchesOwner(scope, ownerOf(machine)));

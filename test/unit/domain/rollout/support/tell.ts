@@ -25,7 +25,7 @@ export type Story = {
 
 const longest = 400;
 
-/** What the log has said last, so that it repeats nothing. */
+/** The last lines written to the log, so that they are not repeated. */
 type Said = { waits: string; counts: string; machines: ReadonlySet<string> };
 
 export function tell({ cluster, first, later = [], seed, badImages = [], etcd }: Story): string {
