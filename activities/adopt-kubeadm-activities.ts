@@ -47,7 +47,7 @@ export function createAdoptKubeadmActivities(
     const wanted = [...new Set(cluster?.nodes.map(({ version }) => version))];
     const missing = await Promise.all(wanted.map(async (version) => ((await isThere(version)) ? [] : [version])));
     return missing.flat().map((version) => ({
-      message: `what a new Machine of Kubernetes ${version} would get is not here`,
+      message: `the software for new Machines of Kubernetes ${version} is not installed on this host`,
       next: `slipway setup --kubernetes-version ${version}`,
     }));
   };
@@ -87,5 +87,5 @@ export function createAdoptKubeadmActivities(
 }
 
 function taken(name: string): Obstacle {
-  return { message: `there is a cluster ${name} here already`, next: 'Give this one another name: --name NAME' };
+  return { message: `there is a cluster ${name} here already`, next: 'Choose another name for the cluster: --name NAME' };
 }

@@ -49,7 +49,11 @@ export function createAutoscalerActivities({
       const confirmed = confirmChanges(changes, decision);
       const entry = confirmed.length === changes.length ? undefined : await ledger.find(cluster.uid, id);
       if (entry !== undefined) {
-        await ledger.conclude(cluster.uid, { ...entry, changes: confirmed, calledOff: 'Pods have come to Nodes that were to go' });
+        await ledger.conclude(cluster.uid, {
+          ...entry,
+          changes: confirmed,
+          calledOff: 'Pods were scheduled on Nodes that the autoscaler was about to remove',
+        });
       }
       return { changes: confirmed };
     },

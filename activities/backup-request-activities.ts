@@ -62,7 +62,7 @@ export function createBackupRequestActivities(deps: {
   const markDamaged = async (backupKey: string, error: Error): Promise<void> => {
     const damage = { at: deps.now(), reason: error.message };
     await writeDamage(destination, { backupKey, damage, signal: cancellationSignal() }).catch((problem: unknown) => {
-      reportProgress({ phase: `that it is damaged could not be written beside it: ${String(problem)}` });
+      reportProgress({ phase: `the backup could not be marked as damaged: ${String(problem)}` });
     });
   };
   const removeBackup = async (key: string, signal: AbortSignal): Promise<void> => {
@@ -77,7 +77,7 @@ export function createBackupRequestActivities(deps: {
       // Leaves the schedule that asked for this backup alone, because it may belong to the new cluster by now.
       if (request.uid !== undefined && request.uid !== identity.uid) {
         throw new ClusterNotFoundError(
-          `cluster ${request.cluster} is another one now (UID ${identity.uid}, not ${request.uid}). No backup was taken. Where this comes again, take the old one's schedule away: slipway backup schedule cluster/${request.cluster} --remove`,
+          `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,
         );
       }
       const refusal = findBackupRefusal(state);
@@ -196,7 +196,7 @@ export function createBackupRequestActivities(deps: {
       // Removing incomplete uploads needs extra permissions and only frees space, so a failure is only logged.
       await destination.removeAbandoned(deps.now() - abandonedMs, signal).catch((error: unknown) => {
         signal.throwIfAborted();
-        log.warn('what was never finished is left at the destination', { error: String(error) });
+        log.warn('unfinished uploads could not be removed from the backup destination', { error: String(error) });
       });
       return remove.map(({ id }) => id);
     },

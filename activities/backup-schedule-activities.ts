@@ -24,7 +24,7 @@ class ScheduleNotSettledError extends Error {
 
   constructor(cluster: string) {
     super(
-      `cluster ${cluster} keeps the schedule as it was asked for, but Temporal does not have it so yet. It is tried again, at least each minute; slipway describe cluster ${cluster} says in the condition Managed what stands in the way.`,
+      `cluster ${cluster} has stored the schedule, but Temporal has not applied it yet. Slipway retries at least once a minute; the condition Managed in slipway describe cluster ${cluster} shows the error.`,
     );
   }
 }
@@ -46,7 +46,7 @@ export function createBackupScheduleActivities(deps: {
       if (isAsKept(state, found)) return found;
       const isFailing = state.failures?.some(({ chore }) => chore === 'keep the backup schedule') === true;
       if (now() - activityStartedAt() > patienceMs[isFailing ? 'failing' : 'slow']) throw new ScheduleNotSettledError(cluster);
-      reportProgress({ phase: 'schedule of backups', waitingFor: 'Temporal to have it as the cluster keeps it' });
+      reportProgress({ phase: 'schedule of backups', waitingFor: "Temporal to apply the cluster's backup schedule" });
       await sleep(pollMs, undefined, { signal: cancellationSignal() });
     }
   };

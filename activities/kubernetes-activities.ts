@@ -26,7 +26,7 @@ export function createKubernetesActivities(deps: {
   const { workload, secrets } = deps;
   const reveal = async (value: SecretValue): Promise<string> => {
     if ('ref' in value) return secrets.resolveSecret(value.ref);
-    throw new Error('what a ClusterResourceSet delivers was not admitted: it is no reference');
+    throw new Error('the objects of a ClusterResourceSet are not a reference to a stored secret');
   };
   return {
     async waitForApiServer(scope: ClusterScope): Promise<void> {

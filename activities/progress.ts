@@ -31,7 +31,7 @@ export function currentAttempt(): number {
 /** The workflow run that started this activity. */
 export function currentWorkflow(): { readonly workflowId: string; readonly runId: string } {
   const { workflowExecution } = Context.current().info;
-  if (workflowExecution === undefined) throw new Error('this activity was started by no workflow');
+  if (workflowExecution === undefined) throw new Error('this activity was not started by a workflow');
   return workflowExecution;
 }
 

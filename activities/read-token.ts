@@ -12,6 +12,6 @@ export async function readToken(file: string, variable: string): Promise<string>
   const token = await readUpTo(createReadStream(file), longestToken).catch(() => {
     throw new Error(`the token could not be read from ${file} (${variable})`);
   });
-  if (token === undefined) throw new Error(`${file} (${variable}) is longer than any token is`);
+  if (token === undefined) throw new Error(`${file} (${variable}) is too long for a token`);
   return new TextDecoder().decode(token).trim();
 }

@@ -123,7 +123,7 @@ export function createRecoverOntoActivities(
       if (taken !== undefined) throw new RecordConflictError(`${taken}. Nothing was changed.`);
       const read = await readWholeBackup(deps, { cluster: of.name, uid: of.uid, id });
       await clearAbandonedSeeds(deps);
-      reportProgress({ phase: 'storing what the backup holds' });
+      reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
       const { pki, interned, delivered } = read.secrets;
       // With `keys` 'own', drops authorities that the manifest provides: they would be those of the backed-up cluster.

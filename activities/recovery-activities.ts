@@ -32,7 +32,7 @@ class ControlPlaneRunsOnError extends Error {
 
   constructor(machine: string, exitCode: number, stderr: string) {
     super(
-      `what is left of the control plane on Machine ${machine} does not stop (exit code ${exitCode}): ${lastLines(scrub(stderr), 3)} Nothing was restored yet.`,
+      `the old control plane on Machine ${machine} does not stop (exit code ${exitCode}): ${lastLines(scrub(stderr), 3)} Nothing was restored yet.`,
     );
   }
 }
@@ -111,7 +111,10 @@ export function createRecoveryActivities(deps: {
     async moveEndpoint(request: ClusterScope & { readonly apiServerPort: number; readonly from: RecoverySource }): Promise<void> {
       const { allocation, apiServerPort, from } = request;
       const to = `https://${clusterEndpoint(allocation, apiServerPort)}`;
-      reportProgress({ phase: 'API server found at its new address', waitingFor: `what looks for it at ${from.endpoint}` });
+      reportProgress({
+        phase: 'API server found at its new address',
+        waitingFor: `components that still use the endpoint ${from.endpoint}`,
+      });
       await workload.moveEndpoint(apiAccess(request), { from: from.endpoint, to, keys: from.keys }, cancellationSignal());
     },
 

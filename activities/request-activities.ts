@@ -55,8 +55,7 @@ export function createRequestActivities(deps: {
       const uid = await records.reserveUid(desired.name);
       if ((await records.load(uid)) !== undefined && !(await deps.isManaged(desired.name))) {
         throw new AdmissionRefusedError(
-          `cluster ${desired.name} is in the store (UID ${uid}), but Temporal knows no workflow of it: its database was lost or replaced. ` +
-            `Nothing was changed. Run: slipway adopt cluster/${desired.name}`,
+          `cluster ${desired.name} is in the store (UID ${uid}), but Temporal has no workflow for it: its database was lost or replaced. Nothing was changed. Run: slipway adopt cluster/${desired.name}`,
         );
       }
       const owners = [desired.controlPlane, ...desired.machineDeployments];

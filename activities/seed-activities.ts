@@ -39,7 +39,7 @@ export function createSeedActivities(deps: {
     }
     if (await records.isDeleted(uid)) {
       throw new ClusterDeletedError(
-        `cluster ${name} (UID ${uid}) was deleted here, for good: a UID is never used again. Nothing was changed.`,
+        `cluster ${name} (UID ${uid}) was deleted in this installation, and a UID is never used again. Nothing was changed.`,
       );
     }
     return live;
@@ -63,7 +63,7 @@ export function createSeedActivities(deps: {
         expected: { name, uid, id },
       });
       const existing = await findRecord(request);
-      reportProgress({ phase: 'storing what the backup holds' });
+      reportProgress({ phase: "storing the backup's contents" });
       await records.takeOver(read.manifest.cluster);
       const references = await secrets.restore(uid, read.secrets);
       const refer = (desired: DesiredCluster): DesiredCluster => replaceReferences(desired, references, where);

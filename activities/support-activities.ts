@@ -53,7 +53,7 @@ export function createSupportActivities(deps: {
         return undefined;
       case 'machine': {
         const machine = machines.find(({ name }) => name === part.machine);
-        if (machine === undefined) found.missing(`machines/${part.machine}/`, 'the store knows no such Machine');
+        if (machine === undefined) found.missing(`machines/${part.machine}/`, 'the store has no such Machine');
         else await collectMachine({ cluster: identity, machine, runner: deps.runner, signal, found });
         return undefined;
       }
@@ -67,7 +67,7 @@ export function createSupportActivities(deps: {
       const { name, part, recipient } = request;
       const newest = (await records.listByName(name))[0];
       const record = newest === undefined ? undefined : await records.load(newest.uid);
-      if (record === undefined) throw new ClusterNotFoundError(`the store has never known cluster ${name}`);
+      if (record === undefined) throw new ClusterNotFoundError(`the store has no record of cluster ${name}`);
       const found = createFindings(createCleaner(await listKnownSecrets(deps.secrets, record.identity.uid)));
       const next = await collect(record, part, found);
       const answer: SupportAnswer = {

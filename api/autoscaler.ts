@@ -5,48 +5,51 @@ import type { Bytes, Millicores, Range } from './quantity.ts';
 type Setting = readonly [usual: string, description: string];
 
 const times = {
-  scanInterval: ['10s', 'Between two looks at the cluster.'],
+  scanInterval: ['10s', 'Time between two checks of the cluster.'],
   newPodScaleUpDelay: ['0s', 'How old a Pod must be before a Node is added for it.'],
   maxNodeProvisionTime: ['15m', 'How long a new Machine may take to become a Node.'],
   maxNodeStartupTime: ['15m', 'How long a new Node may take to be ready.'],
-  initialNodeGroupBackoffDuration: ['5m', 'How long a group that has failed is left alone at first; each further time twice as long.'],
-  maxNodeGroupBackoffDuration: ['30m', 'The longest of these times.'],
-  nodeGroupBackoffResetTimeout: ['3h', 'After so long without a failure it begins with the shortest again.'],
-  scaleDownDelayAfterAdd: ['10m', 'After Nodes were added none goes for so long.'],
+  initialNodeGroupBackoffDuration: [
+    '5m',
+    'How long a node group is not grown after it has failed to deliver a Node; doubles with each further failure.',
+  ],
+  maxNodeGroupBackoffDuration: ['30m', 'Upper limit for that backoff.'],
+  nodeGroupBackoffResetTimeout: ['3h', 'Time without a failure after which the backoff is reset.'],
+  scaleDownDelayAfterAdd: ['10m', 'How long no Node is removed after a scale-up.'],
   scaleDownDelayAfterDelete: ['0s', 'After a Node went.'],
-  scaleDownDelayAfterFailure: ['3m', 'After a Node that was to go did not.'],
-  scaleDownUnneededTime: ['10m', 'A Node goes that nobody has needed for so long.'],
-  scaleDownUnreadyTime: ['20m', 'The same for one that is not ready.'],
-  unremovableNodeRecheckTimeout: ['5m', 'When a Node that could not go is looked at again.'],
+  scaleDownDelayAfterFailure: ['3m', 'How long no Node is removed after a failed scale-down.'],
+  scaleDownUnneededTime: ['10m', 'How long a Node must be unneeded before it is removed.'],
+  scaleDownUnreadyTime: ['20m', 'How long a Node that is not Ready must be unneeded before it is removed.'],
+  unremovableNodeRecheckTimeout: ['5m', 'Time until a Node that could not be removed is checked again.'],
 } as const satisfies Readonly<Record<string, Setting>>;
 
 const shares = {
-  scaleDownUtilizationThreshold: ['0.5', 'A Node of which less is requested may go.'],
-  scaleDownGpuUtilizationThreshold: ['0.5', 'The same for GPUs, which alone count where there are any.'],
+  scaleDownUtilizationThreshold: ['0.5', 'A Node may be removed if Pods request less than this share of it.'],
+  scaleDownGpuUtilizationThreshold: ['0.5', 'The same threshold for Nodes with GPUs, where only GPU requests count.'],
 } as const satisfies Readonly<Record<string, Setting>>;
 
 const counts = {
-  maxNodesTotal: ['0', 'Nodes of the cluster, control planes among them; 0: any number.'],
-  maxNodesPerScaleup: ['1000', 'Nodes that one decision adds; 0: any number.'],
-  expendablePodsPriorityCutoff: ['-10', 'Pods of a lower priority bring no Node, and keep none.'],
-  okTotalUnreadyCount: ['3', 'While more Nodes are not ready, and more than the share below, nothing is scaled.'],
+  maxNodesTotal: ['0', 'Largest number of Nodes in the cluster, including control planes; 0: no limit.'],
+  maxNodesPerScaleup: ['1000', 'Largest number of Nodes that one scale-up adds; 0: no limit.'],
+  expendablePodsPriorityCutoff: ['-10', 'Pods with a lower priority than this cause no scale-up and prevent no scale-down.'],
+  okTotalUnreadyCount: ['3', 'Autoscaling stops if more Nodes than this are not Ready, and their share exceeds the limit below.'],
   maxTotalUnreadyPercentage: ['45', 'That share.'],
-  maxScaleDownParallelism: ['10', 'Nodes that go at once.'],
-  maxDrainParallelism: ['1', 'Of them: those that Pods have to leave first.'],
-  minReplicaCount: ['0', 'Pods of controllers with fewer replicas keep their Node.'],
+  maxScaleDownParallelism: ['10', 'Largest number of Nodes that are removed at the same time.'],
+  maxDrainParallelism: ['1', 'Largest number of Nodes that are drained at the same time.'],
+  minReplicaCount: ['0', 'A Node is not removed if one of its Pods has a controller with fewer replicas than this.'],
 } as const satisfies Readonly<Record<string, Setting>>;
 
 const switches = {
-  enforceNodeGroupMinSize: ['false', 'Groups below their smallest size are filled up.'],
-  balanceSimilarNodeGroups: ['false', 'Groups that are alike grow evenly.'],
-  forceDs: ['false', 'New Nodes have room for every DaemonSet, also for those that run on no Node yet.'],
-  scaleDownEnabled: ['true', 'Nodes go that nobody needs.'],
-  scaleDownDelayTypeLocal: ['false', 'The delays above are for each group by itself.'],
-  ignoreDaemonsetsUtilization: ['false', "DaemonSets' Pods do not count for how much of a Node is requested."],
+  enforceNodeGroupMinSize: ['false', 'Whether node groups below their minimum size are scaled up to it.'],
+  balanceSimilarNodeGroups: ['false', 'Whether similar node groups grow evenly.'],
+  forceDs: ['false', 'Whether new Nodes must have room for every DaemonSet, including those that run on no Node yet.'],
+  scaleDownEnabled: ['true', 'Whether unneeded Nodes are removed.'],
+  scaleDownDelayTypeLocal: ['false', 'Whether the scale-down delays apply to each node group separately.'],
+  ignoreDaemonsetsUtilization: ['false', "Whether a Node's utilization leaves out the Pods of DaemonSets."],
   ignoreMirrorPodsUtilization: ['false', 'Nor do static Pods.'],
-  skipNodesWithSystemPods: ['true', 'Pods of kube-system without a PodDisruptionBudget keep their Node for an hour.'],
+  skipNodesWithSystemPods: ['true', "Whether Pods in kube-system without a PodDisruptionBudget prevent their Node's removal for an hour."],
   skipNodesWithLocalStorage: ['true', 'Pods with `emptyDir` or `hostPath` keep their Node.'],
-  skipNodesWithCustomControllerPods: ['true', 'So do Pods of controllers that Kubernetes does not bring.'],
+  skipNodesWithCustomControllerPods: ['true', "Whether Pods of custom controllers prevent their Node's removal."],
 } as const satisfies Readonly<Record<string, Setting>>;
 
 export const AUTOSCALER_SETTINGS = { times, shares, counts, switches } as const;

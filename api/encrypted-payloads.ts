@@ -37,7 +37,7 @@ export function parsePayloadKeys(text: string): PayloadKeys {
       continue;
     }
     if (!/^[A-Za-z0-9+/]{43}=$/.test(word)) {
-      throw new PayloadKeyError(`line ${index + 1} of SLIPWAY_PAYLOAD_KEYS_FILE is no key: make one with "openssl rand -base64 32"`);
+      throw new PayloadKeyError(`line ${index + 1} of SLIPWAY_PAYLOAD_KEYS_FILE is not a key: make one with "openssl rand -base64 32"`);
     }
     const key = createSecretKey(word, 'base64');
     const id = createHmac('sha256', key).update('slipway payload key id 1').digest('hex').slice(0, 16);

@@ -92,11 +92,13 @@ function readCapacity(read: Read, notes: string[]): Amounts | undefined {
   const type = read(`${capacity}gpu-type`, (text) => text || undefined, 'a resource such as "nvidia.com/gpu"');
   const pods = read(`${capacity}maxPods`, parseWhole, 'a whole number such as "110"') ?? podsPerNode;
   if ((type === undefined) !== (devices === undefined)) {
-    notes.push(`annotations ${capacity}gpu-type and ${capacity}gpu-count count together alone`);
+    notes.push(`annotations ${capacity}gpu-type and ${capacity}gpu-count must both be set`);
   }
   if (cpu === undefined && memory === undefined) return undefined;
   if (cpu === undefined || memory === undefined) {
-    notes.push(`annotations ${capacity}cpu and ${capacity}memory count together alone: without Nodes it is not known what a new one has`);
+    notes.push(
+      `annotations ${capacity}cpu and ${capacity}memory must both be set: a group without Nodes needs them to know the size of a new one`,
+    );
     return undefined;
   }
   return {

@@ -21,17 +21,17 @@ const SSL_MODES = ['disable', 'require', 'verify-ca', 'verify-full'];
 export function parseStoreAddress(text: string, source: string): StoreAddress {
   if (text.startsWith('/')) return directoryAddress(text);
   const wrong = (problem: string): StoreAddressError => new StoreAddressError(`${source} ${problem}`);
-  if (!/^postgres(ql)?:\/\//.test(text)) throw wrong(`is no address of a store: use ${storeAddressForms}`);
+  if (!/^postgres(ql)?:\/\//.test(text)) throw wrong(`is not a store address: use ${storeAddressForms}`);
   const url = URL.canParse(text) && !/[#\s]|%(?![\da-f]{2})/i.test(text) ? new URL(text) : undefined;
   // A password with an unescaped "/" or "?" ends the host early, and the rest of it would be shown as the database.
   if (url === undefined || !/^\/[^/@]+$/.test(url.pathname)) {
     throw wrong('is not of the form postgres://USER@HOST:PORT/DATABASE; percent-encode special characters of a password');
   }
   if ([...url.searchParams.keys()].some((name) => !PARAMETERS.includes(name))) {
-    throw wrong(`has a parameter that is none of ${PARAMETERS.join(', ')}`);
+    throw wrong(`has a parameter that is not one of ${PARAMETERS.join(', ')}`);
   }
   if (url.searchParams.getAll('sslmode').some((mode) => !SSL_MODES.includes(mode))) {
-    throw wrong(`has an sslmode that is none of ${SSL_MODES.join(', ')}`);
+    throw wrong(`has an sslmode that is not one of ${SSL_MODES.join(', ')}`);
   }
   const hasPassword = url.password !== '';
   url.password = '';

@@ -14,7 +14,7 @@ export async function confirmOrRefuse(request: {
   if (request.yes === true) return true;
   if (!canAsk()) {
     throw new UsageError({
-      what: `${request.what}, and there is no terminal to ask on`,
+      what: `${request.what}, and there is no terminal to confirm it`,
       unchanged: 'nothing was changed',
       next: ['the same command with --yes'],
     });

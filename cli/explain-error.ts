@@ -21,8 +21,8 @@ export function explainError(error: unknown): unknown {
     what: `no room is left on the disk at ${full.disk}`,
     where: full.folder,
     evidence,
-    unchanged: 'clusters go on running; what was accepted goes on by itself once there is room',
-    next: [`make room at ${full.disk}   (see: du -xh ${shellWord(full.folder)} | sort -h | tail)`, 'then the same command again'],
+    unchanged: 'clusters keep running; accepted work continues by itself once there is free space',
+    next: [`make room at ${full.disk}   (see: du -xh ${shellWord(full.folder)} | sort -h | tail)`, 'then run the same command again'],
     cause: error,
   });
 }

@@ -20,15 +20,15 @@ export type ConfirmedApplyFlags = CreateFlags & { readonly force?: true; readonl
 export function addConfirmFlags(command: Command): Command {
   return command
     .option('-y, --yes', 'do not ask')
-    .option('--force', 'take back what somebody set by another command since the last apply')
-    .option('--plan <hash>', 'go on only if the plan is the very one of that hash, which `slipway plan` printed');
+    .option('--force', 'override values that other commands have set since the last apply')
+    .option('--plan <hash>', 'apply only if the plan still has this hash, which `slipway plan` prints');
 }
 
 export function addFollowFlags(command: Command): Command {
   return command
-    .option('--detach', 'return once the work is accepted')
+    .option('--detach', 'return as soon as the operation has been accepted')
     .addOption(
-      new Option('--timeout <duration>', 'stop following after this long; the work goes on ("90s", "10m", "1h30m")').argParser(
+      new Option('--timeout <duration>', 'stop following after this long; the operation continues ("90s", "10m", "1h30m")').argParser(
         durationArgument,
       ),
     );
@@ -65,7 +65,7 @@ export function durationArgument(text: string): number {
 export function countArgument(minimum: number): (text: string) => number {
   return (text) => {
     const count = /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;
-    if (!(count >= minimum)) throw new InvalidArgumentError(`use a whole number from ${minimum} on.`);
+    if (!(count >= minimum)) throw new InvalidArgumentError(`use a whole number, ${minimum} or more.`);
     return count;
   };
 }

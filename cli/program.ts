@@ -15,14 +15,16 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
   program
     .description('Creates, grows, repairs, upgrades, backs up and recovers Kubernetes clusters with durable workflows.')
     .version(cliVersion(), '--version', 'print the version')
-    .helpCommand('help [command]', 'show what a command takes; `help exit-codes` lists the exit codes')
+    .helpCommand('help [command]', "show a command's arguments and flags; `help exit-codes` lists the exit codes")
     .showSuggestionAfterError()
     .showHelpAfterError(helpAfter(first))
     .configureHelp({ showGlobalOptions: false, boxWrap: (text, width) => new Help().boxWrap(joinLines(text), width) })
     .addOption(
-      new Option('-v, --verbose', 'also tell each request, its workflow ID and time, and the causes of an error').conflicts('quiet'),
+      new Option('-v, --verbose', 'also print each request with its workflow ID and duration, and the causes of an error').conflicts(
+        'quiet',
+      ),
     )
-    .addOption(new Option('-q, --quiet', 'tell errors alone on standard error'))
+    .addOption(new Option('-q, --quiet', 'print only errors on standard error'))
     .on('option:verbose', () => setVerbosity('verbose'))
     .on('option:quiet', () => setVerbosity('quiet'))
     .hook('preAction', (_program, command) => setReason(command.opts<{ reason?: string }>().reason))

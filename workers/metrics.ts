@@ -12,7 +12,7 @@ export function countNotices(): (kind: NoticeKind, outcome: Exclude<Delivery, 'u
   const counter = Runtime.instance().metricMeter.createCounter(
     'slipway_notices',
     'attempts',
-    'attempts to tell people, by kind and outcome',
+    'attempts to send notices, by kind and outcome',
   );
   return (kind, outcome) => counter.add(1, { kind, outcome });
 }

@@ -99,7 +99,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     workflowId: takeOverWorkflowId,
     taskQueue: controlTaskQueue,
     workflowIdConflictPolicy: 'USE_EXISTING',
-    staticSummary: 'clusters of an older Slipway go on with this one',
+    staticSummary: 'take over the clusters of an older Slipway',
   });
   await acceptReaders(client.workflow);
 
@@ -116,7 +116,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     listenForEnds(activities.watch, {
       ends,
       signal: stopped.signal,
-      failed: (reason) => Runtime.instance().logger.warn('nobody tells when a machine ends; each is looked at now and then', { reason }),
+      failed: (reason) =>
+        Runtime.instance().logger.warn('Docker events are unavailable; stopped machines are found by polling', { reason }),
     }),
   );
   const tending = activities.tendHosts(stopped.signal);

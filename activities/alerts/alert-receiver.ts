@@ -45,7 +45,7 @@ export async function receiveAlerts(
     const body = isTooLong ? undefined : await readUpTo(request.iterator({ destroyOnReturn: false }), longestMessage);
     if (body === undefined) return { status: 413, text: `a message has at most ${longestMessage} bytes: group alerts by more labels` };
     const message = readAlertMessage(body);
-    if ('wrong' in message) return { status: 400, text: `no message of Alertmanager's webhook: ${message.wrong}` };
+    if ('wrong' in message) return { status: 400, text: `the request is not a valid Alertmanager webhook message: ${message.wrong}` };
     await take(message.alerts, message.group);
     return { status: 200, text: 'taken' };
   };
@@ -54,7 +54,7 @@ export async function receiveAlerts(
     const { status, text, headers } = await answer(request).catch((error: unknown): Answer => {
       // Logs nothing if the client that sent the alerts has disconnected.
       if (!request.destroyed || request.complete) failed(scrub(error instanceof Error ? error.message : String(error)));
-      return { status: 503, text: 'it could not be passed on; the log of the worker says why' };
+      return { status: 503, text: "the alert could not be forwarded to its cluster; the worker's log has the reason" };
     });
     response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', ...headers }).end(`${text}\n`);
     request.resume();

@@ -41,7 +41,7 @@ export function createAlertTaker(deps: {
     if (status === 'resolved' || logged.has(alertname)) return;
     if (logged.size >= mostNames) logged.clear();
     logged.add(alertname);
-    deps.log(`an alert is passed over: ${why}`, { alertname, cluster, node, instance });
+    deps.log(`ignoring an alert: ${why}`, { alertname, cluster, node, instance });
   };
 
   const tellCluster = async ({ identity: { name, uid } }: ClusterRecord, changes: readonly Change[]): Promise<void> => {
@@ -49,7 +49,7 @@ export function createAlertTaker(deps: {
       changes.filter((change) => change.status === status).map(({ alert }) => alert);
     const resolved = of('resolved').map(({ machine, signal, id }) => ({ machine, signal, id }));
     if ((await deps.tell(name, { uid, firing: of('firing'), resolved })) === 'absent') {
-      deps.log('a cluster has no workflow that could hear of its alerts', { cluster: name, next: `slipway adopt cluster/${name}` });
+      deps.log('cannot deliver alerts to a cluster, because it has no workflow', { cluster: name, next: `slipway adopt cluster/${name}` });
       return;
     }
     for (const change of changes) told.set(change.key, { ...change, at: Date.now() });
@@ -63,7 +63,7 @@ export function createAlertTaker(deps: {
     for (const sent of alerts) {
       const found = find(sent.labels);
       if (found === undefined) {
-        passOver(sent, 'its labels name no Machine of this installation');
+        passOver(sent, "the alert's labels name no Machine of this installation");
         continue;
       }
       const { cluster, machine } = found;
@@ -72,7 +72,7 @@ export function createAlertTaker(deps: {
       const word = sent.status === 'firing' ? `firing since ${sent.startsAt}` : 'resolved';
       const rule = rulesOf(cluster.desired, ownerOf(machine)).get(alert.signal);
       if (!told.has(key) && (rule === undefined || rule.rung === 'ignore')) {
-        passOver(sent, `no rule says what to do for ${alert.signal}`);
+        passOver(sent, `no remediation rule matches the signal ${alert.signal}`);
       } else if (told.get(key)?.word !== word || Date.now() - (told.get(key)?.at ?? 0) >= renewMs) {
         changes.set(cluster, [...(changes.get(cluster) ?? []), { alert, status: sent.status, key, word }]);
       }

@@ -97,7 +97,7 @@ export function createAutoscaler(deps: {
       connect: () => deps.connect(apiAccess({ cluster, allocation })),
       signal: stopped.signal,
       failed: (path, reason) =>
-        deps.warn('the autoscaler does not see all of a cluster', {
+        deps.warn('the autoscaler cannot read all objects of a cluster', {
           cluster: cluster.name,
           path,
           reason: reason instanceof Error ? reason.message : String(reason),
@@ -162,7 +162,7 @@ export function createAutoscaler(deps: {
     const { signal } = own.stopped;
     while (!signal.aborted) {
       const waitMs = await decide(cluster, own).catch((error: unknown) => {
-        deps.warn('a cluster could not be scaled by itself', {
+        deps.warn('the autoscaler failed to scale a cluster', {
           cluster: cluster.name,
           reason: error instanceof Error ? error.message : String(error),
         });

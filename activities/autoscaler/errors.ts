@@ -3,7 +3,7 @@ export class DecisionNotFoundError extends Error {
 
   constructor(cluster: string, id: string) {
     super(
-      `cluster ${cluster} has no decision "${id}" of the autoscaler, or none any more: slipway autoscaler history cluster/${cluster} lists those that are kept`,
+      `cluster ${cluster} has no stored autoscaler decision "${id}". To list the stored ones: slipway autoscaler history cluster/${cluster}`,
     );
   }
 }
@@ -12,6 +12,6 @@ export class NotScaledError extends Error {
   override readonly name = 'NotScaledError';
 
   constructor(cluster: string) {
-    super(`cluster ${cluster} is not scaled by itself: it is simulated and has no scheduler, or it is still being made`);
+    super(`the autoscaler does not run for cluster ${cluster}: it is simulated and has no scheduler, or it is still being created`);
   }
 }

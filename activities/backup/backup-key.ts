@@ -56,10 +56,10 @@ const exportedSchema = z.object({
  */
 export function parseExportedKeys(text: string): ExportedBackupKeys {
   const parsed = exportedSchema.safeParse(parseJson(text));
-  if (!parsed.success) throw new BackupKeyFileError('that is not a file that slipway backup key export wrote');
+  if (!parsed.success) throw new BackupKeyFileError('the file was not written by slipway backup key export');
   const wrong = parsed.data.keys.find((key) => !belongsTogether(key));
   if (wrong !== undefined) {
-    throw new BackupKeyFileError(`the private key that the file calls ${wrong.keyId} is another one: the file was altered`);
+    throw new BackupKeyFileError(`the private key in the file does not match its ID ${wrong.keyId}: the file was altered`);
   }
   return parsed.data;
 }

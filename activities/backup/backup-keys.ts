@@ -53,7 +53,7 @@ export function createBackupKeys(deps: { readonly store: Store; readonly box: Se
     const name = `${PREFIX}${String(count + 1).padStart(6, '0')}`;
     await store.createIfAbsent(name, box.encrypt(JSON.stringify(createBackupKey(now())), name));
     const made = await store.get(name);
-    if (made === undefined) throw new Error(`the backup key ${name} is gone from the store as soon as it was made. No backup was taken.`);
+    if (made === undefined) throw new Error(`the new backup key ${name} disappeared from the store. No backup was taken.`);
     return decode(box.decrypt(made, name), name);
   };
   const findExported = async (keyId: string) => exportedSchema.safeParse(parseJson((await store.get(exportedKey(keyId))) ?? '')).data;
@@ -92,5 +92,5 @@ export function createBackupKeys(deps: { readonly store: Store; readonly box: Se
 function decode(bytes: Uint8Array, name: string): BackupKey {
   const key = backupKeySchema.safeParse(parseJson(bytes));
   if (key.success) return key.data;
-  throw new Error(`the backup key ${name} in the store is not of a form that this Slipway knows. Nothing was changed.`);
+  throw new Error(`the backup key ${name} in the store has an unknown format. Nothing was changed.`);
 }

@@ -34,11 +34,11 @@ export function parseDestination(text: string): DestinationConfig {
   if (username !== '' || password !== '') throw wrong('holds credentials');
   const prefix = pathname.replace(/^\/|\/$/g, '');
   if (!BUCKET.test(bucket) || port !== '') throw wrong('names no bucket');
-  if (!PREFIX.test(prefix)) throw wrong('has a prefix of other characters than A-Z a-z 0-9 . _ - and /');
+  if (!PREFIX.test(prefix)) throw wrong('has a prefix with characters other than A-Z a-z 0-9 . _ - and /');
   const unknown = [...searchParams.keys()].find((key) => key !== 'region' && key !== 'endpoint');
   if (unknown !== undefined) throw wrong('has a parameter that is neither region nor endpoint');
   const endpoint = searchParams.get('endpoint') ?? undefined;
-  if (endpoint !== undefined && !isEndpoint(endpoint)) throw wrong('has an endpoint that is no http or https URL without a path');
+  if (endpoint !== undefined && !isEndpoint(endpoint)) throw wrong('has an endpoint that is not an http or https URL without a path');
   const region = searchParams.get('region') ?? '';
   return { kind: 's3', bucket, prefix, ...(region === '' ? {} : { region }), ...defined({ endpoint }) };
 }

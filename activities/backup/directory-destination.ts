@@ -84,7 +84,7 @@ export function createDirectoryDestination(options: { readonly path: string; rea
         await rm(pathOf(key), { force: true });
       }),
     removeAbandoned: (before) =>
-      guard('clear away what was never finished', async () => {
+      guard('remove unfinished backups', async () => {
         await prepare();
         let removed = 0;
         for (const name of await readdir(join(root, INCOMPLETE))) {
@@ -110,7 +110,7 @@ async function writeWhole(
     let bytes = 0;
     for await (const chunk of body) {
       options.signal.throwIfAborted();
-      if (!(chunk instanceof Uint8Array)) throw new TypeError('a stream of bytes gave something else');
+      if (!(chunk instanceof Uint8Array)) throw new TypeError('a byte stream returned data that is not bytes');
       await file.writeFile(chunk);
       bytes += chunk.length;
       options.onProgress(bytes);
@@ -176,20 +176,20 @@ const own = [BackupCredentialsError, BackupDestinationFullError, BackupDestinati
  */
 function describe(root: string, action: string, error: unknown): unknown {
   if (!(error instanceof Error) || !('code' in error) || !('syscall' in error) || own.some((known) => error instanceof known)) return error;
-  const what = `cannot ${action} in ${root}: ${error.message}. Backups that are there already are unharmed.`;
+  const what = `cannot ${action} in ${root}: ${error.message}. Existing backups are unharmed.`;
   switch (error.code) {
     case 'ENOSPC':
     case 'EDQUOT':
     case 'EFBIG':
-      return new BackupDestinationFullError(`${what} Make room there, or keep fewer backups.`, { cause: error });
+      return new BackupDestinationFullError(`${what} Free space there, or keep fewer backups.`, { cause: error });
     case 'EACCES':
     case 'EPERM':
     case 'EROFS':
-      return new BackupCredentialsError(`${what} Let the worker's user write there.`, { cause: error });
+      return new BackupCredentialsError(`${what} Give the worker's user write access there.`, { cause: error });
     case 'ENOENT':
     case 'ENOTDIR':
       return new BackupDestinationMissingError(
-        `${what} Mount it, or make the directory; Slipway does not, lest backups go to the disk below.`,
+        `${what} Mount the disk or create the directory. Slipway does not create it, because backups could end up on the wrong disk.`,
         { cause: error },
       );
     default:

@@ -5,7 +5,7 @@ export class BackupTruncatedError extends Error {
   override readonly name = 'BackupTruncatedError';
 
   constructor(where: string) {
-    super(`${where} ends too early: it was cut off. Nothing of it was used. Take another backup, or another copy of this one.`);
+    super(`${where} is truncated. Nothing of it was used. Use another backup, or another copy of this one.`);
   }
 }
 
@@ -14,7 +14,7 @@ export class BackupDamagedError extends Error {
   override readonly name = 'BackupDamagedError';
 
   constructor(where: string, what: string) {
-    super(`${where}: ${what}. Nothing of it was used. Take another backup, or another copy of this one.`);
+    super(`${where}: ${what}. Nothing of it was used. Use another backup, or another copy of this one.`);
   }
 }
 
@@ -24,7 +24,7 @@ export class RestoreNotTriedError extends Error {
 
   constructor(where: string, evidence: string) {
     super(
-      `${where} could not be restored on the worker's host: ${evidence}. Whether the backup is damaged is not known: it is as it was, and not marked. See to that host (room for temporary files, load, etcd's programs), and verify the backup again.`,
+      `${where} could not be restored on the worker's host: ${evidence}. The backup may be intact, so it was not marked as damaged. Check that host (space for temporary files, load, etcd's programs), and verify the backup again.`,
     );
   }
 }
@@ -47,7 +47,7 @@ export class BackupKeyError extends Error {
   constructor(where: string, keyId: string, known: readonly string[]) {
     const at = known.length === 0 ? 'none' : known.join(', ');
     super(
-      `${where} was sealed to backup key ${keyId}; at hand: ${at}. Nothing of it was used. Give the file that slipway backup key export wrote, with --key FILE.`,
+      `${where} is encrypted with backup key ${keyId}; available keys: ${at}. Nothing of it was used. Pass the file from slipway backup key export with --key FILE.`,
     );
   }
 }
@@ -57,7 +57,7 @@ export class ForeignBackupError extends Error {
   override readonly name = 'ForeignBackupError';
 
   constructor(where: string, found: string, expected: string) {
-    super(`${where} is of ${found}, not of ${expected}. Nothing of it was used.`);
+    super(`${where} belongs to ${found}, not to ${expected}. Nothing of it was used.`);
   }
 }
 

@@ -37,18 +37,18 @@ export function decodeHeader(
   where: string,
 ): { readonly header: BackupHeader; readonly length: number; readonly context: Buffer } {
   if (!beginning.subarray(0, MAGIC.length).equals(MAGIC.subarray(0, Math.min(MAGIC.length, beginning.length)))) {
-    throw new BackupDamagedError(where, 'this is no backup of Slipway');
+    throw new BackupDamagedError(where, 'the file is not a Slipway backup');
   }
   if (beginning.length < PREFIX_BYTES) throw new BackupTruncatedError(where);
   const length = PREFIX_BYTES + beginning.readUInt32BE(MAGIC.length);
-  if (length > HEADER_LIMIT_BYTES) throw new BackupDamagedError(where, 'its header is longer than any header is');
+  if (length > HEADER_LIMIT_BYTES) throw new BackupDamagedError(where, "the backup's header is too long");
   if (beginning.length < length) throw new BackupTruncatedError(where);
   const bytes = beginning.subarray(0, length);
   const value = parseJson(bytes.subarray(PREFIX_BYTES));
   const { formatVersion = BACKUP_FORMAT_VERSION } = headerVersionSchema.safeParse(value).data ?? {};
   if (formatVersion > BACKUP_FORMAT_VERSION) throw new BackupVersionError(where, formatVersion, BACKUP_FORMAT_VERSION);
   const header = headerSchema.safeParse(value);
-  if (!header.success) throw new BackupDamagedError(where, 'its header is not one that this Slipway knows');
+  if (!header.success) throw new BackupDamagedError(where, "the backup's header has an unknown format");
   return { header: header.data, length, context: contextOf(bytes) };
 }
 

@@ -63,7 +63,7 @@ async function readManifest({ object, where, keys, expected }: OpenRequest): Pro
   const first = await entries.next();
   if (first.done === true || first.value.header.name !== 'manifest.json') throw new BackupDamagedError(where, 'its manifest is missing');
   const manifest = parseJson(await buffer(first.value));
-  if (!isBackupManifest(manifest)) throw new BackupDamagedError(where, 'its manifest is not one that this Slipway knows');
+  if (!isBackupManifest(manifest)) throw new BackupDamagedError(where, "the backup's manifest has an unknown format");
   assertAgree(header, manifest, where);
   return { header, manifest, parts: readParts(entries, manifest, where) };
 }
@@ -74,7 +74,7 @@ async function* readParts(entries: AsyncGenerator<Entry>, manifest: BackupManife
     if (next.done === true || next.value.header.name !== part.path) throw new BackupDamagedError(where, `${part.path} is missing`);
     yield { part, content: checked(next.value, part, where) };
   }
-  if ((await entries.next()).done !== true) throw new BackupDamagedError(where, 'it has more parts than its manifest lists');
+  if ((await entries.next()).done !== true) throw new BackupDamagedError(where, 'the backup has more parts than its manifest lists');
 }
 
 /**
@@ -92,7 +92,7 @@ async function* checked(entry: Entry, part: BackupPart, where: string): AsyncGen
     held = piece;
   }
   if (bytes !== part.bytes || hash.digest('hex') !== part.sha256) {
-    throw new BackupDamagedError(where, `${part.path} is not what the manifest says`);
+    throw new BackupDamagedError(where, `${part.path} does not match the backup's manifest`);
   }
   if (held !== undefined) yield held;
 }
@@ -107,7 +107,7 @@ async function* readEntries(archive: ReturnType<typeof extract>, opener: Readabl
   } catch (error) {
     const cause = opener.errored ?? error;
     if (cause instanceof BackupTruncatedError || cause instanceof BackupDamagedError) throw cause;
-    throw cause === opener.errored && cause instanceof Error ? cause : new BackupDamagedError(where, 'its archive cannot be read');
+    throw cause === opener.errored && cause instanceof Error ? cause : new BackupDamagedError(where, "the backup's archive cannot be read");
   }
 }
 
@@ -174,10 +174,10 @@ function assertExpected(header: BackupHeader, where: string, expected: OpenReque
  */
 function assertAgree(header: BackupHeader, manifest: BackupManifest, where: string): void {
   const agree = header.id === manifest.id && header.cluster.uid === manifest.cluster.uid && header.etcd.sha256 === manifest.etcd.sha256;
-  if (!agree) throw new BackupDamagedError(where, 'header and manifest tell of different backups');
+  if (!agree) throw new BackupDamagedError(where, 'the header and the manifest describe different backups');
 }
 
 function toBuffer(chunk: unknown): Buffer {
   if (chunk instanceof Uint8Array) return Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-  throw new TypeError('a stream of bytes gave something else');
+  throw new TypeError('a byte stream returned data that is not bytes');
 }

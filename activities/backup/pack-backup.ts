@@ -71,7 +71,7 @@ async function fill(archive: Pack, manifest: BackupManifest, sources: Readonly<R
       }),
     );
     if (hash.digest('hex') !== part.sha256) {
-      throw new BackupDamagedError(`${part.path} of backup ${manifest.id}`, 'it was altered on its way');
+      throw new BackupDamagedError(`${part.path} of backup ${manifest.id}`, 'it was altered in transit');
     }
   }
   archive.finalize();
@@ -91,12 +91,12 @@ async function addEntry(
   // The entry's callback already handles this error, but without a listener it would end the process.
   entry.on('error', () => undefined);
   const given = once(archive, 'close').then(() => {
-    throw new Error(`nobody reads the backup any more; ${path} was not written`);
+    throw new Error(`the backup's upload has stopped; ${path} was not written`);
   });
   given.catch(() => undefined);
   await source(async (chunk) => {
     written += chunk.length;
-    if (written > bytes) throw new BackupDamagedError(path, `it has more than the ${bytes} bytes that it had when it was measured`);
+    if (written > bytes) throw new BackupDamagedError(path, `it is larger than its announced size of ${bytes} bytes`);
     if (!entry.write(chunk)) await Promise.race([once(entry, 'drain'), ended.promise, given]);
   });
   if (written !== bytes) throw new BackupDamagedError(path, `${written} of its ${bytes} bytes came`);

@@ -49,7 +49,7 @@ export async function readBackup(
     }
   }
   if (revisions === undefined || secrets === undefined) {
-    throw new BackupDamagedError(where, 'revisions or secrets are not of a form that this Slipway knows');
+    throw new BackupDamagedError(where, "the backup's revisions or secrets have an unknown format");
   }
   return { manifest, revisions, secrets };
 }
@@ -62,7 +62,8 @@ const largestPart = 64 * 1024 * 1024;
 
 async function readWhole(content: AsyncIterable<Buffer>, where: string): Promise<Uint8Array> {
   const bytes = await readUpTo(content, largestPart);
-  if (bytes === undefined) throw new BackupDamagedError(where, `its revisions or secrets are larger than ${largestPart / 1024 / 1024} MiB`);
+  if (bytes === undefined)
+    throw new BackupDamagedError(where, `the backup's revisions or secrets are larger than ${largestPart / 1024 / 1024} MiB`);
   return bytes;
 }
 
@@ -90,6 +91,6 @@ async function checkSnapshot(
   // etcd's database consists of pages, whose size is a multiple of 512 bytes. The remaining 32 bytes are the hash.
   const hasHash = bytes % 512 === HASH_BYTES;
   if (!hasHash || !hash.digest().equals(Buffer.concat(appended))) {
-    throw new BackupDamagedError(options.where, "etcd's own hash of the snapshot is another one");
+    throw new BackupDamagedError(options.where, "the snapshot does not match etcd's own hash");
   }
 }

@@ -149,7 +149,7 @@ export function createS3Destination(
         ),
       ),
     removeAbandoned: (before, signal) =>
-      guard('clear away what was never finished', async () => {
+      guard('remove unfinished backups', async () => {
         const { Uploads = [] } = await ask(signal, (abortSignal) =>
           client.send(new ListMultipartUploadsCommand({ Bucket, Prefix: start }), { abortSignal }),
         );
@@ -189,7 +189,7 @@ async function orMissing<T>(work: () => Promise<T>): Promise<T | undefined> {
 
 function readable(body: unknown): Readable {
   if (body instanceof Readable) return body;
-  throw new TypeError('S3 gave an object without a stream of bytes');
+  throw new TypeError('S3 returned an object without a body');
 }
 
 /**
@@ -221,6 +221,6 @@ async function collectAnswer(answer: Readable): Promise<Uint8Array> {
   const bytes = await readUpTo(answer, longestAnswer);
   if (bytes !== undefined) return bytes;
   throw new BackupDestinationUnreachableError(
-    `the server of SLIPWAY_BACKUPS answered with more than ${longestAnswer / 1024 / 1024} MiB, which S3 never does. Nothing was changed. Look whether SLIPWAY_BACKUPS names a server that speaks S3.`,
+    `the server of SLIPWAY_BACKUPS answered with more than ${longestAnswer / 1024 / 1024} MiB, which S3 never does. Nothing was changed. Check that SLIPWAY_BACKUPS names an S3 server.`,
   );
 }

@@ -29,7 +29,7 @@ export function describeS3Error(location: string, action: string, error: unknown
   const status = error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
   // Answers without a body, such as those to HEAD, contain only a status.
   const said = status !== undefined && error.message === 'UnknownError' ? `HTTP status ${status}` : `${error.name}: ${error.message}`;
-  const what = `cannot ${action} in ${location}: ${said}. Backups that are there already are unharmed.`;
+  const what = `cannot ${action} in ${location}: ${said}. Existing backups are unharmed.`;
   if (CREDENTIALS.test(error.name) || status === 401 || status === 403) {
     return new BackupCredentialsError(
       `${what} Give the worker credentials with s3:ListBucket, s3:GetObject, s3:PutObject and s3:DeleteObject there (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile), and start it again.`,
@@ -37,14 +37,14 @@ export function describeS3Error(location: string, action: string, error: unknown
     );
   }
   if (FULL.test(error.name) || status === 507) {
-    return new BackupDestinationFullError(`${what} Make room there, or keep fewer backups.`, { cause: error });
+    return new BackupDestinationFullError(`${what} Free space there, or keep fewer backups.`, { cause: error });
   }
   if (error.name === 'NoSuchBucket') {
-    return new BackupDestinationMissingError(`${what} Make the bucket, or set SLIPWAY_BACKUPS to another.`, { cause: error });
+    return new BackupDestinationMissingError(`${what} Create the bucket, or set SLIPWAY_BACKUPS to another one.`, { cause: error });
   }
   if (isUntrusted(error)) {
     return new BackupDestinationUnreachableError(
-      `${what} Where the server has a certificate of your own authority, set AWS_CA_BUNDLE to the file of that authority, and start the worker again.`,
+      `${what} If your own certificate authority has signed the server's certificate, set AWS_CA_BUNDLE to that authority's file, and restart the worker.`,
       { cause: error },
     );
   }

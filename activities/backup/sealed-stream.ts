@@ -38,7 +38,7 @@ export function createOpener(streamKey: StreamKey, where: string): Transform {
     if (opened !== undefined) return opened;
     // The last chunk is valid as one from the middle, so the chunks after it are missing.
     if (isLast && open(streamKey, sealed, nonce(index, false)) !== undefined) throw new BackupTruncatedError(where);
-    if (isLast) throw new BackupDamagedError(where, 'its last chunk was altered or cut off');
+    if (isLast) throw new BackupDamagedError(where, "the backup's last chunk was altered or cut off");
     throw new BackupDamagedError(where, `chunk ${index} was altered`);
   });
 }

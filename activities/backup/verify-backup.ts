@@ -41,9 +41,9 @@ export async function verifyBackup(
     const verified = toVerified(read, request.bytes, startedAt);
     const { etcd: expected, kubernetesVersion } = read.manifest;
     if (expected.version === simulatedEtcdVersion) {
-      throw new NotSimulatedError(expected.machine, 'its backup is right, and no real etcd can restore it');
+      throw new NotSimulatedError(expected.machine, 'the backup is intact, but it is simulated, so a real etcd cannot restore it');
     }
-    onPhase(`restoring ${where} into an etcd of its own`);
+    onPhase(`restoring ${where} into a temporary etcd`);
     const restored: RestoredSnapshot = await restoreThrowaway({
       snapshot,
       folder,

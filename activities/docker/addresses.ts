@@ -63,7 +63,7 @@ async function restoreClaims(request: {
     if (await claimValue(scope, { cluster, name, value })) return;
     const holder = (await listClaims(scope)).find((other) => other.value === value);
     throw new AllocationError(
-      `cluster ${cluster.name}: ${kind.slice(0, -1)} ${value}, which it had, belongs to ${holder?.name} of cluster ${holder?.cluster} now. Nothing was made. Delete that cluster, or recover on another host.`,
+      `cluster ${cluster.name}: its former ${kind.slice(0, -1)} ${value} now belongs to ${holder?.name} of cluster ${holder?.cluster}. Nothing was created. Delete that cluster, or recover on another host.`,
     );
   };
   await claim('subnets', 'network', subnetOf(allocation));

@@ -26,7 +26,7 @@ export function createAliveClusters(deps: {
 
   async function refuseDeleted(cluster: ClusterIdentity): Promise<void> {
     if (!(await deps.isDeleted(cluster.uid))) return;
-    throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted: nothing of it is left or made again.`);
+    throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted, so nothing is created for it.`);
   }
 
   async function removeAll(cluster: ClusterIdentity, signal: AbortSignal): Promise<readonly string[]> {

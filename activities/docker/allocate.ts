@@ -47,7 +47,6 @@ async function claimSubnet(request: Parameters<typeof allocateCluster>[0]): Prom
     if (await claimValue(scope, { cluster, name: 'network', value })) return value;
   }
   throw new AllocationError(
-    `cluster ${cluster.name}: no subnet is free for its network. In use or to be avoided: ${taken.join(', ')}. ` +
-      'Nothing was made. Remove networks that nobody needs (`docker network ls`), then retry.',
+    `cluster ${cluster.name}: no subnet is free for its network. In use or reserved: ${taken.join(', ')}. Nothing was created. Remove unused networks (\`docker network ls\`), then retry.`,
   );
 }

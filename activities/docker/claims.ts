@@ -61,7 +61,7 @@ async function readClaim(store: Store, key: string): Promise<Claim | undefined> 
   if (bytes === undefined) return undefined;
   const claim = claimSchema.safeParse(parseJson(bytes));
   if (claim.success) return claim.data;
-  throw new Error(`store key ${key}: not a claim as Slipway writes it. Nothing was changed; look at it before you delete it.`);
+  throw new Error(`store key ${key} does not contain a valid claim. Nothing was changed; inspect it before you delete it.`);
 }
 
 function claimKey(scope: ClaimScope, value: string): string {

@@ -22,7 +22,7 @@ const maxAttempts = 5;
 export function createEngineLimits(docker: Dockerode): (request: LimitsRequest) => Promise<EngineLimits> {
   const known = new Map<string, Promise<EngineLimits>>();
   return async (request) => {
-    const info = await callEngine('ask the Docker engine what it is', request.signal, () => docker.info());
+    const info = await callEngine('ask the Docker engine for its settings', request.signal, () => docker.info());
     const id = String(info.ID);
     const limits = known.get(id) ?? probe(docker, { ...request, signal: AbortSignal.timeout(probeTimeoutMs) }, usesUserNamespaces(info));
     known.set(id, limits);
@@ -81,15 +81,13 @@ async function readMissingCapabilities(docker: Dockerode, request: LimitsRequest
   const missing = missingCapabilities(status, lastCapability);
   if (missing === undefined) {
     throw new EngineNotSuitableError(
-      'the Docker engine refuses a container with all capabilities, and which ones its host lacks cannot be read. ' +
-        'Nothing was made. Run the engine with all capabilities, or on another host.',
+      'the Docker engine refuses a container with all capabilities, and Slipway cannot find out which ones are missing. Nothing was created. Run the engine with all capabilities, or on another host.',
     );
   }
   const needed = requiredCapabilities.filter((name) => missing.includes(name));
   if (needed.length === 0) return missing;
   throw new EngineNotSuitableError(
-    `the Docker engine's host grants containers no ${needed.join(' and no ')}; a Kubernetes node cannot run without. ` +
-      'Nothing was made. Run the engine on a host that is not itself confined.',
+    `the Docker engine's host does not grant containers ${needed.join(' and ')}, which a Kubernetes node needs. Nothing was created. Run the engine on a host that is not itself confined.`,
   );
 }
 

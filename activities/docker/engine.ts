@@ -77,8 +77,7 @@ export function translateEngineError(what: string, error: unknown): Error {
   const message = error instanceof Error ? error.message.trim() : String(error);
   if (code === 'ECONNREFUSED' || code === 'ENOENT' || code === 'ENOTFOUND' || code === 'EHOSTUNREACH') {
     return new DockerUnreachableError(
-      `cannot ${what}: no Docker engine answers (${message}). Nothing was changed. ` +
-        'Start Docker, or point DOCKER_HOST at the engine; `slipway setup` installs one where it may.',
+      `cannot ${what}: no Docker engine answers (${message}). Nothing was changed. Start Docker, or point DOCKER_HOST at the engine; as root, \`slipway setup\` can install one.`,
       { cause: error },
     );
   }

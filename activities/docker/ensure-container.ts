@@ -105,8 +105,7 @@ export async function startContainer({
     const message = String(error);
     if (!/port is already allocated|address already in use|Address already in use/i.test(message)) throw error;
     throw new AllocationError(
-      `${message}. The container was made and stays as it is, not started. ` +
-        'Its ports and addresses are fixed for the life of the Machine: end what holds them, then retry.',
+      `${message}. The container was created, but not started. A Machine's ports and addresses cannot change: stop the program that uses them, then retry.`,
       { cause: error },
     );
   }

@@ -29,7 +29,7 @@ export async function listNetworksInUse(request: {
 }
 
 async function readRoutes(request: Parameters<typeof listNetworksInUse>[0]): Promise<readonly string[]> {
-  const info = await callEngine('ask the Docker engine what it is', request.signal, () => request.docker.info());
+  const info = await callEngine('ask the Docker engine for its settings', request.signal, () => request.docker.info());
   // The engine runs on this host if both have the same name, since a container or virtual machine has its own name. The
   // route table can then be read directly.
   if (info.Name === hostname()) return parseRouteTable(await readFile(routeTable, 'utf8'));

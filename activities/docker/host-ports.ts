@@ -46,8 +46,7 @@ async function claimNext(request: {
     if ((await isBindable(port)) && (await claimValue(scope, { cluster, name, value: String(port) }))) return port;
   }
   throw new AllocationError(
-    `cluster ${cluster.name}: no port of 127.0.0.1 between ${hostPortRange.first} and ${hostPortRange.last} is free for ${name}. ` +
-      'Nothing was made. End what holds them (`ss -ltn`), or delete clusters, then retry.',
+    `cluster ${cluster.name}: no port of 127.0.0.1 between ${hostPortRange.first} and ${hostPortRange.last} is free for ${name}. Nothing was created. Stop the programs that use them (\`ss -ltn\`), or delete clusters, then retry.`,
   );
 }
 

@@ -82,8 +82,6 @@ export function assertOwned(found: { readonly what: string; readonly labels: Lab
   const theirs = Object.values(label).filter((key) => found.labels[key] !== undefined);
   const description = theirs.map((key) => `${key}=${found.labels[key]}`).join(', ') || 'no label of Slipway';
   throw new OwnedByAnotherError(
-    `${found.what} exists already and is somebody else's (${description}); ` +
-      `wanted ${keys.map((key) => `${key}=${found.expected[key]}`).join(', ')}. ` +
-      'It was not touched, and nothing was made. Choose another cluster name, or remove it yourself if nobody needs it.',
+    `${found.what} exists already and has another owner (${description}); wanted ${keys.map((key) => `${key}=${found.expected[key]}`).join(', ')}. It was not touched, and nothing was created. Choose another cluster name, or remove it if it is unused.`,
   );
 }

@@ -31,8 +31,7 @@ export async function ensureClusterNetwork(docker: Dockerode, scope: ClusterScop
       if (!isConflict) throw error;
       if (performance.now() < end) return false;
       throw new AllocationError(
-        `network ${name}: its subnet ${scope.allocation.subnet} was free when it was claimed and is in use now. ` +
-          'Nothing was made. `docker network inspect` shows by whom; remove that network and retry, or delete the cluster and create it again.',
+        `network ${name}: its subnet ${scope.allocation.subnet} was free when it was claimed and is in use now. Nothing was created. Find the other network with \`docker network inspect\`, remove it and retry, or delete the cluster and create it again.`,
         { cause: error },
       );
     }
@@ -73,6 +72,6 @@ async function findOwnNetwork(docker: Dockerode, scope: ClusterScope, signal: Ab
  * there, so the cluster's network must use it too.
  */
 async function readDefaultMtu(docker: Dockerode, signal: AbortSignal): Promise<string | undefined> {
-  const bridge = await findInEngine('look at the default network', signal, () => docker.getNetwork('bridge').inspect());
+  const bridge = await findInEngine("inspect Docker's default network", signal, () => docker.getNetwork('bridge').inspect());
   return bridge?.Options?.[mtuOption];
 }

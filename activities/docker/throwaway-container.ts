@@ -49,6 +49,6 @@ export async function runThrowaway(run: ThrowawayRun): Promise<{ readonly exitCo
     );
     return { exitCode: Number(result.StatusCode), output: log.toString('utf8').replaceAll('\r', '') };
   } finally {
-    await callEngine('remove a container that was only looked through', undefined, () => container.remove({ force: true, v: true }));
+    await callEngine('remove a temporary container', undefined, () => container.remove({ force: true, v: true }));
   }
 }

@@ -3,7 +3,7 @@ export class MemberListsDifferError extends Error {
   override readonly name = 'MemberListsDifferError';
 
   constructor(differences: readonly string[]) {
-    super(`etcd's members do not all list the same ones: ${differences.slice(0, 5).join('; ')}. Nothing was changed.`);
+    super(`etcd's members disagree about the member list: ${differences.slice(0, 5).join('; ')}. Nothing was changed.`);
   }
 }
 

@@ -38,7 +38,7 @@ export function createEtcdctlSnapshots(runner: CommandRunner): EtcdSnapshots {
       const taken = parseSnapshotFacts(result.stdout, via.machine);
       if (taken === undefined) {
         throw new SnapshotFailedError(
-          `the snapshot on Machine ${via.machine} was taken, but not measured: ${said} Earlier backups are unharmed.`,
+          `the snapshot on Machine ${via.machine} was taken, but its size and hash could not be read: ${said} Earlier backups are unharmed.`,
         );
       }
       return taken;
@@ -65,7 +65,7 @@ export function createEtcdctlSnapshots(runner: CommandRunner): EtcdSnapshots {
       const result = await runner.run(via, discardSnapshotScript(id), { signal, timeoutMs: discardTimeoutMs });
       if (result.exitCode !== 0) {
         throw new SnapshotFailedError(
-          `what the backup left on Machine ${via.machine} cannot be removed: ${lastLines(scrub(result.stderr), 3)}`,
+          `the backup's temporary files on Machine ${via.machine} cannot be removed: ${lastLines(scrub(result.stderr), 3)}`,
         );
       }
     },

@@ -39,8 +39,7 @@ export async function changeBackends(haproxy: RunningHaproxy, backends: readonly
   const left = planBackends(changed.slots, backends).commands;
   if (left.length === 0) return;
   throw new LoadBalancerError(
-    `${haproxy.name}: HAProxy did not carry out all of it; left to do: ${left.join('; ')}. ` +
-      'API servers that were in use still are. The step can be retried.',
+    `${haproxy.name}: HAProxy did not apply all changes; still missing: ${left.join('; ')}. It still forwards to the API servers that it had. The step can be retried.`,
   );
 }
 

@@ -41,6 +41,6 @@ export function readAnswer(output: string, { name, log }: { readonly name: strin
   if (slots.length === haproxySlots.length) return { slots, assigned: readSlots(config) };
   throw new LoadBalancerError(
     `${name}: HAProxy's answer names ${slots.length} servers, not ${haproxySlots.length}: ${answer.trim().slice(0, 500)}. ` +
-      `Existing connections go on. Look at its log with \`${log}\`; the step can be retried.`,
+      `Existing connections continue. Check its log with \`${log}\`; the step can be retried.`,
   );
 }

@@ -18,7 +18,9 @@ const keyTimeoutMs = 10_000;
 /** Milliseconds. Restarting a kubelet can take a while, because it has to stop first. */
 const moveTimeoutMs = 60_000;
 
-export type AddedHost = { readonly host: Host; /** True if the host was in the inventory already. */ readonly updated: boolean } | { readonly refused: HostRefusal };
+export type AddedHost =
+  | { readonly host: Host; /** True if the host was in the inventory already. */ readonly updated: boolean }
+  | { readonly refused: HostRefusal };
 
 /**
  * Adds a host to the inventory, or updates it. Requires that its host key is the expected one, that the login works and
@@ -65,7 +67,7 @@ export async function addHost({
     const found = await lookAtHost({ runner, host, signal });
     const nodeAddress = 'failure' in found ? undefined : found.facts.nodeAddress;
     if (isMoved && known.claim !== undefined && nodeAddress !== undefined) {
-      await createRunOnHost(runner)(host, 'giving the kubelet its address', moveNodeScript(nodeAddress), {
+      await createRunOnHost(runner)(host, "setting the kubelet's address", moveNodeScript(nodeAddress), {
         signal,
         timeoutMs: moveTimeoutMs,
       });

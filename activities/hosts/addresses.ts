@@ -63,7 +63,7 @@ export function createHostAddresses(deps: {
         const network = avoid.find((cidr) => isWithin(cidr, host.facts?.nodeAddress ?? host.address));
         if (network !== undefined) {
           throw new AllocationError(
-            `cluster ${cluster.name}: host ${host.name} has the address ${host.facts?.nodeAddress}, which is within ${network}, its network of Pods or Services: they would not reach each other. Nothing was made. Delete the cluster, and create it with another spec.clusterNetwork.`,
+            `cluster ${cluster.name}: host ${host.name} has the address ${host.facts?.nodeAddress}, which is inside the Pod or Service network ${network}, so Pods could not reach it. Nothing was created. Delete the cluster, and create it with another spec.clusterNetwork.`,
           );
         }
       }
@@ -113,10 +113,7 @@ export function createHostAddresses(deps: {
           // Finds the host by its key if its address has changed.
           entries.find(({ host }) => host.hostKey === ssh?.hostKey);
         if (found === undefined) {
-          throw new NoHostError(
-            cluster.name,
-            `Machine ${machine} has no host: the inventory has none at ${ssh?.host}:${sshPort}, where it was`,
-          );
+          throw new NoHostError(cluster.name, `Machine ${machine} has no host: the inventory no longer has one at ${ssh?.host}:${sshPort}`);
         }
         if (!(await inventory.claim(found.host.name, { cluster, machine }))) {
           throw new HostNotClaimedError(found.host.name, { cluster, machine });

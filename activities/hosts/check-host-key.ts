@@ -28,15 +28,15 @@ export function checkHostKey({
   if (known !== undefined && pinned !== fingerprint) {
     return {
       kind: 'unfit',
-      what: `${where} shows another host key than host ${known.name} had when it was added: expected ${pinned}, got ${fingerprint}. Somebody may answer in its place`,
-      next: [`compare on the host itself: ${onHost}`, `if it was installed anew: slipway host remove ${known.name}, then add it again`],
+      what: `${where} shows a different host key than host ${known.name} had when it was added: expected ${pinned}, got ${fingerprint}. Another machine may be impersonating it`,
+      next: [`compare on the host itself: ${onHost}`, `if it was reinstalled: slipway host remove ${known.name}, then add it again`],
     };
   }
   const expected = given === undefined || given.startsWith('SHA256:') ? given : parsePinnedHostKey(given).fingerprint;
   if (expected !== undefined && expected !== fingerprint) {
     return {
       kind: 'unfit',
-      what: `${where} shows another host key than the one that you gave: expected ${expected}, got ${fingerprint}. Somebody may answer in its place`,
+      what: `${where} shows a different host key than the one that you gave: expected ${expected}, got ${fingerprint}. Another machine may be impersonating it`,
       next: [`compare on the host itself: ${onHost}`],
     };
   }

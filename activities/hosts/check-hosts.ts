@@ -89,8 +89,8 @@ function withRest({ findings = [] }: Host): readonly HostFinding[] {
     ...findings.filter(({ check, severity }) => severity === 'failure' && check !== 'ssh'),
     warn(
       'ssh',
-      'it is off, and was not looked at: it is switched on when a Machine is made there',
-      'To have it checked, switch it on first.',
+      'the host is switched off and was not checked; Slipway switches it on when a Machine needs it',
+      'To check the host, switch it on first.',
     ),
   ];
 }

@@ -28,6 +28,6 @@ export async function claimLoadBalancer(
   await Promise.all(claimed.map(({ name }) => inventory.release(name, { cluster })));
   const { claim } = await inventory.find(lost.name);
   throw claim === undefined
-    ? new HostRefusedError(lost.name, cluster.name, 'wanted by another cluster at the same moment')
+    ? new HostRefusedError(lost.name, cluster.name, 'claimed by another cluster at the same moment')
     : new HostInUseError(lost.name, claim);
 }

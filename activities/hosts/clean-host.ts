@@ -23,9 +23,9 @@ export async function cleanHost(
     const { stdout } = await runner.run(hostTarget(host), script, { signal, timeoutMs: cleanTimeoutMs });
     if (stdout.trimEnd().endsWith(cleanMark)) return undefined;
     const left = stdout.split('\n').flatMap((line) => /^left: (.+)$/.exec(line)?.[1] ?? []);
-    return `it could not be cleaned: ${left.length > 0 ? `there are still ${left.join(', ')}` : stdout.trim().slice(-300)}`;
+    return `the host could not be cleaned: ${left.length > 0 ? `there are still ${left.join(', ')}` : stdout.trim().slice(-300)}`;
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
-    return `it could not be cleaned, and may still run what it ran: ${error.message}`;
+    return `the host could not be cleaned, so its old Pods may still run: ${error.message}`;
   }
 }

@@ -23,7 +23,7 @@ export function createEngineImages({ docker, packed }: { readonly docker: Docker
       } catch (error) {
         if (!(error instanceof DockerUnreachableError || error instanceof DockerPermissionError)) throw error;
         throw new VersionNotAvailableError(
-          `preLoadImages ${images.join(', ')}: they are taken from the Docker engine of the worker's host, which cannot be asked: ${error.message} Nothing was started. Or leave preLoadImages out: hosts pull the images that they lack.`,
+          `preLoadImages ${images.join(', ')}: the images come from the Docker engine of the worker's host, which does not answer: ${error.message} Nothing was started. Or leave preLoadImages out: hosts pull the images that they lack.`,
         );
       }
     },

@@ -5,7 +5,7 @@ export class HostNotFoundError extends Error {
   override readonly name = 'HostNotFoundError';
 
   constructor(host: string) {
-    super(`the inventory has no host ${host}. Nothing was changed. See those that it has: slipway host list`);
+    super(`the inventory has no host ${host}. Nothing was changed. To list the hosts: slipway host list`);
   }
 }
 
@@ -58,7 +58,7 @@ export class HostDiskFullError extends Error {
   /** @param what "installing containerd" @param said "tar: …: No space left on device" */
   constructor(host: string, what: string, said: string) {
     super(
-      `host ${host}: its disk is full, ${what} did not come to its end: ${said}. The rest of the cluster is as it was; what is on the host stays, and the next attempt goes on from there. Free some space first (on the host: df -h, du -xhd 2 /var), or give it a larger disk.`,
+      `host ${host}: its disk is full, so ${what} did not finish: ${said}. The rest of the cluster is unchanged, and the next attempt continues from there. Free some space first (on the host: df -h, du -xhd 2 /var), or give it a larger disk.`,
     );
   }
 }
@@ -78,7 +78,7 @@ export class HostOutOfReachError extends Error {
 
   constructor(host: string) {
     super(
-      `host ${host} does not answer, and has no power commands with which it could be restarted. Nothing was changed. Look at it yourself, or give its pool "power" with "on" and "off".`,
+      `host ${host} does not answer, and has no power commands to restart it. Nothing was changed. Restart it by hand, or give its pool "power" with "on" and "off".`,
     );
   }
 }
@@ -89,7 +89,7 @@ export class HostNotBackError extends Error {
 
   constructor(host: string, seconds: number) {
     super(
-      `host ${host} was restarted, and does not answer ${seconds} s later. Its power was not touched. Look at its console: it may wait there for somebody.`,
+      `host ${host} was restarted, and does not answer ${seconds} s later. Its power was not touched. Check its console: it may be waiting for input.`,
     );
   }
 }
@@ -111,7 +111,7 @@ export class OwnersEndpointError extends Error {
   override readonly name = 'OwnersEndpointError';
 
   constructor() {
-    super("the endpoint is its owner's: which API servers it leads to cannot be seen from here");
+    super('the endpoint is an external load balancer, so Slipway cannot see which API servers are behind it');
   }
 }
 

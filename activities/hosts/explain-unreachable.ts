@@ -1,9 +1,9 @@
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there',
   ECONNRESET: 'it closed the connection',
-  EHOSTUNREACH: 'there is no way to it, or it is off',
-  ENETUNREACH: 'there is no way to its network',
-  ENOTFOUND: 'nobody knows that name',
+  EHOSTUNREACH: 'there is no route to the host, or it is off',
+  ENETUNREACH: "there is no route to the host's network",
+  ENOTFOUND: 'the name does not resolve',
   EAI_AGAIN: 'no name server answers',
   ETIMEDOUT: 'no answer',
 };

@@ -172,7 +172,7 @@ function isClaim(value: unknown): value is HostClaim {
 }
 
 function foreign(key: string): StoreVersionError {
-  return new StoreVersionError(`${key} is not of a form that this Slipway knows. Nothing was changed. Use the Slipway that wrote it.`);
+  return new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
 }
 
 function hostKey(name: string): string {

@@ -84,7 +84,7 @@ export function createHostLoadBalancer(deps: {
       );
       const problem = explainStandings(standings, { address: endpoint.host, port: endpoint.port });
       if (problem === undefined) return;
-      if (performance.now() > until) throw new LoadBalancerError(`${problem}. The load balancer stays as it is, and it is tried again.`);
+      if (performance.now() > until) throw new LoadBalancerError(`${problem}. The load balancer is unchanged, and Slipway retries.`);
       await delay(500, undefined, { signal });
     }
   };
@@ -92,7 +92,7 @@ export function createHostLoadBalancer(deps: {
   return {
     async ensure({ cluster, allocation }, signal) {
       if (await deps.isDeleted(cluster.uid)) {
-        throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted: its hosts are left alone.`);
+        throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted, so its hosts are not changed.`);
       }
       const { hosts: names, virtualRouterID } = loadBalancerOf(allocation);
       const hosts = await claimLoadBalancer(inventory, cluster, names);
@@ -121,7 +121,7 @@ export function createHostLoadBalancer(deps: {
       const endpoint = apiAddress(allocation);
       const options = { signal, timeoutMs: lookTimeoutMs };
       const { answers, silent } = await askAll(await findOwn({ cluster, allocation }), async (host) => {
-        const { stdout } = await run(host, 'looking at the load balancer', askStandingScript(endpoint.host), options);
+        const { stdout } = await run(host, 'checking the load balancer', askStandingScript(endpoint.host), options);
         const standing = parseStanding(host.name, stdout);
         return { ...standing, backends: standing.running ? backendStates(await haproxyOn(host, endpoint, options).talk([])) : [] };
       });
@@ -135,7 +135,7 @@ export function createHostLoadBalancer(deps: {
 }
 
 function loadBalancerOf({ loadBalancer }: ClusterAllocation): NonNullable<ClusterAllocation['loadBalancer']> {
-  if (loadBalancer === undefined) throw new TypeError('the cluster has no load balancer of hosts');
+  if (loadBalancer === undefined) throw new TypeError('the cluster has no load balancer on hosts');
   return loadBalancer;
 }
 

@@ -58,8 +58,8 @@ function explainError({ name, address, port, user }: Reached, error: SshError): 
   if (error instanceof HostKeyChangedError) {
     return fail(
       'host-key',
-      `it showed another host key than the one that is pinned (expected ${error.expected}, got ${error.got}), and was refused`,
-      `Somebody may answer in its place. Compare on the host: ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub. If it was installed anew, remove it and add it again: slipway host remove ${name}`,
+      `the host was refused, because its host key differs from the pinned one (expected ${error.expected}, got ${error.got})`,
+      `Another machine may be impersonating it. Compare on the host: ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub. If it was reinstalled, remove it and add it again: slipway host remove ${name}`,
     );
   }
   if (error instanceof SshAuthenticationError) {
@@ -81,7 +81,7 @@ function explainError({ name, address, port, user }: Reached, error: SshError): 
 function explainAnswer({ user }: Reached, { exitCode, stdout, stderr }: CommandResult): HostFinding {
   const said = lastLines(scrub(stderr), 1) || lastLines(scrub(stdout), 1) || `exit code ${exitCode}`;
   const kernel = /^kernel-name=(.*)$/m.exec(stdout)?.[1];
-  if (kernel === 'Linux') return fail('ssh', `the look at it ended half-way: ${said}`, 'Check it again.');
+  if (kernel === 'Linux') return fail('ssh', `the check of the host ended early: ${said}`, 'Check it again.');
   if (kernel !== undefined) return fail('system', `it runs ${kernel}, not Linux`, `Take a host with ${supportedSystems}.`);
   const wanted = /Please login as the user "([^"]+)"/.exec(stdout)?.[1];
   if (wanted !== undefined) return fail('ssh', `it lets ${wanted} in, not ${user}`, `Give the user: --user ${wanted}`);
@@ -97,5 +97,5 @@ function explainAnswer({ user }: Reached, { exitCode, stdout, stderr }: CommandR
       `On the host: echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/slipway`,
     );
   }
-  return fail('system', `it does not run commands as a Linux does: ${said}`, `Take a host with ${supportedSystems}.`);
+  return fail('system', `the host does not run Linux shell commands: ${said}`, `Take a host with ${supportedSystems}.`);
 }

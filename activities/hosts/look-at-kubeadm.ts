@@ -73,7 +73,7 @@ async function lookFor(runner: KubeadmLook['runner'], entry: HostEntry, signal: 
   const { stdout } = await runner.run(hostTarget(entry.host), lookForKubeadmScript, { signal, timeoutMs: lookTimeoutMs });
   const read = readKubeadmHost(stdout);
   return read === undefined
-    ? { entry, seen: { failure: { message: 'the look at it ended half-way', next: 'Look again.' } } }
+    ? { entry, seen: { failure: { message: 'the check of the host ended early', next: 'Look again.' } } }
     : { entry, ...read };
 }
 
@@ -107,7 +107,7 @@ async function askCluster(
   let bytes = 0;
   const onChunk = async (chunk: Uint8Array): Promise<void> => {
     bytes += chunk.length;
-    if (bytes > mostBytes) throw new Error(`host ${host.name} told more than ${mostBytes} bytes of its cluster`);
+    if (bytes > mostBytes) throw new Error(`host ${host.name} sent more than ${mostBytes} bytes about its cluster`);
     chunks.push(chunk);
   };
   try {

@@ -62,7 +62,7 @@ export function createHostMachines(deps: {
     async ensure(request, signal) {
       const { cluster, machine, machineUid, role, owner, version, failureDomain, address, sshPort, ssh, sshAuthorizedKey } = request;
       if (await deps.isDeleted(cluster.uid)) {
-        throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted: its hosts are left alone.`);
+        throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted, so its hosts are not changed.`);
       }
       const { host, claim } = await requireHostOf(inventory, cluster, machine);
       if (claim?.made !== undefined && claim.made.uid !== machineUid) {
@@ -73,7 +73,7 @@ export function createHostMachines(deps: {
       await switchOn({ runner, now }, host, signal);
       const made = { uid: machineUid, role, owner, version, ...defined({ failureDomain }) };
       await inventory.noteMade(host.name, { cluster, machine }, made);
-      await runOn(host, "letting the cluster's key in", admitClusterScript({ user: host.user, authorizedKey: sshAuthorizedKey }), {
+      await runOn(host, "installing the cluster's SSH key", admitClusterScript({ user: host.user, authorizedKey: sshAuthorizedKey }), {
         signal,
         timeoutMs: changeTimeoutMs,
       });
@@ -129,7 +129,7 @@ export function createHostMachines(deps: {
       if (entry === undefined || (entry.claim?.made !== undefined && entry.claim.made.uid !== machineUid)) return;
       if (madeAgain !== true) return release(entry, signal);
       const reason = await cleanHost(runner, entry.host, signal, cleanScript(entry.host));
-      if (reason !== undefined) throw new Error(`host ${entry.host.name}: ${reason}. Machine ${machine} cannot be made anew on it.`);
+      if (reason !== undefined) throw new Error(`host ${entry.host.name}: ${reason}. Machine ${machine} cannot be created again on it.`);
     },
     async list(cluster, signal) {
       return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe(runner, entry, signal)))).flat();

@@ -50,7 +50,7 @@ export async function readHostKey({ host, port, timeoutMs }: HostAndPort & { rea
 
 function explain(address: HostAndPort, error: unknown, timeoutMs: number): NoHostKeyError {
   if (error instanceof Error && error.message.includes('no matching host key format')) {
-    return new NoHostKeyError(address, 'it has none of type ed25519', 'Make one there (sudo ssh-keygen -A), and restart its sshd.');
+    return new NoHostKeyError(address, 'the host has no ed25519 key', 'Make one there (sudo ssh-keygen -A), and restart its sshd.');
   }
   const reason =
     error instanceof Error && 'level' in error && error.level === 'client-timeout'

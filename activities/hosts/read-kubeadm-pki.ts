@@ -23,12 +23,12 @@ export async function readKubeadmPki(runner: Pick<CommandRunner, 'run'>, host: H
   );
   const read = (name: string): string => {
     const content = files.get(name) ?? '';
-    if (exitCode !== 0 || content === '') throw new PkiUnreadableError(host.name, name, 'it is not there, or empty');
+    if (exitCode !== 0 || content === '') throw new PkiUnreadableError(host.name, name, 'the file is missing or empty');
     return content;
   };
   const readPair = (name: string): CertificateAndKey => {
     const pair = { certificatePem: read(`${name}.crt`), privateKeyPem: read(`${name}.key`) };
-    if (!belongTogether(pair)) throw new PkiUnreadableError(host.name, `${name}.key`, 'it is not the key of the certificate beside it');
+    if (!belongTogether(pair)) throw new PkiUnreadableError(host.name, `${name}.key`, 'the key does not match its certificate');
     return pair;
   };
   return {

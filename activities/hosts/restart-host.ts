@@ -60,7 +60,7 @@ export async function restartHost(
   const runOn = createRunOnHost(runner);
   /** Uses the host's uptime instead of its clock, which may be corrected during the boot. */
   const hasRestarted = async (): Promise<boolean> => {
-    const { stdout } = await runOn(host, 'looking since when it is up', secondsUpScript, { signal, timeoutMs });
+    const { stdout } = await runOn(host, 'reading its uptime', secondsUpScript, { signal, timeoutMs });
     return Number(stdout) * 1000 < now() - since;
   };
   if (isUp) {

@@ -47,7 +47,7 @@ export async function setUpCarriers(request: {
     const links = chooseLinks(look, { address, virtualAddress: endpoint.host });
     if (typeof links === 'string') {
       throw new LoadBalancerError(
-        `host ${host.name} cannot carry the endpoint: ${links}. Nothing was changed on any host. If its network has changed: slipway host check ${host.name}`,
+        `host ${host.name} cannot run the load balancer: ${links}. Nothing was changed on any host. If its network has changed: slipway host check ${host.name}`,
       );
     }
     return { host, look, links, address };
@@ -65,13 +65,13 @@ export async function setUpCarriers(request: {
   );
   const [first] = carriers;
   if (first !== undefined && !carriers.some(({ look }) => look.active)) {
-    const { stdout } = await run(first.host, 'looking who has the address', findHolderScript(endpoint.host), {
+    const { stdout } = await run(first.host, 'checking whether the address is in use', findHolderScript(endpoint.host), {
       signal,
       timeoutMs: lookTimeoutMs,
     });
     if (stdout.trim() !== '') {
       throw new LoadBalancerError(
-        `the address ${endpoint.host} is taken: ${stdout.trim()} answers ${first.host.name} there. No load balancer was started. Free it, or choose another one that nobody has, outside of what DHCP hands out`,
+        `the address ${endpoint.host} is taken: ${stdout.trim()} answers ${first.host.name} there. No load balancer was started. Free it, or choose an unused one outside the DHCP range`,
       );
     }
   }

@@ -36,7 +36,7 @@ export function createImageSoftware({ docker, folder }: { readonly docker: Docke
     const found = await findInEngine(`look for the image ${image}`, undefined, () => docker.getImage(image).inspect());
     if (found === undefined) {
       throw new VersionNotAvailableError(
-        `Kubernetes ${version}: what hosts need of it is taken from the image ${image}, which is not here. Nothing was changed. Run: slipway setup --kubernetes-version ${version}`,
+        `Kubernetes ${version}: the software for hosts comes from the image ${image}, which is missing. Nothing was changed. Run: slipway setup --kubernetes-version ${version}`,
       );
     }
     return `${version}-${found.Id.replace(/^sha256:/, '').slice(0, 12)}`;
@@ -90,7 +90,7 @@ async function packInto({
   readonly path: string;
   readonly signal: AbortSignal;
 }): Promise<void> {
-  const what = `take the software of hosts out of ${image}`;
+  const what = `copy the software for hosts out of ${image}`;
   const container = await callEngine(what, signal, (options) =>
     docker.createContainer({
       Image: image,
@@ -118,6 +118,6 @@ async function packInto({
     for await (const entry of unpacked) await pipeline(entry, createWriteStream(path), { signal });
     await copying;
   } finally {
-    await callEngine('remove a container that was only looked through', undefined, () => container.remove({ force: true, v: true }));
+    await callEngine('remove a temporary container', undefined, () => container.remove({ force: true, v: true }));
   }
 }

@@ -80,7 +80,7 @@ export async function takeOverKubeadm(
     const host = hosts.get(machine.name);
     if (host === undefined) return;
     await noteMachine(inventory, { cluster, machine, host });
-    await createRunOnHost(runner)(host, "letting the cluster's key in", admitClusterScript({ user: host.user, authorizedKey }), {
+    await createRunOnHost(runner)(host, "installing the cluster's SSH key", admitClusterScript({ user: host.user, authorizedKey }), {
       signal,
       timeoutMs: changeTimeoutMs,
     });

@@ -30,7 +30,7 @@ export async function tendHosts(deps: Deps): Promise<void> {
       const waiting = (await inventory.list()).filter(isWaiting);
       await Promise.all([...waiting.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps)]);
     } catch (error) {
-      if (!signal.aborted) warn('hosts could not be looked at', { reason: String(error) });
+      if (!signal.aborted) warn('the periodic check of hosts failed', { reason: String(error) });
     }
   }
 }

@@ -43,7 +43,7 @@ export async function configureDetector(
 }
 
 function lacksDetector(machine: string): string {
-  return `its image has no node-problem-detector; "slipway remediate ${machine} --rung reprovision" has it made anew`;
+  return `the Machine's image has no node-problem-detector; "slipway remediate ${machine} --action reprovision" replaces the Machine`;
 }
 
 /**

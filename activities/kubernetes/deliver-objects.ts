@@ -85,8 +85,8 @@ function describe(error: unknown): string {
 const MEANINGS: Readonly<Record<number, string>> = {
   400: ' (not a valid object)',
   403: ' (forbidden)',
-  404: ' (its namespace or kind is not there)',
+  404: ' (its namespace or kind does not exist)',
   409: ' (conflict)',
   422: ' (a field is not valid)',
-  500: ' (an error of its own, or an admission webhook that does not answer)',
+  500: ' (an internal error, or an admission webhook that does not answer)',
 };

@@ -7,7 +7,7 @@ export class ApiUnreachableError extends Error {
   constructor(asked: string, { reason, cause }: { readonly reason: string; readonly cause: unknown }) {
     const { origin, pathname } = new URL(asked);
     super(
-      `the API server at ${origin} did not answer ${pathname}: ${reason}. It is asked again; if that goes on, slipway describe cluster says which Machines run.`,
+      `the API server at ${origin} did not answer ${pathname}: ${reason}. Slipway retries; if the error persists, slipway describe cluster shows which Machines run.`,
       { cause },
     );
   }
@@ -70,8 +70,7 @@ export class AddonsNotReadyError extends Error {
 
   constructor(cluster: string, { toCome, seconds }: { readonly toCome: readonly string[]; readonly seconds: number }) {
     super(
-      `the add-ons of cluster ${cluster} are upgraded, and were not rolled out: ${toCome.slice(0, shown).join('; ')}, unchanged for ${seconds} s. ` +
-        'Control planes are of the new version, workers are as they were. See what keeps the Pods: kubectl -n kube-system get pods -o wide -l "k8s-app in (kube-proxy, kube-dns)". Then retry, or skip the wait.',
+      `the add-ons of cluster ${cluster} are upgraded, but their Pods are not rolled out: ${toCome.slice(0, shown).join('; ')}, unchanged for ${seconds} s. Control planes have the new version, workers are unchanged. Check the Pods: kubectl -n kube-system get pods -o wide -l "k8s-app in (kube-proxy, kube-dns)". Then retry, or skip the wait.`,
     );
   }
 }

@@ -25,7 +25,7 @@ async function readPair(
   if (pair === undefined) return undefined;
   const read = async (value: ProvidedKeyPair['certificate']): Promise<string> => {
     if ('ref' in value) return `${(await resolve(value.ref)).trim()}\n`;
-    throw new Error('a certificate of the manifest was not admitted: it is no reference');
+    throw new Error('a certificate of the manifest is not a reference to a stored secret');
   };
   return { certificatePem: await read(pair.certificate), privateKeyPem: traditionalKey(await read(pair.privateKey)) };
 }

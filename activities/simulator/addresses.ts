@@ -35,7 +35,7 @@ export function createSimulatedAddresses({ client, host }: { readonly client: Si
       const other = Object.entries(wantedPorts).find(([name, port]) => held[name] !== port);
       if (other !== undefined) {
         throw new AdmissionRefusedError(
-          `cluster ${cluster.name}: port ${other[1]}, which ${other[0]} had, is another one's in this simulator. Nothing was changed.`,
+          `cluster ${cluster.name}: port ${other[1]}, which ${other[0]} had, now belongs to another cluster in this simulator. Nothing was changed.`,
         );
       }
     },

@@ -65,7 +65,7 @@ function createSimulatedWaitForSsh(client: SimulatorClient): WaitForSsh {
 }
 
 function refuse(target: SshTarget): never {
-  throw new NotSimulatedError(target.machine, 'it has no shell, no journal and no files of its own');
+  throw new NotSimulatedError(target.machine, 'a simulated Machine has no shell, journal or files');
 }
 
 /** Controls the simulated load balancer. */

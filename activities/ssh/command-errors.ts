@@ -10,7 +10,7 @@ export class SshInputIncompleteError extends SshError {
   constructor(target: SshTarget, stderr: string) {
     super({
       target,
-      what: `the script or its input did not arrive whole: ${lastLines(stderr, 3)}.`,
+      what: `the script or its input arrived incomplete: ${lastLines(stderr, 3)}.`,
       outcome: 'unchanged',
       next: 'Check that /run has free space there.',
       retryable: true,
@@ -64,7 +64,7 @@ export class WriteFilesError extends SshError {
       target,
       what: `cannot write ${path}: ${reason}. ${written} of the files were written, this one was not.`,
       outcome: 'failed',
-      next: 'Check free space and rights there; writing the same files again is safe.',
+      next: 'Check free space and permissions there; writing the same files again is safe.',
       retryable: true,
     });
     this.path = path;
@@ -83,7 +83,7 @@ export class FencedAttemptError extends SshError {
       target,
       what: `refused generation ${generation} of operation ${operation}: generation ${recorded} was there already.`,
       outcome: 'unchanged',
-      next: 'A later attempt has taken over; this one has nothing left to do.',
+      next: 'A later attempt has taken over, so this one stops.',
       retryable: false,
     });
     this.operation = operation;
@@ -111,7 +111,7 @@ export class DurableCommandRefusedError extends SshError {
       target,
       what: `operation ${operation} was not started: ${reason}.`,
       outcome,
-      next: 'The next attempt decides again from what it finds there.',
+      next: 'The next attempt first checks the state of the Machine.',
       retryable: true,
     });
   }

@@ -134,7 +134,7 @@ export function openConnection({ target, privateKey, pinned, limits }: ConnectRe
   } catch {
     // connect() only throws if the private key is unusable. Its message is dropped because it could quote the key.
     socket.destroy();
-    reject(new SshAuthenticationError(target, 'the private key that is kept for it cannot be read'));
+    reject(new SshAuthenticationError(target, 'the stored private key for it cannot be read'));
   }
   return promise;
 }

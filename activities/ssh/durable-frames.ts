@@ -45,10 +45,10 @@ export function createFrameReader(): (chunk: Buffer) => readonly DurableFrame[] 
     const header = HEADER.exec(pending.toString('latin1', 0, lineEnd === -1 ? LONGEST_HEADER : lineEnd));
     const [, type, length] = header ?? [];
     if (!isFrameType(type)) {
-      throw new FrameError('its answer is not in the form that Slipway expects');
+      throw new FrameError("the Machine's answer has an unexpected format");
     }
     if (Number(length) > LONGEST_BODY) {
-      throw new FrameError(`its answer has a part of ${length} bytes, and ${LONGEST_BODY} are the most`);
+      throw new FrameError(`the Machine's answer has a part of ${length} bytes; the limit is ${LONGEST_BODY}`);
     }
     const bodyEnd = lineEnd + 1 + Number(length);
     if (pending.length < bodyEnd) {

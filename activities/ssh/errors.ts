@@ -16,8 +16,8 @@ type SshFailure = {
 
 const OUTCOME: Readonly<Record<RemoteOutcome, string>> = {
   unchanged: 'Nothing was run there: the Machine is unchanged.',
-  unknown: 'Whether the command took effect is unknown; a retry looks before it acts.',
-  failed: 'What it did before it failed is still there.',
+  unknown: 'Whether the command took effect is unknown; a retry checks that first.',
+  failed: 'Changes that the command made before it failed remain.',
 };
 
 /** A command on a Machine gave no result. The message contains no secrets. */
@@ -67,7 +67,7 @@ export class HostKeyChangedError extends SshError {
       target,
       what: `presented another host key than the pinned one (expected ${expected}, got ${got}); the connection was refused.`,
       outcome: 'unchanged',
-      next: 'Somebody may be answering in its place. If the Machine was rebuilt outside Slipway, replace it through Slipway.',
+      next: 'Another machine may be impersonating it. If the Machine was rebuilt outside Slipway, replace it through Slipway.',
       retryable: false,
     });
     this.expected = expected;

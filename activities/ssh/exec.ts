@@ -145,7 +145,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
       if (open === 0) {
         const code = exitCode;
         if (code === undefined) {
-          lost('the session ended without an exit status');
+          lost('the SSH session ended without an exit status');
         } else {
           settle(() => resolve(code));
         }

@@ -167,8 +167,7 @@ async function assertSameContent(check: { readonly store: Store; readonly key: s
   // Undefined means that a later version was saved and deleted this one.
   if (existing === undefined || isDeepStrictEqual(parseJson(existing), parseJson(check.bytes))) return;
   throw new RecordConflictError(
-    `${check.key} exists with other content: two writers used one version. Nothing was changed. ` +
-      'Look for a second workflow or installation that manages this cluster.',
+    `${check.key} exists with other content: two writers used the same version. Nothing was changed. Look for a second workflow or installation that manages this cluster.`,
   );
 }
 

@@ -66,8 +66,7 @@ function decodeRevision(bytes: Uint8Array, key: string): ClusterRevision {
   const value = parseJson(bytes);
   if (isRevision(value)) return value;
   throw new StoreVersionError(
-    `${key} is not a revision that this Slipway knows. Nothing was changed. ` +
-      'Use the Slipway that wrote it, or restore it from a copy of the store.',
+    `${key} is a revision in an unknown format. Nothing was changed. Use the Slipway version that wrote it, or restore it from a copy of the store.`,
   );
 }
 

@@ -92,7 +92,7 @@ export function createClusterSecrets(dependencies: {
   const resolveSecret = async (ref: string): Promise<string> => {
     const { uid, fingerprint } = REFERENCE.exec(ref)?.groups ?? {};
     // The message does not contain the text, because an invalid reference may be a secret itself.
-    if (uid === undefined || fingerprint === undefined) throw new SecretNotFoundError('that is no reference to a secret');
+    if (uid === undefined || fingerprint === undefined) throw new SecretNotFoundError('the value is not a reference to a secret');
     const delivered = deliveredKey(uid, fingerprint);
     return values.load((await store.get(delivered)) === undefined ? internedKey(uid, fingerprint) : delivered);
   };
@@ -149,7 +149,7 @@ export function createClusterSecrets(dependencies: {
         const stored: unknown = JSON.parse(await values.ensure({ uid, key, make: async () => JSON.stringify(value) }));
         if (!isDeepStrictEqual(stored, value)) {
           throw new RecordConflictError(
-            `the store has another ${key} than the backup. Nothing was changed. Look for a second cluster of that UID.`,
+            `${key} in the store differs from the backup's. Nothing was changed. Look for a second cluster with that UID.`,
           );
         }
       };
@@ -164,8 +164,7 @@ export function createClusterSecrets(dependencies: {
     async deleteAll(uid) {
       if ((await readDeletedAt(store, uid)) === undefined) {
         throw new ClusterNotDeletedError(
-          `cluster ${uid} is not marked as deleted: without its PKI nobody could reach it again. ` +
-            'Nothing was changed. Mark it as deleted first.',
+          `cluster ${uid} is not marked as deleted, and would be unreachable without its keys. Nothing was changed. Mark it as deleted first.`,
         );
       }
       const keys = await store.list(clusterKey(uid, 'secrets', ''));
@@ -177,7 +176,7 @@ export function createClusterSecrets(dependencies: {
 function decode<T>(schema: z.ZodType<T>, text: string, key: string): T {
   const decoded = schema.safeParse(parseJson(text));
   if (decoded.success) return decoded.data;
-  throw new SecretBoxError(`the secret ${key} is not of a form that this Slipway knows; nothing was changed`);
+  throw new SecretBoxError(`the secret ${key} has an unknown format; nothing was changed`);
 }
 
 function pkiKey(uid: string): string {

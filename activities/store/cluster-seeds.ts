@@ -40,7 +40,7 @@ function decode(bytes: Uint8Array | undefined, key: string): ClusterSeed | undef
   if (bytes === undefined) return undefined;
   const seed = seedSchema.safeParse(parseJson(bytes));
   if (seed.success) return seed.data;
-  throw new StoreVersionError(`${key} is of a form that this Slipway does not know. Nothing was changed. Use the Slipway that wrote it.`);
+  throw new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
 }
 
 function seedKey(uid: string): string {

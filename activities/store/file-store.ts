@@ -153,7 +153,7 @@ async function guard<T>(action: string, run: () => Promise<T>): Promise<T> {
   } catch (error) {
     if (error instanceof StoreKeyError) throw error;
     if (FOLDER_CODES.some((code) => hasCode(error, code))) {
-      throw new StoreKeyError(`cannot ${action}: part of that key is a value, or the key is a folder of other keys`);
+      throw new StoreKeyError(`cannot ${action}: the store key conflicts with an existing file or folder`);
     }
     throw new StoreUnavailableError(`cannot ${action} in the store: ${messageOf(error)}`, { cause: error });
   }

@@ -71,7 +71,7 @@ export function keyIdOf(value: Uint8Array): string | undefined {
 
 function assertOwnBox(bytes: Buffer, expected: { readonly keyId: string; readonly context: string }): void {
   const keyId = keyIdOf(bytes);
-  if (keyId === undefined) throw new SecretBoxError(`the secret ${expected.context} is not an encrypted value that this Slipway knows`);
+  if (keyId === undefined) throw new SecretBoxError(`the secret ${expected.context} is not in a known encrypted format`);
   if (keyId !== expected.keyId) {
     throw new SecretBoxError(
       `the secret ${expected.context} was encrypted with key ${keyId}; the key file holds key ${expected.keyId}. ` +

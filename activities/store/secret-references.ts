@@ -11,7 +11,6 @@ export function assertReferencesOnly(desired: DesiredCluster): void {
   const unreferenced = collectSecrets(desired).filter(({ value }) => !('ref' in value));
   if (unreferenced.length === 0) return;
   throw new PlainSecretError(
-    `the record of cluster ${desired.name} was not stored: it holds a secret where only a reference may stand ` +
-      `(${unreferenced.map(({ path }) => path).join('; ')}). Store the secrets first, then the record.`,
+    `the record of cluster ${desired.name} was not stored: it contains a secret instead of a reference to it (${unreferenced.map(({ path }) => path).join('; ')}). Store the secrets first, then the record.`,
   );
 }

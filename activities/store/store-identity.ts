@@ -53,8 +53,7 @@ export function readIdentity(bytes: Uint8Array | undefined, location: string): s
   const identity = identitySchema.safeParse(value);
   if (!identity.success) {
     throw new StoreUnavailableError(
-      `${IDENTITY_KEY} in the store in ${location} does not hold a store ID. Nothing was changed. ` +
-        'Restore that file from a copy of the store; without it no cluster can be told to belong here.',
+      `${IDENTITY_KEY} in the store in ${location} does not hold a store ID. Nothing was changed. Restore that file from a copy of the store; Slipway needs it to recognize its own clusters.`,
     );
   }
   return identity.data.id;

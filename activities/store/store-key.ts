@@ -85,8 +85,7 @@ async function readPrivateFile(path: string): Promise<string | undefined> {
     const { mode } = await file.stat();
     if ((mode & 0o077) !== 0) {
       throw new StoreKeyFileError(
-        `the store's key file ${path} is open to other users (mode ${(mode & 0o777).toString(8).padStart(4, '0')}). ` +
-          `Nothing was read. Run: chmod 600 ${path} – and think about who could have copied it.`,
+        `the store's key file ${path} is readable by other users (mode ${(mode & 0o777).toString(8).padStart(4, '0')}). Nothing was read. Run: chmod 600 ${path} – and consider who could have copied it.`,
       );
     }
     return await file.readFile('utf8');
@@ -109,8 +108,7 @@ export function decodeKey(origin: string, content: string): StoreKey {
   } catch {
     // The error has no cause, because the parsers' messages quote the file's content.
     throw new StoreKeyFileError(
-      `${origin} holds no key that this Slipway knows. Nothing was changed. ` +
-        'Restore it from a backup: a new key cannot read the secrets that are already stored.',
+      `${origin} contains no valid store key. Nothing was changed. Restore it from a backup: a new key cannot read the secrets that are already stored.`,
     );
   }
 }

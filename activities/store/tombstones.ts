@@ -18,15 +18,16 @@ export async function readDeletedAt(store: Store, uid: string): Promise<number |
   const tombstone = tombstoneSchema.safeParse(parseJson(bytes));
   if (tombstone.success) return tombstone.data.deletedAt;
   throw new StoreVersionError(
-    `${tombstoneKey(uid)} says that the cluster was deleted, in a form that this Slipway does not know. ` +
-      'Nothing was changed. Use the Slipway that wrote it.',
+    `${tombstoneKey(uid)} marks the cluster as deleted, in an unknown format. Nothing was changed. Use the Slipway version that wrote it.`,
   );
 }
 
 /** @throws ClusterDeletedError */
 export async function assertNotDeleted(store: Store, uid: string): Promise<void> {
   if ((await readDeletedAt(store, uid)) === undefined) return;
-  throw new ClusterDeletedError(`cluster ${uid} has been deleted: nothing was made for it. A cluster of the same name gets a new UID.`);
+  throw new ClusterDeletedError(
+    `cluster ${uid} has been deleted, so nothing was created for it. A new cluster with the same name gets a new UID.`,
+  );
 }
 
 function tombstoneKey(uid: string): string {

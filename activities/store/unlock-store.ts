@@ -61,7 +61,7 @@ async function readMark(store: Store): Promise<KeyMark | undefined> {
   if (bytes === undefined) return undefined;
   const mark = markSchema.safeParse(parseJson(bytes));
   if (mark.success) return mark.data;
-  throw new StoreVersionError(`${MARK_KEY} is not of a form that this Slipway knows. Nothing was changed. Use the Slipway that wrote it.`);
+  throw new StoreVersionError(`${MARK_KEY} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
 }
 
 type Samples = readonly { readonly key: string; readonly value: Uint8Array }[];

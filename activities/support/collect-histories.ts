@@ -31,7 +31,7 @@ export async function collectHistories(request: {
     if (size > maxHistoryBytes) {
       found.missing(
         path,
-        `${size} bytes compressed are too many: temporal workflow show --workflow-id ${run.workflowId} --run-id ${run.runId} -o json`,
+        `the history is too large (${size} bytes compressed); to fetch it: temporal workflow show --workflow-id ${run.workflowId} --run-id ${run.runId} -o json`,
       );
       continue;
     }

@@ -83,7 +83,7 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
         // The cluster's first run started with only a name, so no state was recorded.
         if (event.workflowExecutionStartedEventAttributes) return undefined;
         throw new Error(
-          `${run.workflowId}: what was recorded last of it is of no form that this Slipway knows. Nothing was changed. Start the Slipway that it was made with.`,
+          `${run.workflowId}: its last recorded state has an unknown format. Nothing was changed. Start the Slipway version that created it.`,
         );
       }
       return undefined;

@@ -120,7 +120,9 @@ export function createControlPlaneWatch(deps: {
   };
 
   const orWarn = async (cluster: string, look: Promise<void>): Promise<void> => {
-    await look.catch((error: unknown) => deps.warn('a control plane could not be looked at', { cluster, error: describe(error) }));
+    await look.catch((error: unknown) =>
+      deps.warn('the health check of a control plane failed to run', { cluster, error: describe(error) }),
+    );
   };
 
   return {

@@ -50,9 +50,9 @@ export async function postToWebhook(webhook: Webhook, body: { readonly text: str
   if (status >= 200 && status < 300) return;
   const answered = `${where} answered ${status}${words === '' ? '' : `: ${withoutAddress(words, url)}`}.`;
   if (status >= 300 && status < 500 && !passing.includes(status)) {
-    throw new WebhookRefusedError(`${answered} Nobody was told. Look at SLIPWAY_WEBHOOK_URL and at the token.`);
+    throw new WebhookRefusedError(`${answered} The notice was not delivered. Check SLIPWAY_WEBHOOK_URL and the token.`);
   }
-  throw new WebhookFailedError(`${answered} Nobody was told yet.`);
+  throw new WebhookFailedError(`${answered} The notice was not sent.`);
 }
 
 type Answer = { readonly status: number; readonly words: string };
@@ -64,7 +64,7 @@ async function post(where: string, url: string, request: RequestInit): Promise<A
     await body?.cancel();
     return { status, words: '' };
   } catch (error) {
-    throw new WebhookFailedError(`${where} did not answer: ${reasonOf(error)}. Nobody was told yet.`);
+    throw new WebhookFailedError(`${where} did not answer: ${reasonOf(error)}. The notice was not sent.`);
   }
 }
 
@@ -95,6 +95,6 @@ function reasonOf(error: unknown): string {
 
 async function tokenOf(file: string): Promise<string> {
   return readToken(file, 'SLIPWAY_WEBHOOK_TOKEN_FILE').catch((error: Error) => {
-    throw new WebhookFailedError(`${error.message}. Nobody was told yet.`);
+    throw new WebhookFailedError(`${error.message}. The notice was not sent.`);
   });
 }

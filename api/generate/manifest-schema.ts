@@ -13,7 +13,7 @@ export const makeManifestSchema = (): JsonSchema => {
   const { properties, definitions } = convertSchemas();
   return {
     $schema: 'http://json-schema.org/draft-07/schema#',
-    title: 'A document of a manifest of Slipway',
+    title: 'A document of a Slipway manifest',
     type: 'object',
     required: ['apiVersion', 'kind'],
     properties: { kind: { enum: KIND_NAMES }, apiVersion: { type: 'string' } },

@@ -67,7 +67,7 @@ const limit = (problems: readonly ManifestProblem[]): readonly ManifestProblem[]
   const last = problems[LIMITS.problems - 1];
   if (last === undefined || problems.length === LIMITS.problems) return problems;
   const { value: _value, ...first } = last;
-  const message = `${problems.length - LIMITS.problems + 1} more problems follow, which are not listed`;
+  const message = `${problems.length - LIMITS.problems + 1} more problems are not listed`;
   const more: ManifestProblem = { ...first, path: '', reason: 'Too long', message, expected: 'correct the first ones' };
   return [...problems.slice(0, LIMITS.problems - 1), more];
 };

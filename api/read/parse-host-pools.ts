@@ -37,6 +37,6 @@ const describeNoPool = (source: string | undefined, isEmpty: boolean): ManifestP
     wrong: {
       reason: 'Required value',
       message: isEmpty ? 'the file is empty' : 'the file has no SSHHostPool',
-      expected: 'add a document of kind SSHHostPool, such as examples/hosts.yaml has one',
+      expected: 'add a document of kind SSHHostPool; examples/hosts.yaml has one',
     },
   });

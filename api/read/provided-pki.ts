@@ -61,14 +61,16 @@ const checkAuthority = ({
   if (!certificate.checkPrivateKey(key)) return { ...what, message: 'does not belong to tls.key' };
   const [starts, ends] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
   if (now < starts) return { ...what, message: `is not valid before ${describeDateTime(starts)}` };
-  return now < ends ? undefined : { ...what, message: `expired at ${describeDateTime(ends)}`, expected: 'write one that is still valid' };
+  return now < ends
+    ? undefined
+    : { ...what, message: `expired at ${describeDateTime(ends)}`, expected: 'use a certificate that is still valid' };
 };
 
 const findWeakness = (key: KeyObject): string | undefined => {
   const { modulusLength = 0, namedCurve = '' } = key.asymmetricKeyDetails ?? {};
   if (key.asymmetricKeyType === 'rsa') return modulusLength < MIN_RSA_BITS ? `is an RSA key of fewer than ${MIN_RSA_BITS} bits` : undefined;
-  if (key.asymmetricKeyType === 'ec') return CURVES.has(namedCurve) ? undefined : 'is on a curve that kubeadm does not take';
-  return 'is of a kind that kubeadm does not take';
+  if (key.asymmetricKeyType === 'ec') return CURVES.has(namedCurve) ? undefined : 'uses an elliptic curve that kubeadm does not support';
+  return 'is a key type that kubeadm does not support';
 };
 
 /** Returns when a certificate expires, in epoch milliseconds; undefined if the text is no certificate. */

@@ -71,8 +71,8 @@ export const warnOfMade = (documents: readonly ManifestDocument[]): readonly Man
 
 const ARE_MADE: Wrong = {
   reason: 'Not used',
-  message: 'objects that a controller made of others have no effect, here and in the rest of the file: Slipway makes its own',
-  expected: 'leave them out, or leave them as they are',
+  message: 'objects that a controller created have no effect, here and in the rest of the file: Slipway creates its own',
+  expected: 'remove them, or ignore this warning',
 };
 
 /**
@@ -90,7 +90,7 @@ export const warnOfWritten = (documents: readonly ManifestDocument[]): readonly 
 const HAS_NO_EFFECT: Wrong = {
   reason: 'Not used',
   message: 'fields that an API server writes have no effect, here and in the rest of the file',
-  expected: 'leave them out, or leave them as they are',
+  expected: 'remove them, or ignore this warning',
 };
 
 /**

@@ -5,7 +5,7 @@ import type { Wrong } from '../validation/wrong.ts';
 
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 const NO_PROVIDER =
-  'Slipway makes machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
+  'Slipway creates machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate, or SSHCluster and SSHMachineTemplate for your own machines';
 const NO_POOLS = 'use a MachineDeployment';
 
 const INSTEAD: Readonly<Record<string, string>> = {
@@ -26,10 +26,10 @@ const INSTEAD: Readonly<Record<string, string>> = {
   MachineDrainRule: 'leave it out',
   ClusterResourceSetBinding: 'leave it out',
   HelmChartProxy: 'leave it out, and install the chart into the created cluster with helm',
-  SealedSecret: 'write the Secret that it becomes: what opens it runs inside a cluster',
-  ExternalSecret: 'write the Secret that it becomes: what fetches it runs inside a cluster',
-  Config: 'leave it out: a kubeconfig tells kubectl how to reach a cluster that is there',
-  Namespace: 'leave it out: a namespace only qualifies names here',
+  SealedSecret: 'write a plain Secret: only a controller in a cluster can decrypt this one',
+  ExternalSecret: 'write a plain Secret: only a controller in a cluster can fetch this one',
+  Config: 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster',
+  Namespace: 'leave it out: Slipway needs no Namespace objects',
 };
 
 const GENERATE = '"slipway generate cluster NAME" prints a manifest to begin with';
@@ -53,8 +53,8 @@ export const findOtherTool = (group: string): string | undefined => (Object.hasO
 const WITHOUT_KIND: readonly (readonly [field: string, message: string, expected: string])[] = [
   ['resources', 'is missing: this looks like a Kustomization', 'use what it builds: "kubectl kustomize FOLDER" prints that'],
   ['services', 'is missing: this looks like a file of Docker Compose', GENERATE],
-  ['all', 'is missing: this looks like an Ansible inventory', 'take its hosts into the inventory: slipway host import -f FILE'],
-  ['_meta', 'is missing: this looks like an Ansible inventory', 'take its hosts into the inventory: slipway host import -f FILE'],
+  ['all', 'is missing: this looks like an Ansible inventory', 'import its hosts into the inventory: slipway host import -f FILE'],
+  ['_meta', 'is missing: this looks like an Ansible inventory', 'import its hosts into the inventory: slipway host import -f FILE'],
 ];
 
 /** Returns which tool a document without a kind seems to belong to; undefined if unknown. */

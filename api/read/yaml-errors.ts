@@ -13,14 +13,14 @@ const MESSAGES: Readonly<Record<string, readonly [message: string, expected: str
   BAD_DIRECTIVE: ['a % directive is not understood', 'leave it out'],
   BAD_DQ_ESCAPE: ['an escape sequence in double quotes is not valid', 'use single quotes, or write "\\\\" for a backslash'],
   BAD_INDENT: ['the indentation is wrong', INDENT],
-  BAD_PROP_ORDER: ['an anchor or a tag stands in the wrong place', 'put it before the value, on the same line'],
+  BAD_PROP_ORDER: ['an anchor or a tag is in the wrong place', 'put it before the value, on the same line'],
   BAD_SCALAR_START: ['a value begins with a character that YAML reserves', 'quote the value'],
   BLOCK_AS_IMPLICIT_KEY: ['a field begins within the line of another one', 'begin it on a line of its own, or quote the value'],
   BLOCK_IN_FLOW: ['a block stands within [] or {}', 'close the bracket before'],
   IMPOSSIBLE: ['the YAML is not valid here', INDENT],
-  KEY_OVER_1024_CHARS: ['a field name is longer than 1024 characters', 'quote the value, or put ":" right behind the name'],
+  KEY_OVER_1024_CHARS: ['a field name is longer than 1024 characters', 'quote the value, or put ":" directly after the name'],
   MISSING_CHAR: ['a character is missing, such as ":", "-" or a closing quote or bracket', 'complete the line, or quote the value'],
-  MULTILINE_IMPLICIT_KEY: ['a field name goes over several lines', 'put ":" behind the name, or check the indentation'],
+  MULTILINE_IMPLICIT_KEY: ['a field name spans several lines', 'put ":" after the name, or check the indentation'],
   MULTIPLE_ANCHORS: ['a value has several anchors', 'keep one of them'],
   MULTIPLE_DOCS: ['another document begins without ---', 'write --- on a line of its own between documents'],
   MULTIPLE_TAGS: ['a value has several tags', 'leave the tags out'],
@@ -29,7 +29,7 @@ const MESSAGES: Readonly<Record<string, readonly [message: string, expected: str
   TAB_AS_INDENT: ['a tab is used for indentation', 'use spaces'],
   TAG_RESOLVE_FAILED: ['a value does not have the type that its tag names', 'correct the value, or leave the tag out'],
   UNEXPECTED_TOKEN: ['something unexpected follows', 'check the quotes and brackets before, or quote the value'],
-  UNRESOLVED_ALIAS: ['an alias refers to an anchor that is not there before it', 'write the value out'],
+  UNRESOLVED_ALIAS: ['an alias refers to an anchor that is not defined before it', 'write the value out'],
 };
 
 /**

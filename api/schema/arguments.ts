@@ -27,7 +27,7 @@ export const argumentList: ArgumentsSchema = (checkValue) =>
         if (wrong !== undefined) addWrong(context, wrong, [index, ...field]);
         const entry = JSON.stringify([name, value]);
         if (seen.has(entry)) {
-          const repeated = { message: 'is there already, with the same value', expected: 'keep one of them' };
+          const repeated = { message: 'is repeated with the same value', expected: 'keep one of them' };
           addWrong(context, { reason: 'Duplicate value', ...repeated }, [index]);
         }
         seen.add(entry);

@@ -30,29 +30,28 @@ export const backupScheduleSchema = object({
     schedule: text(checkCron)
       .optional()
       .meta({ description: "cron's five fields, or a short form such as `@daily`.", default: DEFAULT_BACKUP_SCHEDULE.cron }),
-    timeZone: text(checkTimeZone)
-      .optional()
-      .meta({ description: 'Name of the time zone in which `schedule` counts, such as `Europe/Berlin`.', default: 'UTC' }),
+    timeZone: text(checkTimeZone).optional().meta({ description: 'Time zone of `schedule`, such as `Europe/Berlin`.', default: 'UTC' }),
     keep: object({
       last: count(1, RETENTION_LIMITS.last).optional().meta({ description: 'The newest.', default: usual.last }),
       hourly: count(0, RETENTION_LIMITS.hourly)
         .optional()
-        .meta({ description: 'The newest of each of the latest hours that have one.', default: usual.hourly }),
+        .meta({ description: 'Keeps the newest backup of each of this many recent hours that have one.', default: usual.hourly }),
       daily: count(0, RETENTION_LIMITS.daily)
         .optional()
-        .meta({ description: 'The newest of each of the latest days that have one.', default: usual.daily }),
+        .meta({ description: 'Keeps the newest backup of each of this many recent days that have one.', default: usual.daily }),
     }).optional(),
     maxAge: text(checkPeriod).optional().meta({
       description:
-        'Backups are called unhealthy while the newest good one is older. Unless set: the longest time between two, and a twelfth more (`30m` at least).',
+        'Backups count as unhealthy if the newest good one is older than this. Default: the longest time between two scheduled backups plus a twelfth (at least `30m`).',
     }),
     catchupWindow: text(checkPeriod).optional().meta({
-      description: 'A time that was missed for longer is left out. Unless set: the longest time between two (`10m` at least).',
+      description:
+        'A missed backup is skipped if it is later than this. Default: the longest time between two scheduled backups (at least `10m`).',
     }),
     paused: z.boolean().optional().meta({ default: false }),
   }).superRefine(({ schedule, timeZone }, context) => {
     if (timeZone === undefined || readCron(schedule ?? '').timeZone === undefined) return;
-    addWrong(context, { reason: 'Forbidden', message: 'is in the schedule as well', expected: 'keep one of them' }, ['timeZone']);
+    addWrong(context, { reason: 'Forbidden', message: 'is also set in the schedule', expected: 'keep one of them' }, ['timeZone']);
   }),
   status,
 });

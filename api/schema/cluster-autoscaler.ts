@@ -28,15 +28,17 @@ function fieldsOf(table: Settings, schema: z.ZodType, read: (usual: string) => u
 const share = checked(z.number({ error: () => 'write a share such as 0.5' }), (value) =>
   value >= 0 && value <= 1 ? undefined : { message: 'is not a share', expected: 'use a number from 0 to 1, such as 0.5' },
 );
-const count = integer({ min: 0, max: 1_000_000, expected: 'use a whole number from 0 on' });
+const count = integer({ min: 0, max: 1_000_000, expected: 'use a whole number, 0 or more' });
 /** Schema of an expander's priority, which may be negative. */
 const priority = integer({ min: -(2 ** 31), max: 2 ** 31 - 1, expected: 'use a whole number' });
 
 const TOTAL = /^(\d{1,9}):(\d{1,9})$/;
 const total = text((value) => {
   const [, min, max] = TOTAL.exec(value) ?? [];
-  if (min === undefined) return { message: 'is not a range', expected: 'write the least and the most, such as "0:320"' };
-  return Number(min) <= Number(max) ? undefined : { message: 'begins with the larger number', expected: `write "${max}:${min}"` };
+  if (min === undefined) return { message: 'is not a range', expected: 'write minimum and maximum, such as "0:320"' };
+  return Number(min) <= Number(max)
+    ? undefined
+    : { message: 'has a minimum that is larger than its maximum', expected: `write "${max}:${min}"` };
 }).optional();
 
 const keys = list(text(checkLabelKey), { max: LIMITS.labels }).optional();
@@ -47,7 +49,8 @@ const settings = {
     .optional()
     .meta({
       default: ['least-waste'],
-      description: 'Which group grows where several could: each chooses among those that the one before it finds equal, then chance does.',
+      description:
+        'Decides which node group grows if several could. Each expander breaks the ties of the one before it; a remaining tie is decided at random.',
     }),
   prices: z
     .record(z.string(), z.number().nonnegative())
@@ -60,11 +63,11 @@ const settings = {
     )
     .optional()
     .describe('For `priority`: regular expressions that match `MachineDeployment/NAMESPACE/NAME`, by priority; the highest goes first.'),
-  coresTotal: total.meta({ default: '0:320000', description: 'The fewest and the most cores of the whole cluster.' }),
-  memoryTotal: total.meta({ default: '0:6400000', description: 'The same for memory, in GiB.' }),
-  balancingIgnoreLabel: keys.describe('Labels in which groups that are alike may differ.'),
-  startupTaint: keys.describe('Keys of taints that new Nodes lose when they are ready to be used.'),
-  statusTaint: keys.describe('Keys of taints that come and go with a condition.'),
+  coresTotal: total.meta({ default: '0:320000', description: 'Minimum and maximum number of cores in the whole cluster.' }),
+  memoryTotal: total.meta({ default: '0:6400000', description: 'Minimum and maximum memory of the whole cluster, in GiB.' }),
+  balancingIgnoreLabel: keys.describe('Labels that are ignored when node groups are compared for similarity.'),
+  startupTaint: keys.describe('Keys of taints that new Nodes have only until they are ready for use.'),
+  statusTaint: keys.describe('Keys of temporary taints that reflect a condition of the Node.'),
   ...fieldsOf(times, text(checkDuration), String),
   ...fieldsOf(shares, share, Number),
   ...fieldsOf(counts, count, Number),

@@ -30,11 +30,14 @@ const environmentVariable = object({
       : { message: 'is not the name of an environment variable', expected: 'write a name such as "GOGC"' },
   ),
   value: z.string().optional(),
-  valueFrom: notSupported("the API server does not run yet that a static Pod's value could come from", 'write the value into value'),
+  valueFrom: notSupported(
+    'a static Pod starts before the API server, so it cannot read values from there',
+    'write the value itself, in the field value',
+  ),
 });
 const extraEnvs = list(environmentVariable, { max: 100, key: ({ name }) => name }).optional();
 
-const ARGUMENTS = 'Arguments that neither kubeadm nor Slipway sets.';
+const ARGUMENTS = 'Extra arguments. Those that kubeadm or Slipway set are refused.';
 
 const component = (extraArgs: ReturnType<ArgumentsSchema>) => ({
   extraArgs: extraArgs.optional().describe(ARGUMENTS),
@@ -45,7 +48,7 @@ const component = (extraArgs: ReturnType<ArgumentsSchema>) => ({
 const certSANs = list(text(checkCertSAN), { max: LIMITS.certSANs }).optional();
 const imageRepository = text(checkImageRepository)
   .optional()
-  .describe('Machines hold the images of registry.k8s.io: those of another place are pulled, or come by preLoadImages.');
+  .describe('Machines come with the images of registry.k8s.io. Images of another registry are pulled, or loaded with preLoadImages.');
 const imageTag = text(checkImageTag).optional();
 
 const localEtcd = (extraArgs: ArgumentsSchema) =>
@@ -53,7 +56,7 @@ const localEtcd = (extraArgs: ArgumentsSchema) =>
     extraArgs: extraArgs(checkArgument('etcd')).optional().describe(ARGUMENTS),
     imageTag,
     imageRepository,
-    dataDir: only(['', '/var/lib/etcd'], { message: 'backups and repairs look for the data in /var/lib/etcd' }),
+    dataDir: only(['', '/var/lib/etcd'], { message: "backups and remediations expect etcd's data in /var/lib/etcd" }),
     extraEnvs,
     serverCertSANs: certSANs,
     peerCertSANs: certSANs,
@@ -75,7 +78,7 @@ export const typeMeta = (kind: string) => ({
 /** Fields of an API server that are the same in all versions of Cluster API. */
 export const apiServerFields = (extraArgs: ArgumentsSchema) => ({
   ...component(extraArgs(checkArgument('kube-apiserver'))),
-  certSANs: certSANs.describe("Beside 127.0.0.1, localhost and the load balancer's address."),
+  certSANs: certSANs.describe("Extra names in the certificate, besides 127.0.0.1, localhost and the load balancer's address."),
 });
 
 /** Fields of a ClusterConfiguration, except apiServer, that are the same in all versions of Cluster API. */
@@ -83,7 +86,7 @@ export const clusterConfigurationFields = (extraArgs: ArgumentsSchema) => ({
   controllerManager: object(component(extraArgs(checkControllerManagerArgument)))
     .optional()
     .describe(
-      'kube-api-qps is 100 and kube-api-burst 200 unless extraArgs say otherwise: with its own 20 and 30 it needs five seconds to start.',
+      'kube-api-qps is 100 and kube-api-burst 200 unless extraArgs set them, because the defaults of 20 and 30 delay the start by five seconds.',
     ),
   scheduler: object(component(extraArgs(checkArgument('kube-scheduler')))).optional(),
   etcd: object({
@@ -91,7 +94,7 @@ export const clusterConfigurationFields = (extraArgs: ArgumentsSchema) => ({
     external: notSupported('external etcd is not supported', 'leave it out: each control-plane machine runs a member'),
   }).optional(),
   featureGates: z.record(text(checkGate), z.boolean()).optional().describe("kubeadm's own."),
-  controlPlaneEndpoint: notSupported('Slipway gives the cluster its endpoint', 'leave it out'),
+  controlPlaneEndpoint: notSupported("Slipway sets the cluster's endpoint itself", 'leave it out'),
   dns: object({ imageRepository, imageTag: text(checkImageTag, checkDnsTag).optional() }).optional(),
   certificatesDir: only(['', '/etc/kubernetes/pki'], { message: 'the certificates are in /etc/kubernetes/pki' }),
   imageRepository,

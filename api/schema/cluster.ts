@@ -25,8 +25,8 @@ const networkRange = (description: string, unless: string) =>
       .meta({ description, default: [unless] }),
   });
 
-const OWN_ENDPOINT = 'Slipway gives the cluster its endpoint, a load balancer of its own';
-const IN_INFRASTRUCTURE = 'leave it out; an SSHCluster has one, for machines of your own';
+const OWN_ENDPOINT = "Slipway sets the cluster's endpoint itself, to its own load balancer";
+const IN_INFRASTRUCTURE = 'leave it out; for your own machines, set it in the SSHCluster';
 
 /** Schema of the endpoint's host and port, which a Docker cluster cannot set. */
 export const controlPlaneEndpoint = notSupported(OWN_ENDPOINT, 'leave it out');
@@ -38,12 +38,15 @@ export const clusterFields = {
   paused: notSupported('a cluster that is paused from the start would never be created', 'leave it out'),
   clusterNetwork: object({
     apiServerPort: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' }).optional().meta({
-      description: 'On the machines and the load balancer; not a port of the machines that is taken.',
+      description: 'Port of the API servers and the load balancer. Must not be a port that the machines already use.',
       default: DEFAULT_NETWORK.apiServerPort,
     }),
-    services: networkRange('One IPv4 network from /12 to /28, apart from that of the pods.', DEFAULT_NETWORK.serviceCIDR).optional(),
+    services: networkRange(
+      'One IPv4 network from /12 to /28 that does not overlap the Pod network.',
+      DEFAULT_NETWORK.serviceCIDR,
+    ).optional(),
     pods: networkRange(
-      'One IPv4 network. Each Node takes a /24 of it, unless node-cidr-mask-size of the controller manager says otherwise, and one must be left.',
+      "One IPv4 network. Each Node gets a /24 of it, unless the controller manager's node-cidr-mask-size sets another size, and one must remain free.",
       DEFAULT_NETWORK.podCIDR,
     ).optional(),
     serviceDomain: text(checkServiceDomain)

@@ -19,7 +19,7 @@ const checkJitter: Check<string> = (value) =>
     ? undefined
     : {
         message: 'must be a number from 0 to 99, in quotes',
-        expected: 'write the share of startupDuration that chance may add, such as "0.2"',
+        expected: 'write the largest random addition as a share of startupDuration, such as "0.2"',
       };
 
 const part = object({
@@ -52,7 +52,7 @@ const inMemoryCluster = object({}) satisfies z.ZodType;
 const backendOf = <Docker extends z.ZodType, InMemory extends z.ZodType>(docker: Docker, inMemory: InMemory) =>
   object({ docker: docker.optional(), inMemory: inMemory.optional() }).superRefine((backend, context) => {
     if (backend.docker !== undefined && backend.inMemory !== undefined) {
-      addWrong(context, { reason: 'Forbidden', message: 'a machine has one backend', expected: 'leave out docker or inMemory' }, [
+      addWrong(context, { reason: 'Forbidden', message: 'a machine can have only one backend', expected: 'leave out docker or inMemory' }, [
         'inMemory',
       ]);
     }

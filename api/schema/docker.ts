@@ -11,18 +11,18 @@ import { objectMeta, status, templateMeta } from './metadata.ts';
 
 /** Fields of a failure domain except its name, which is a map key in v1beta1 and a field in v1beta2. */
 export const failureDomainFields = {
-  controlPlane: z
-    .boolean()
-    .optional()
-    .meta({ description: 'Whether it takes control planes; they are spread over those that do.', default: false }),
-  attributes: z.record(z.string(), z.string()).optional().describe('For people: recorded alone.'),
+  controlPlane: z.boolean().optional().meta({
+    description: 'Whether control planes may be placed in this failure domain. They are spread over all such domains.',
+    default: false,
+  }),
+  attributes: z.record(z.string(), z.string()).optional().describe('Stored, but has no effect.'),
 };
 export const failureDomains = z.record(text(checkFailureDomain), object(failureDomainFields));
 
 const loadBalancer = object({
-  imageRepository: notSupported('the load balancer has an image of its own', 'leave it out'),
-  imageTag: notSupported('the load balancer has an image of its own', 'leave it out'),
-  customHAProxyConfigTemplateRef: notSupported('the load balancer has a configuration of its own', 'leave it out'),
+  imageRepository: notSupported('Slipway uses its own image for the load balancer', 'leave it out'),
+  imageTag: notSupported('Slipway uses its own image for the load balancer', 'leave it out'),
+  customHAProxyConfigTemplateRef: notSupported("Slipway writes the load balancer's configuration itself", 'leave it out'),
 }).optional();
 
 /** v1beta1: settings of a cluster's Docker network. Also used for spec.backend.docker of a DevCluster. */
@@ -38,7 +38,7 @@ export const dockerClusterSchema = object({
 
 const extraMount = object({
   hostPath: text(checkMountPath),
-  containerPath: text(checkContainerPath).describe('Not over a directory that the machine needs, such as /etc.'),
+  containerPath: text(checkContainerPath).describe('Must not hide a directory that the machine needs, such as /etc.'),
   readOnly: z.boolean().optional(),
 });
 
@@ -52,14 +52,14 @@ export const dockerMachineFields = {
   customImage: text(checkImage)
     .optional()
     .describe(
-      "An image made from Slipway's own, which the Docker engine holds already; kindest/node is none. Unless set: the one that set-up made for the version.",
+      "An image built on Slipway's machine image, and present in the Docker engine; kindest/node does not work. Default: the image that set-up built for the version.",
     ),
   extraMounts: list(extraMount, { max: LIMITS.mounts, key: (mount) => mount.containerPath }).optional(),
-  preLoadImages: preLoadImages.describe('Images that the Docker engine holds already: in the machine before kubeadm runs.'),
-  bootstrapTimeout: only(['3m', '3m0s', '180s'], { message: "the time limits of a bootstrap are Slipway's own" }),
+  preLoadImages: preLoadImages.describe('Images to load into the machine before kubeadm runs. They must be present in the Docker engine.'),
+  bootstrapTimeout: only(['3m', '3m0s', '180s'], { message: 'Slipway sets the timeouts of a bootstrap itself' }),
 };
 
-export const providerID = notSupported('is written when the machine is made', 'leave it out');
+export const providerID = notSupported('is set when the machine is created', 'leave it out');
 
 export const dockerMachineTemplateSchema = object({
   apiVersion: z.literal(apiVersionOf('DockerMachineTemplate')),
@@ -71,7 +71,7 @@ export const dockerMachineTemplateSchema = object({
       spec: object({
         ...dockerMachineFields,
         providerID,
-        bootstrapped: notSupported('is written when the machine is made', 'leave it out'),
+        bootstrapped: notSupported('is set when the machine is created', 'leave it out'),
       }),
     }),
   }),

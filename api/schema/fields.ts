@@ -127,7 +127,7 @@ export const writtenByServer = () => {
   const schema = z
     .unknown()
     .optional()
-    .meta({ description: 'Written by the API server, and not read', readOnly: true, doNotSuggest: true });
+    .meta({ description: 'Written by the API server; Slipway ignores it', readOnly: true, doNotSuggest: true });
   notSuggested.add(schema);
   return schema;
 };

@@ -24,17 +24,20 @@ const secretSource = object({
 });
 
 export const file = object({
-  path: text(checkFilePath).describe('Not where kubeadm or Slipway write theirs.'),
+  path: text(checkFilePath).describe('Must not be a path that kubeadm or Slipway writes.'),
   owner: text(checkOwner).optional().meta({ default: DEFAULT_FILE.owner }),
   permissions: text(checkPermissions).optional().meta({ default: DEFAULT_FILE.permissions }),
-  encoding: z.enum(ENCODINGS).optional().describe('Of the content, which may be any bytes.'),
+  encoding: z.enum(ENCODINGS).optional().describe('Encoding of the content, which may be binary.'),
   append: z.boolean().optional().meta({ default: false }),
   content: text(checkContent).optional().describe('Stored encrypted.'),
-  contentFrom: secretSource.optional().describe('In place of the content: a value of a Secret of the manifest.'),
-  contentFormat: only(['', 'Raw'], { message: 'contents are no templates here', expected: 'leave it out, and fill the content in' }),
+  contentFrom: secretSource.optional().describe('Takes the content from a Secret of the manifest.'),
+  contentFormat: only(['', 'Raw'], {
+    message: 'Slipway does not expand templates in file contents',
+    expected: 'leave it out, and fill the content in',
+  }),
 }).superRefine(({ encoding = '', content, contentFrom }, context) => {
   if (content !== undefined && content !== '' && contentFrom !== undefined) {
-    addWrong(context, { reason: 'Forbidden', message: 'there is a content already', expected: 'keep one of them' }, ['contentFrom']);
+    addWrong(context, { reason: 'Forbidden', message: 'content is set as well', expected: 'keep one of them' }, ['contentFrom']);
   }
   if (content !== undefined && content !== '' && decodeContent(new TextEncoder().encode(content), encoding) === undefined) {
     addWrong(
@@ -49,8 +52,8 @@ const checkUserName: Check<string> = (name) => {
   if (name === 'root') {
     return {
       reason: 'Forbidden',
-      message: 'Slipway itself enters the machines as root',
-      expected: 'add a user of another name, with sudo',
+      message: 'Slipway itself logs in to the machines as root',
+      expected: 'add a user with another name and sudo',
     };
   }
   return /^[a-z_][a-z0-9_-]{0,31}$/.test(name)
@@ -89,17 +92,17 @@ export const checkPasswordHash: Check<string> = (hash) =>
 export const user = object({
   name: text(checkUserName).describe('Not root.'),
   shell: text(checkAbsolutePath).optional(),
-  groups: text(checkGroups).optional().describe('"sudo,docker"; those that are missing are made.'),
+  groups: text(checkGroups).optional().describe('Groups of the user, such as "sudo,docker". Missing groups are created.'),
   primaryGroup: text(checkGroup).optional(),
   sudo: text(checkOneLine).optional().describe('A rule such as "ALL=(ALL) NOPASSWD:ALL".'),
   passwd: text(checkPasswordHash).optional().describe('A hash, never a password. Stored encrypted.'),
-  passwdFrom: secretSource.optional().describe('In place of the hash: a value of a Secret of the manifest.'),
-  lockPassword: z.boolean().optional().meta({ description: 'A locked password is of no use.', default: true }),
+  passwdFrom: secretSource.optional().describe('Takes the password hash from a Secret of the manifest.'),
+  lockPassword: z.boolean().optional().meta({ description: 'A locked password cannot be used to log in.', default: true }),
   sshAuthorizedKeys: list(text(checkPublicKey), { max: 100 }).optional().describe('Public keys.'),
   gecos: text(checkFullName).optional().describe('Full name.'),
   homeDir: text(checkAbsolutePath).optional(),
-  inactive: z.boolean().optional().describe('The account has expired: it admits nobody.'),
+  inactive: z.boolean().optional().describe('Marks the account as expired, so that it cannot log in.'),
 }).superRefine(({ passwd, passwdFrom }, context) => {
   if (passwd === undefined || passwd === '' || passwdFrom === undefined) return;
-  addWrong(context, { reason: 'Forbidden', message: 'there is a passwd already', expected: 'keep one of them' }, ['passwdFrom']);
+  addWrong(context, { reason: 'Forbidden', message: 'passwd is set as well', expected: 'keep one of them' }, ['passwdFrom']);
 });

@@ -14,7 +14,7 @@ const TYPES: Readonly<Record<string, readonly [article: string, expected: string
   string: ['a string', 'write a string'],
   number: ['a number', 'write a number without quotes'],
   boolean: ['true or false', 'write true or false, without quotes'],
-  array: ['a list', 'write a list, each entry behind "- "'],
+  array: ['a list', 'write a list, with "- " before each entry'],
   object: ['a map', 'write a map of fields'],
   record: ['a map', 'write a map of keys and values'],
 };
@@ -33,7 +33,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
 /** Advice for fields that are a map in v1beta1 and a list in v1beta2, when the form of the other version is used. */
 const OTHER_FORMS: Readonly<Record<string, { readonly record: string; readonly array: string }>> = {
   arguments: {
-    record: 'write one "name: value" a line: lists of name and value are v1beta2\'s',
+    record: 'write one "name: value" per line: only v1beta2 uses lists of name and value',
     array: 'write "- name:" and "value:" for each: a map is v1beta1\'s',
   },
   failureDomains: {
@@ -104,7 +104,7 @@ export const toProblems = (document: ManifestDocument, issue: Issue): readonly M
       if (valueAt(document, path) === undefined) {
         return [at({ reason: 'Required value', message: 'is missing', expected: `add it: ${values}` })];
       }
-      return [at({ reason: 'Unsupported value', message: 'is not one of the values', expected: `use ${values}` })];
+      return [at({ reason: 'Unsupported value', message: 'is not an allowed value', expected: `use ${values}` })];
     }
     case 'invalid_key':
     case 'invalid_element':

@@ -21,7 +21,7 @@ const mount = z.array(z.string()).superRefine((fields, context) => {
 
 const checkFields = (fields: readonly string[]): Wrong | undefined => {
   if (fields.length < 2 || fields.length > 6) return { message: `has ${fields.length} fields`, expected: EXPECTED };
-  if (!fields.every((field) => FIELD.test(field))) return { message: 'has a field that cannot stand in fstab', expected: EXPECTED };
+  if (!fields.every((field) => FIELD.test(field))) return { message: 'has a field that is not valid in fstab', expected: EXPECTED };
   return fields.includes('swap') || fields[1] === 'none'
     ? { reason: 'Unsupported value', message: "swap is the host's", expected: 'leave it out' }
     : undefined;
@@ -29,7 +29,7 @@ const checkFields = (fields: readonly string[]): Wrong | undefined => {
 
 const mounts = list(mount, { max: LIMITS.mounts, key: ([, point = '']) => point });
 
-const OWN_CREDENTIALS = 'Slipway makes tokens and discovery files itself, and they live for minutes';
+const OWN_CREDENTIALS = 'Slipway creates short-lived tokens and discovery files itself';
 
 const command = text((value) => {
   if (value.length === 0) {
@@ -72,13 +72,15 @@ const phases = (verb: keyof typeof OPTIONAL_PHASES) => {
 };
 
 const patches = object({
-  directory: text(checkAbsolutePath).optional().describe("Of patches of kubeadm's manifests, which files bring."),
+  directory: text(checkAbsolutePath)
+    .optional()
+    .describe("Folder with patches for kubeadm's static Pod manifests. Put them there with files."),
 }).optional();
 
 const localAPIEndpoint = object({
-  advertiseAddress: notSupported("the address is the machine's own", 'leave it out'),
+  advertiseAddress: notSupported("Slipway sets the machine's own address", 'leave it out'),
   // checkRepeatedSettings checks that bindPort equals the Cluster's apiServerPort.
-  bindPort: z.number().optional().describe("The Cluster's apiServerPort, and nothing else."),
+  bindPort: z.number().optional().describe("Must be the Cluster's apiServerPort."),
 }).optional();
 
 /** Fields of a JoinConfiguration, except nodeRegistration, that are the same in all versions of Cluster API. */
@@ -93,17 +95,17 @@ export const joinFields = {
 export const commonFields = {
   files: list(file, { max: LIMITS.files, key: ({ path }) => path }).optional(),
   users: list(user, { max: LIMITS.users, key: ({ name }) => name }).optional(),
-  preKubeadmCommands: commands.describe('Run by a shell before kubeadm. Stored encrypted, as all commands.'),
-  postKubeadmCommands: commands.describe('Run by a shell after kubeadm.'),
-  bootCommands: commands.describe('Run by a shell at every boot, before all else.'),
-  diskSetup: notSupported('the machines are containers: the disks are those of their host', 'use mounts, or preKubeadmCommands'),
+  preKubeadmCommands: commands.describe('Shell commands that run before kubeadm. All commands are stored encrypted.'),
+  postKubeadmCommands: commands.describe('Shell commands that run after kubeadm.'),
+  bootCommands: commands.describe('Shell commands that run first at every boot.'),
+  diskSetup: notSupported('the machines are containers, and use the disks of their host', 'use mounts, or preKubeadmCommands'),
   mounts: mounts
     .optional()
     .describe('Lines of fstab, as lists of two to six fields, mounted before kubeadm runs. Without options: defaults,nofail.'),
   // The field ntp is accepted but has no effect; validation/warnings.ts warns about it.
   ntp: object({ enabled: z.boolean().optional(), servers: list(z.string(), { max: 100 }).optional() })
     .optional()
-    .describe("No effect: the clock is the host's."),
+    .describe('No effect: machines use the clock of their host.'),
   format: only(['', 'cloud-config'], {
     message: 'Ignition is not supported',
     expected: 'leave it out, or use "cloud-config"',
@@ -138,7 +140,7 @@ const joinConfiguration = {
 };
 
 /** Accepted without effect; validation/warnings.ts reports it. v1beta2 no longer has this field. */
-const useExperimentalRetryJoin = z.boolean().optional().describe('No effect: Slipway repeats a failed join itself.');
+const useExperimentalRetryJoin = z.boolean().optional().describe('No effect: Slipway retries a failed join itself.');
 
 export const controlPlaneConfigSchema = object({
   ...commonFields,

@@ -20,7 +20,7 @@ export const controlPlaneFields = {
   replicas: checked(z.number(), checkControlPlaneReplicas)
     .meta({ enum: [1, 3, 5, 7] })
     .optional()
-    .meta({ description: 'Odd, because etcd is stacked.', default: DEFAULT_REPLICAS }),
+    .meta({ description: 'Odd, because of etcd quorum.', default: DEFAULT_REPLICAS }),
   version: versionField,
 };
 

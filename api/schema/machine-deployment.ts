@@ -16,10 +16,10 @@ import { versionField } from './version.ts';
  * Order in which surplus Machines are removed. It is part of the rollout strategy in v1beta1, and a separate field in
  * v1beta2.
  */
-export const deletionOrder = z
-  .enum(['', 'Random', 'Newest', 'Oldest'])
-  .optional()
-  .meta({ description: 'Which Machines go first when there are too many; unhealthy ones go before.', default: 'Random' });
+export const deletionOrder = z.enum(['', 'Random', 'Newest', 'Oldest']).optional().meta({
+  description: 'Which Machines a scale-down removes first. Unhealthy Machines are always removed before healthy ones.',
+  default: 'Random',
+});
 
 const strategy = object({
   type: rolloutType,
@@ -52,9 +52,9 @@ export const deploymentFields = {
 export const workerFields = {
   clusterName: text(checkObjectName).describe(CLUSTER_NAME),
   version: versionField,
-  providerID: notSupported('is written when the machine is made', 'leave it out'),
+  providerID: notSupported('is set when the machine is created', 'leave it out'),
   // checkDeploymentRules compares this with the failure domains of the infrastructure.
-  failureDomain: z.string().optional().describe('Where the Machines are; one of the infrastructure, if that names any.'),
+  failureDomain: z.string().optional().describe("Failure domain of the Machines. Must be one of the infrastructure's, if that lists any."),
 };
 
 export const dataSecretName = notSupported('Slipway writes the bootstrap data itself', 'use configRef');

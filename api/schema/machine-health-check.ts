@@ -17,9 +17,9 @@ export const healthCheckMeta = objectMeta(checkObjectName);
 export const healthCheckFields = {
   clusterName: text(checkObjectName).describe('Name of the Cluster.'),
   selector: labelSelector({
-    message: 'must not be empty: an empty one selects no Machine',
+    message: 'must not be empty: an empty selector selects no Machine',
     expected: 'write matchLabels, such as cluster.x-k8s.io/deployment-name and the name of a MachineDeployment',
-  }).describe('Held against the labels of Machines: those of their template and those that Cluster API gives them.'),
+  }).describe('Selects Machines by their labels: those of their template and those that Cluster API adds.'),
 };
 
 /** Fields of a Node condition, except its timeout. */
@@ -30,26 +30,23 @@ export const checkBadStatus = (condition: { readonly type: string; readonly stat
   if (wrong !== undefined) addWrong(context, wrong, ['status']);
 };
 
-const CONDITIONS = 'A Node with one of them for that long is not well, and neither is its Machine.';
+const CONDITIONS = 'A Machine is unhealthy if its Node has one of these conditions for the given time.';
 
 /** Schema of unhealthyConditions (v1beta1) and checks.unhealthyNodeConditions (v1beta2). */
 export const conditions = <Condition extends z.ZodType>(condition: Condition) =>
   list(condition, { max: LIMITS.conditions }).optional().describe(CONDITIONS);
 
-export const machineConditions = notSupported(
-  'Slipway keeps no conditions of Machines that could be asked for',
-  'write conditions of the Node',
-);
+export const machineConditions = notSupported('Slipway cannot check conditions of Machines, only of Nodes', 'write conditions of the Node');
 
 export const remediationTemplate = notSupported(
-  'Slipway repairs Machines itself, and makes no objects for others who do',
+  'Slipway remediates Machines itself, and does not support external remediation',
   'leave it out: a RemediationPolicy says how',
 );
 
 const SHORTEST_START_S = 30;
 
 export const STARTUP = {
-  description: 'A Machine that has no Node so long after its join began is replaced; 0: never.',
+  description: 'A Machine is replaced if it has no Node this long after its join began; 0: never.',
 };
 
 /** Refuses startup timeouts below Cluster API's minimum, because they would replace Machines that are still starting. */
@@ -61,7 +58,7 @@ export const checkStartup = (seconds: number): Wrong | undefined =>
 const startupTimeout = text(checkDuration, (duration) => checkStartup((parseDuration(duration) ?? 0) / 1000));
 
 export const maxUnhealthy = amount.describe(
-  'Nothing is repaired while more of all selected Machines are not well, leaving or not Ready yet; a share is rounded down.',
+  'Remediation stops while more of the selected Machines than this are unhealthy, leaving or not Ready yet. A percentage is rounded down.',
 );
 
 const RANGE = /^\[(\d{1,4})-(\d{1,4})\]$/;
@@ -73,14 +70,12 @@ export const unhealthyRange = z
     const [, from, to] = RANGE.exec(value) ?? [];
     const [min, max] = [Number(from), Number(to)];
     if (min <= max) return { min, max };
-    const message = min > max ? 'begins with the larger number' : 'is not a range of numbers of Machines';
+    const message = min > max ? 'has a minimum that is larger than its maximum' : 'is not a range of numbers of Machines';
     addWrong(context, { message, expected: `write ${min > max ? `"[${max}-${min}]"` : 'a range such as "[3-5]"'}` });
     return z.NEVER;
   })
   .optional()
-  .describe(
-    '"[3-5]": repairs only while so many of the selected Machines are not well, both included. Goes before the share or number above.',
-  );
+  .describe('"[3-5]": remediates only while 3 to 5 of the selected Machines are unhealthy. Overrides the limit above.');
 
 export const machineHealthCheckSchema = object({
   apiVersion: z.literal(apiVersionOf('MachineHealthCheck')),

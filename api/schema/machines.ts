@@ -38,11 +38,11 @@ const commonFields = {
   readinessGates: notSupported('readiness gates are not supported', 'leave it out'),
   taints: list(machineTaint, { max: 64, key: ({ key, effect }) => `${key}:${effect}` })
     .optional()
-    .describe('On the Node before anything can be placed there.'),
+    .describe('Taints that the Node has before any Pod can be scheduled on it.'),
 };
 
-const DRAIN_TIMEOUT = 'How long a Machine that goes waits for its Pods to leave. 0, or not set: as long as it takes.';
-const DETACH_TIMEOUT = 'The same for volumes to be detached.';
+const DRAIN_TIMEOUT = 'Timeout for the drain of a Machine that is removed. 0 or not set: no timeout.';
+const DETACH_TIMEOUT = 'Timeout for detaching the volumes of a Machine that is removed.';
 
 /** v1beta1: fields that the Machine templates of control planes and workers share. */
 export const machineFields = {
@@ -68,7 +68,7 @@ export const onlyNumber = (accepted: number, message: string) =>
 
 const seconds = (accepted: number, what: string) => onlyNumber(accepted, `${what} cannot be set yet`);
 
-const patience = integer({ min: 0, max: YEAR_SECONDS, expected: 'write seconds, at most a year; 0 is no limit' });
+const patience = integer({ min: 0, max: YEAR_SECONDS, expected: 'write a number of seconds, at most a year; 0 means no limit' });
 
 /** v1beta2: the same fields as in machineFields. Timeouts are whole seconds below `deletion`. */
 export const machineFieldsV1Beta2 = {

@@ -34,10 +34,10 @@ export const objectMeta = (checkObjectName: Check<string>) =>
     name: text(checkObjectName),
     namespace: text(checkNamespace)
       .optional()
-      .meta({ description: 'Only qualifies names: the same in all documents.', default: 'default' }),
+      .meta({ description: 'Must be the same in all documents. It has no other effect.', default: 'default' }),
     labels: labels.optional(),
     annotations: annotations.optional(),
-    generateName: notSupported('an object of a manifest needs a name that stays', 'set metadata.name'),
+    generateName: notSupported('each object of a manifest needs a fixed name', 'set metadata.name'),
     uid: writtenByServer(),
     resourceVersion: writtenByServer(),
     generation: writtenByServer(),

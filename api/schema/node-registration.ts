@@ -36,8 +36,10 @@ export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
     }),
     taints: list(taint, { max: LIMITS.taints, key: ({ key, effect }) => `${key}:${effect}` })
       .optional()
-      .describe("Of a control plane: in place of kubeadm's own; [] for none."),
-    kubeletExtraArgs: extraArgs(checkKubeletArgument).optional().describe('Arguments that neither kubeadm nor Slipway sets.'),
+      .describe("On a control plane these replace kubeadm's default taint; [] means no taints."),
+    kubeletExtraArgs: extraArgs(checkKubeletArgument)
+      .optional()
+      .describe('Extra arguments. Those that kubeadm or Slipway set are refused.'),
     ignorePreflightErrors: list(text(checkPreflightError), { max: 100 }).optional(),
     imagePullPolicy: z.enum(['', 'Always', 'IfNotPresent', 'Never']).optional(),
     imagePullSerial: z.boolean().optional(),

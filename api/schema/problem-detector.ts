@@ -20,24 +20,27 @@ const line = text((value) =>
 const count = integer({ min: 1, max: 10_000, expected: 'use a number from 1 to 10000' });
 
 const pluginConfig = object({
-  timestamp: text(checkGoPattern).optional().describe('filelog: what of a line is its time.'),
-  message: text(checkGoPattern).optional().describe('filelog: what of a line is its message.'),
-  timestampFormat: line.optional().describe("filelog: how that time is written, as Go's package time has it."),
-  invoke_interval: text(checkDuration).optional().describe('custom: how often the programs are run.'),
-  timeout: text(checkDuration).optional().describe('custom: how long each of them may take.'),
-  max_output_length: count.optional().describe('custom: characters of their output that become the message.'),
-  concurrency: count.optional().describe('custom: how many run at once.'),
-  enable_message_change_based_condition_update: z.boolean().optional().describe('custom: another message alone is a change.'),
-  skip_initial_status: z.boolean().optional().describe('custom: nothing is said before they have run.'),
+  timestamp: text(checkGoPattern).optional().describe('filelog: pattern for the timestamp of a line.'),
+  message: text(checkGoPattern).optional().describe('filelog: pattern for the message of a line.'),
+  timestampFormat: line.optional().describe('filelog: format of the timestamp, as a Go time layout.'),
+  invoke_interval: text(checkDuration).optional().describe("custom: how often the monitor's programs run."),
+  timeout: text(checkDuration).optional().describe('custom: timeout for each program.'),
+  max_output_length: count.optional().describe("custom: how many characters of a program's output become the message."),
+  concurrency: count.optional().describe('custom: how many programs run at the same time.'),
+  enable_message_change_based_condition_update: z
+    .boolean()
+    .optional()
+    .describe('custom: update the condition even if only its message has changed.'),
+  skip_initial_status: z.boolean().optional().describe('custom: report no condition until the programs have run.'),
 });
 
 const rule = object({
   type: z.enum(['permanent', 'temporary']).describe('permanent: a condition of the Node; temporary: an Event.'),
   condition: text(checkConditionType).optional().describe('Of a permanent one: which of `conditions`.'),
   reason,
-  pattern: text(checkGoPattern).optional().describe('Of a log: matches up to the end of a line.'),
+  pattern: text(checkGoPattern).optional().describe('For a log: pattern that must match up to the end of a line.'),
   patternGeneratedMessageSuffix: line.optional(),
-  path: text(checkAbsolutePath).optional().describe('Of programs: exit code 0 is well, 1 is not, all else is unknown.'),
+  path: text(checkAbsolutePath).optional().describe('Program to run. Exit code 0 means healthy, 1 unhealthy, and any other unknown.'),
   args: list(line, { max: LIMITS.conditions }).optional(),
   timeout: text(checkDuration).optional(),
 });
@@ -51,9 +54,9 @@ const monitor = object({
     SOURCE.test(value)
       ? undefined
       : { message: 'is not the name of a monitor', expected: 'write lowercase letters, digits, "-" and ".", such as "disk-monitor"' },
-  ).describe('Its name. `kernel-monitor` and `service-monitor` take the place of the built-in ones.'),
+  ).describe('Name of the monitor. `kernel-monitor` and `service-monitor` replace the built-in ones.'),
   logPath: text(checkAbsolutePath).optional().describe('Of a log.'),
-  lookback: text(checkDuration).optional().describe('How much of a log counts that was written before the start.'),
+  lookback: text(checkDuration).optional().describe('How far back the monitor reads the log when it starts.'),
   delay: text(checkDuration).optional(),
   bufferSize: count.optional().describe('Lines that one pattern may span.'),
   skipList: list(line, { max: LIMITS.conditions }).optional(),
@@ -61,7 +64,7 @@ const monitor = object({
   conditions: list(object({ type: text(checkConditionType), reason, message: line }), {
     max: LIMITS.conditions,
     key: ({ type }) => type,
-  }).describe('What is said of each while nothing is wrong.'),
+  }).describe("The monitor's conditions, with reason and message for a healthy Node."),
   rules: list(rule, { max: LIMITS.conditions }),
 }).superRefine(({ plugin, pluginConfig: config = {}, logPath, conditions, rules }, context) => {
   const isLog = plugin !== 'custom';
@@ -70,7 +73,7 @@ const monitor = object({
   if (isLog && logPath === undefined) missing(['logPath'], `add it: ${plugin === 'kmsg' ? '"/dev/kmsg"' : 'the path of the log'}`);
   if (plugin === 'filelog') {
     for (const field of FILELOG) {
-      if (config[field] === undefined) missing(['pluginConfig', field], 'add it: without it no line can be read');
+      if (config[field] === undefined) missing(['pluginConfig', field], 'add it: the monitor needs it to parse log lines');
     }
   }
   for (const [index, { type, condition, pattern, path }] of rules.entries()) {
@@ -84,7 +87,7 @@ const monitor = object({
         {
           reason: 'Not found',
           message: 'is not among the conditions of this monitor',
-          expected: 'add it there, with what is said while nothing is wrong',
+          expected: 'add it there, with reason and message for a healthy Node',
         },
         ['rules', index, 'condition'],
       );
@@ -96,7 +99,7 @@ const monitor = object({
 export const problemDetector = object({
   monitors: list(monitor, { max: 20, key: ({ source }) => source })
     .optional()
-    .describe("Beside the built-in ones, in node-problem-detector's own words: the content of its configuration files."),
+    .describe("Additional monitors, in the format of node-problem-detector's configuration files."),
 });
 
 export type ProblemDetectorManifest = z.output<typeof problemDetector>;

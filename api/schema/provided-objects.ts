@@ -36,7 +36,7 @@ export const configMapSchema = object({
   kind: z.literal('ConfigMap'),
   metadata: objectMeta(checkObjectName),
   data: data.optional(),
-  binaryData: notSupported('Cluster API reads data alone', 'write the text into data'),
+  binaryData: notSupported('Cluster API reads only the field data', 'write the text into data'),
   immutable: z.boolean().optional(),
 });
 
@@ -52,7 +52,7 @@ export const secretSchema = object({
 });
 
 const selector = labelSelector({
-  message: 'must not be empty: an empty one selects no Cluster',
+  message: 'must not be empty: an empty selector selects no Cluster',
   expected: 'write matchLabels, and the same labels on the Cluster',
 });
 
@@ -63,14 +63,14 @@ export const clusterResourceSetSchema = object({
   kind: z.literal('ClusterResourceSet'),
   metadata: objectMeta(checkObjectName),
   spec: object({
-    clusterSelector: selector.describe('Held against the labels of the Cluster.'),
+    clusterSelector: selector.describe('Selects the Cluster by its labels.'),
     resources: list(resource, { max: LIMITS.resources, key: ({ kind, name }) => `${kind}/${name}` })
       .optional()
       .describe('ConfigMaps and Secrets of the manifest, applied in this order.'),
     strategy: z
       .enum(['', 'ApplyOnce', 'Reconcile'])
       .optional()
-      .meta({ description: 'ApplyOnce makes what is missing; Reconcile also changes what is there.', default: 'ApplyOnce' }),
+      .meta({ description: 'ApplyOnce creates missing objects; Reconcile also updates existing ones.', default: 'ApplyOnce' }),
   }),
   status,
 });

@@ -31,14 +31,14 @@ const rule = object({
   // A rule needs `action` or its older name `rung`. The transform below checks that, and `anyOf` declares it in the JSON schema.
   action: ACTIONS.optional().describe('What Slipway tries first; `ignore`: nothing.'),
   rung: olderName(ACTIONS.optional(), 'action'),
-  after: text(checkDuration).optional().meta({ description: 'How long the signal must last before.', default: '0s' }),
+  after: text(checkDuration).optional().meta({ description: 'How long the signal must last before the action begins.', default: '0s' }),
   taint: object(taintFields)
     .superRefine((taint, context) => {
       const wrong = checkTaint(taint.key);
       if (wrong !== undefined) addWrong(context, wrong, ['key']);
     })
     .optional()
-    .describe('On the Node for as long as the signal is there.'),
+    .describe('Taint that the Node has while the signal lasts.'),
 })
   .transform(({ action, rung, ...others }, context) => {
     const refuse = (wrong: Wrong): never => {
@@ -54,7 +54,7 @@ const rule = object({
       });
     }
     if (action !== undefined && rung !== undefined) {
-      return refuse({ message: 'is the older name of action, which this rule has too', expected: 'leave it out' });
+      return refuse({ message: 'is the older name of action, and this rule has both', expected: 'leave it out' });
     }
     const message = wanted === 'restart' ? NOT_RESTARTED[others.signal] : undefined;
     if (message !== undefined) {
@@ -93,14 +93,16 @@ export const remediationPolicySchema = object({
     clusterName: text().describe('Name of the Cluster.'),
     remediation: z
       .preprocess(readSwitch, z.enum(['on', 'off']).optional())
-      .meta({ enum: ['on', 'off', true, false], description: 'off: nothing is repaired by itself.', default: 'on' }),
+      .meta({ enum: ['on', 'off', true, false], description: 'off: Slipway remediates no Machine automatically.', default: 'on' }),
     rules: list(rule, { max: LIMITS.remediationRules, key: ({ signal }) => signal })
       .superRefine(checkTaintValues)
       .optional()
-      .describe('Each in place of the built-in one for its signal. `slipway generate remediation-policy` prints those.'),
+      .describe('Each rule replaces the built-in rule for its signal. `slipway generate remediation-policy` prints the built-in rules.'),
     nodeProblemDetector: problemDetector
       .optional()
-      .describe('node-problem-detector runs on each Machine, and its conditions are signals; `{}`: with the built-in monitors.'),
+      .describe(
+        'Runs node-problem-detector on each Machine, so that its conditions can start remediations. `{}` uses the built-in monitors.',
+      ),
   }),
   status,
 });

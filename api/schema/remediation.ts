@@ -8,15 +8,15 @@ import { amount } from './rollout.ts';
 
 const INT32 = 2 ** 31 - 1;
 
-const maxRetry = integer({ min: 0, max: INT32, expected: 'use a whole number from 0 on' })
+const maxRetry = integer({ min: 0, max: INT32, expected: 'use a whole number, 0 or more' })
   .optional()
-  .describe('How often what replaced a failed Machine, and failed as well, is replaced, before a person has to look. Not set: 3 times.');
+  .describe('How often Slipway replaces a replacement that fails too, before it waits for a person. Default: 3.');
 
 const RETRY_PERIOD = {
-  description: 'How long to wait before what failed again is replaced.',
+  description: 'How long to wait before a failed replacement is replaced.',
   default: `${DEFAULT_REMEDIATION.retryPeriodSeconds}s`,
 };
-const HEALTHY_PERIOD = { description: 'What fails later than that is a failure of its own, and counts anew.', default: '1h' };
+const HEALTHY_PERIOD = { description: 'A replacement that fails after this time counts as a new failure, not as a retry.', default: '1h' };
 
 /** v1beta1: remediationStrategy of a KubeadmControlPlane. */
 export const controlPlaneRemediation = object({
@@ -51,6 +51,6 @@ export const asDuration = (count: number | undefined): string | undefined => (co
 /** Schema of a MachineDeployment's strategy.remediation (v1beta1) and remediation (v1beta2). */
 export const deploymentRemediation = object({
   maxInFlight: amount.describe(
-    'Machines that are repaired at once, 0 for none; a share is rounded up. Not set: as many as the health checks allow.',
+    'How many Machines are remediated at the same time; 0 for none. A percentage is rounded up. Default: as many as the health checks allow.',
   ),
 }).optional();

@@ -6,7 +6,9 @@ import { checkDateTime } from '../validation/dates.ts';
 import { addWrong, integer, object, only, seconds, text } from './fields.ts';
 
 /** Schema of rolloutAfter (v1beta1) and rollout.after (v1beta2). */
-export const rolloutAfter = text(checkDateTime).optional().describe('From then on Machines that were made before are replaced.');
+export const rolloutAfter = text(checkDateTime)
+  .optional()
+  .describe('After this time, Slipway replaces all Machines that were created before it.');
 
 /**
  * At most 364, because kubeadm's certificates are valid for a year. With more days, a new Machine would be replaced at
@@ -27,7 +29,8 @@ export const controlPlaneStrategy = object({
   type: only(['', 'RollingUpdate'], { message: 'only RollingUpdate is supported' }),
   rollingUpdate: object({
     maxSurge: z.preprocess(readWhole, z.literal([0, 1]).optional()).meta({
-      description: '1: a new Machine joins, then an old one goes. 0: the other way round, with three replicas or more.',
+      description:
+        '1: a new Machine joins before an old one is removed. 0: the old one is removed first, which needs at least three replicas.',
       default: DEFAULT_ROLLOUT.maxSurge,
     }),
   }).optional(),
@@ -64,9 +67,12 @@ export const amount = z
 
 /** Limits how many Machines of a MachineDeployment are replaced at the same time. */
 export const rollingUpdateFields = {
-  maxSurge: amount.meta({ description: 'Machines beyond the replicas; a share is rounded up.', default: DEFAULT_ROLLOUT.maxSurge }),
+  maxSurge: amount.meta({
+    description: 'How many Machines may exist beyond the replicas during a rollout. A percentage is rounded up.',
+    default: DEFAULT_ROLLOUT.maxSurge,
+  }),
   maxUnavailable: amount.meta({
-    description: 'Replicas that may be missing; a share is rounded down. Not 0 together with maxSurge.',
+    description: 'How many replicas may be unavailable during a rollout. A percentage is rounded down. Must not be 0 if maxSurge is 0.',
     default: DEFAULT_ROLLOUT.maxUnavailable,
   }),
 };
@@ -79,7 +85,7 @@ type DeploymentStrategy = {
 export const rolloutType = z
   .enum(['', 'RollingUpdate', 'OnDelete'])
   .optional()
-  .meta({ description: 'OnDelete: a Machine is replaced when somebody deletes it.', default: DEFAULT_ROLLOUT.strategy });
+  .meta({ description: 'OnDelete: a Machine is replaced only when you delete it.', default: DEFAULT_ROLLOUT.strategy });
 
 const isNone = (value: Amount): boolean => value === 0 || value === '0%';
 
@@ -101,6 +107,6 @@ export const minReadySeconds = seconds(0)
   .optional()
   .meta({ description: 'How long a new Machine must be ready before the next one is replaced.', default: DEFAULT_ROLLOUT.minReadySeconds });
 export const progressDeadlineSeconds = seconds(1).optional().meta({
-  description: 'A rollout without progress for so long stops; more than minReadySeconds.',
+  description: 'A rollout stops after this long without progress. Must be longer than minReadySeconds.',
   default: DEFAULT_ROLLOUT.progressDeadlineSeconds,
 });

@@ -18,14 +18,12 @@ const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.pack
  */
 const packageRepository = object({
   uri: text(checkRepositoryUri).describe('`http://`, `https://`, or `file://` for a folder of the host.'),
-  suites: names(checkSuite)
-    .optional()
-    .describe("Unless set: the host's own release, `bookworm` or `noble`. `./` is a repository that is one folder."),
+  suites: names(checkSuite).optional().describe("Default: the host's own release, `bookworm` or `noble`. Use `./` for a flat repository."),
   components: names(checkComponent).optional().describe('Unless set: `main`; of Ubuntu `universe` as well.'),
   signingKey: text(checkSigningKey)
     .optional()
     .describe(
-      "The public key that it is signed with, as `gpg --armor --export` prints it. Unless set: those that the host's apt trusts already, which is enough for a mirror of its distribution.",
+      "The repository's signing key, as `gpg --armor --export` prints it. Default: the keys that the host's apt trusts, which is enough for a mirror of its distribution.",
     ),
 }).superRefine(({ suites = [], components }, context) => {
   const areFolders = suites.length > 0 && suites.every((suite) => suite.endsWith('/'));
@@ -49,28 +47,32 @@ const command = list(text(checkArgument), { max: LIMITS.powerArguments }).superR
 });
 const power = object({
   on: command.describe('Switches a host on, as in `[ipmitool, -H, "{name}-bmc", -f, /etc/slipway/bmc-password, power, "on"]`.'),
-  off: command.optional().describe('Cuts its power: what restarts a host that does not answer any more.'),
-  status: command.optional().describe('Prints whether it is on. Without it a host that does not answer is never taken for switched off.'),
+  off: command.optional().describe('Switches a host off. Slipway uses it to restart a host that does not answer.'),
+  status: command.optional().describe('Prints whether a host is on. Without it, Slipway never assumes that a silent host is switched off.'),
 }).optional();
 
 const host = object({
-  name: text(checkObjectName).optional().describe('As `slipway host list` and a load balancer call it. Unless set: its address.'),
-  address: text(checkHostAddress).describe('An address or a name, by which a worker of Slipway reaches it.'),
+  name: text(checkObjectName)
+    .optional()
+    .describe("Name of the host in `slipway host list` and in a load balancer's hosts. Default: its address."),
+  address: text(checkHostAddress).describe("IP address or DNS name at which Slipway's worker reaches the host."),
   port: port.describe("Unless set: the pool's."),
   user: text(checkLogin).optional().describe("Unless set: the pool's."),
   hostKey: text(checkHostKey)
     .optional()
     .describe(
-      'The line of its `/etc/ssh/ssh_host_ed25519_key.pub`, or what `ssh-keyscan -t ed25519` prints of it. No other key is accepted then.',
+      "The line of the host's `/etc/ssh/ssh_host_ed25519_key.pub`, or the output of `ssh-keyscan -t ed25519`. Slipway then accepts no other key.",
     ),
-  hostKeyFingerprint: text(checkFingerprint).optional().describe('In place of the key: `SHA256:…`, as `ssh-keygen -lf` prints it.'),
-  failureDomain: text(checkFailureDomain).optional().describe('What it has in common with hosts that would fail with it.'),
+  hostKeyFingerprint: text(checkFingerprint)
+    .optional()
+    .describe('Fingerprint instead of the host key: `SHA256:…`, as `ssh-keygen -lf` prints it.'),
+  failureDomain: text(checkFailureDomain).optional().describe('Name of a group of hosts that can fail together, such as a rack.'),
   labels: labels.optional().describe('For the `hostSelector` of an SSHMachineTemplate.'),
   power: power.describe("Unless set: the pool's."),
   sshKeySecretRef: sshKeySecretRef.describe("Unless set: the pool's."),
 }).superRefine(({ hostKey, hostKeyFingerprint }, context) => {
   if (hostKey === undefined || hostKeyFingerprint === undefined) return;
-  addWrong(context, { reason: 'Forbidden', message: 'there is a hostKey already', expected: 'keep one of them' }, ['hostKeyFingerprint']);
+  addWrong(context, { reason: 'Forbidden', message: 'hostKey is set as well', expected: 'keep one of them' }, ['hostKeyFingerprint']);
 });
 
 /** Slipway's own kind: hosts on which clusters can be created. They belong to the installation, not to one cluster. */
@@ -81,18 +83,18 @@ export const sshHostPoolSchema = object({
   spec: object({
     user: text(checkLogin)
       .optional()
-      .meta({ description: 'root, or somebody who may use sudo without a password.', default: DEFAULT_HOST.user }),
+      .meta({ description: 'root, or a user who may run sudo without a password.', default: DEFAULT_HOST.user }),
     port: port.meta({ description: "sshd's.", default: DEFAULT_HOST.port }),
     sshKeySecretRef: sshKeySecretRef.describe(
-      'A Secret of the manifest, of the type `kubernetes.io/ssh-auth`: the private key for the first login is its `ssh-privatekey`. Stored encrypted.',
+      'Names a Secret of the manifest with the type `kubernetes.io/ssh-auth`. Its `ssh-privatekey` is the key for the first login. Stored encrypted.',
     ),
     power: power.describe(
-      "Programs on the worker's host, run without a shell; `{name}` and `{address}` are those of the host. No password stands here: name a file that the program reads.",
+      "Programs that run on the worker's host, without a shell. Slipway fills in the host's `{name}` and `{address}`. Do not write passwords here: name a file that the program reads.",
     ),
     packageRepository: packageRepository
       .optional()
       .describe(
-        "Where apt gets what hosts lack, such as containerd. It is used alone, and the host's own sources stay as they are. Unless set: those.",
+        "The only apt repository from which Slipway installs missing packages, such as containerd. The host's own sources are not changed. Default: the host's own sources.",
       ),
     hosts: list(host, { max: LIMITS.hosts }),
   }),

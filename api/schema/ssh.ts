@@ -16,14 +16,12 @@ const orUnset = <Schema extends z.ZodType>(schema: Schema) =>
 
 const controlPlaneEndpoint = orUnset(
   object({
-    host: text(checkEndpointHost).describe(
-      'Of a load balancer that is there already, or, with `loadBalancer`, an IPv4 address that nobody has yet.',
-    ),
+    host: text(checkEndpointHost).describe('Address of an existing load balancer, or with `loadBalancer` an unused IPv4 address.'),
     port: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' })
       .optional()
       .describe(`Unless set: \`apiServerPort\` of the Cluster, ${DEFAULT_NETWORK.apiServerPort}.`),
   }),
-).describe('Where the API servers are reached. Unless set: at the only control-plane Machine, which can then not be replaced.');
+).describe('Where clients reach the API servers. Default: the address of the only control-plane Machine, which then cannot be replaced.');
 
 const loadBalancer = object({
   hosts: list(text(checkObjectName), { max: LIMITS.loadBalancerHosts, key: (name) => name })
@@ -32,14 +30,14 @@ const loadBalancer = object({
         addWrong(context, {
           reason: 'Required value',
           message: 'must not be empty',
-          expected: 'name two hosts of the inventory, which no Machine gets then',
+          expected: 'name two hosts of the inventory; they are then not used for Machines',
         });
       }
     })
-    .describe('Names of hosts of the inventory: HAProxy runs there, and the address moves to another one when one fails.'),
-  virtualRouterID: integer({ min: 1, max: 255, expected: 'use a number from 1 to 255 that nobody else in the network has' })
+    .describe('Names of the inventory hosts that run HAProxy. If one fails, the address moves to another.'),
+  virtualRouterID: integer({ min: 1, max: 255, expected: 'use a number from 1 to 255 that no other VRRP router in the network has' })
     .optional()
-    .describe("VRRP's: its own for each cluster in a network. Unless set: the last number of the address."),
+    .describe('VRRP router ID, unique in the network. Default: the last number of the address.'),
 }).optional();
 
 const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1beta2', domains: FailureDomains) =>
@@ -69,9 +67,9 @@ const sshMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
         metadata: templateMeta.optional(),
         spec: object({
           pool: text(checkObjectName).optional().describe('Name of an SSHHostPool. Unless set: hosts of any.'),
-          hostSelector: labelSelector().optional().describe('Held against the labels of hosts. Unless set: any.'),
+          hostSelector: labelSelector().optional().describe('Selects hosts by their labels. Default: all hosts.'),
           preLoadImages: preLoadImages.describe(
-            "Images that the Docker engine of the worker's host holds already: on the host before kubeadm runs.",
+            "Images to load onto the host before kubeadm runs. They must be present in the Docker engine of the worker's host.",
           ),
           providerID,
         }),

@@ -5,5 +5,5 @@ import { text } from './fields.ts';
 export const versionField = text(checkVersion).meta({
   pattern: '^v\\d+\\.\\d+\\.\\d+',
   description:
-    'Of Kubernetes: "v" and a full semantic version. Workers are not newer than the control plane, and at most three minor versions older.',
+    'Kubernetes version: "v" and a full semantic version. Workers must not be newer than the control plane, nor more than three minor versions older.',
 });

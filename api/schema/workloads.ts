@@ -143,7 +143,7 @@ const kinds: readonly string[] = ['Pod', ...scaled, 'Job', 'CronJob'];
 /** Returns why an object creates no Pods that could need a new Node; undefined if it creates some. */
 export function whyNoPods(object: Readonly<Record<string, unknown>>): string | undefined {
   const { kind } = object;
-  if (kind === 'DaemonSet') return 'its Pods come to Nodes that are there, and bring none';
+  if (kind === 'DaemonSet') return 'its Pods run on existing Nodes and never cause a scale-up';
   // A value without a kind is not skipped, so that it is reported as a mistake.
   if (typeof kind !== 'string' || kind === '') return undefined;
   if (!kinds.includes(kind)) return 'it makes no Pods';

@@ -82,7 +82,7 @@ export function unseal(privateKey: string | KeyObject, sealed: string, context: 
   const ownBytes = exportPublicKey(createPublicKey(own));
   const box = Buffer.from(sealed, 'base64');
   if (box.length < HEADER_BYTES + TAG_BYTES || !box.subarray(0, MAGIC.length).equals(MAGIC)) {
-    throw new SealedBoxError('this is not a sealed box that this version of Slipway knows; seal the value again');
+    throw new SealedBoxError('the encrypted value has a format that this version of Slipway does not know; encrypt it again');
   }
   const header = box.subarray(0, HEADER_BYTES);
   const addressee = header.subarray(MAGIC.length, MAGIC.length + RECIPIENT_ID_BYTES);
@@ -127,7 +127,7 @@ function agree(pair: { readonly privateKey: KeyObject; readonly publicKey: KeyOb
   try {
     return diffieHellman({ privateKey: pair.privateKey, publicKey: pair.publicKey });
   } catch {
-    throw new SealedBoxError('the public key to seal to gives no secret; ask for the current public key');
+    throw new SealedBoxError('the public key for encryption is not valid; ask for the current public key');
   }
 }
 

@@ -24,7 +24,7 @@ export const checkBackends = (resources: readonly Resource[]): readonly Manifest
           message: `its machines are ${descriptions[found]}, but ${cluster.kind} ${cluster.name} says ${descriptions[expected]}`,
           expected:
             found === 'ssh' || expected === 'ssh'
-              ? 'use an SSHCluster with SSHMachineTemplates, or none of both'
+              ? 'use an SSHCluster together with SSHMachineTemplates, or neither'
               : 'use one backend for the whole cluster',
         }),
       ];

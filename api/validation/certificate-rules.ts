@@ -53,7 +53,7 @@ const checkExpiry = ({ before, days }: { readonly before: number | undefined; re
   before === undefined || before < days || before >= CERTIFICATE_DAYS
     ? undefined
     : {
-        message: `certificates are valid for ${days} days: each Machine would be replaced as soon as it is there`,
+        message: `certificates are valid for only ${days} days, so each new Machine would be replaced at once`,
         expected: `use fewer than ${days}`,
       };
 
@@ -68,7 +68,7 @@ const checkAlgorithm = ({
   if (algorithm !== 'ECDSA-P384' || minor >= 34) return undefined;
   return {
     reason: 'Unsupported value',
-    message: `kubeadm ${version} does not know it: v1.34 is the first that does`,
+    message: `kubeadm ${version} does not support this field; it needs v1.34 or later`,
     expected: 'use "ECDSA-P256"',
   };
 };

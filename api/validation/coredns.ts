@@ -9,7 +9,7 @@ export const checkDnsTag: Check<string> = (tag) =>
   tag === '' || RELEASE.test(tag)
     ? undefined
     : {
-        message: 'is not a release of CoreDNS: kubeadm reads from the tag which version it upgrades from',
+        message: 'is not a CoreDNS release; kubeadm needs the version in the tag for upgrades',
         expected: 'write a tag such as "v1.12.1"',
       };
 

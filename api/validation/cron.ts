@@ -67,7 +67,7 @@ export const checkCron: Check<string> = (text) => {
     const message = findWrongField(parts[index] ?? '', field);
     if (message !== undefined) return { message, expected: EXPECTED };
   }
-  return comesNever(parts) ? { message: 'never comes: none of its months has such a day', expected: EXPECTED } : undefined;
+  return comesNever(parts) ? { message: 'never runs: none of its months has such a day', expected: EXPECTED } : undefined;
 };
 
 /** Longest length of each month in days. February has 29, because a day that exists only in leap years is valid. */

@@ -24,7 +24,7 @@ export const checkEndpoint = (resources: readonly Resource[]): readonly Manifest
         reason: 'Required value',
         message: `is missing: of ${replicas} control planes ${FAILS_WITH_MACHINE}`,
         expected:
-          'write host and port of a load balancer, or an address that nobody has and the hosts that are to share it (loadBalancer); or use 1 control plane',
+          'write host and port of a load balancer, or an unused address and the hosts that share it (loadBalancer); or use 1 control plane',
       }),
     );
 };
@@ -40,7 +40,7 @@ export const findFixedControlPlanes = (resources: readonly Resource[]): readonly
       problemAt(document, ['spec', 'controlPlaneEndpoint'], {
         reason: 'Stays so',
         message:
-          'without it the cluster is reached at its only control plane, which can then never be replaced: only its version can change',
-        expected: 'write one now, with loadBalancer if Slipway is to run it: it cannot be added later',
+          'without an endpoint, clients use the address of the only control plane, which then can never be replaced: only its version can change',
+        expected: 'set an endpoint now, with loadBalancer if Slipway should run it: it cannot be added later',
       }),
     );

@@ -10,17 +10,17 @@ const ENCRYPTED: readonly Foreign[] = [
   {
     begins: /^\$ANSIBLE_VAULT;/,
     message: 'the file is encrypted with Ansible Vault',
-    expected: 'decrypt it first: ansible-vault view FILE, and give what it prints as -f -',
+    expected: 'decrypt it first: ansible-vault view FILE, and pipe the output into -f -',
   },
   {
     begins: /^(-----BEGIN AGE ENCRYPTED FILE-----|age-encryption\.org\/)/,
     message: 'the file is encrypted with age',
-    expected: 'decrypt it first: age -d -i KEY FILE, and give what it prints as -f -',
+    expected: 'decrypt it first: age -d -i KEY FILE, and pipe the output into -f -',
   },
   {
     begins: /^-----BEGIN PGP MESSAGE-----/,
     message: 'the file is encrypted with OpenPGP',
-    expected: 'decrypt it first: gpg -d FILE, and give what it prints as -f -',
+    expected: 'decrypt it first: gpg -d FILE, and pipe the output into -f -',
   },
 ];
 
@@ -38,8 +38,8 @@ export const findTemplateAction = (line: string): Wrong | undefined =>
   ACTION.test(line)
     ? {
         reason: 'Syntax error',
-        message: 'a template of Helm stands here, which is not filled in',
-        expected: 'give what the chart makes: helm template CHART | slipway plan -f -',
+        message: 'this line is an unrendered Helm template',
+        expected: 'render the chart first: helm template CHART | slipway plan -f -',
       }
     : undefined;
 
@@ -49,7 +49,7 @@ const PACKED: readonly Packed[] = [
   { signature: [0x1f, 0x8b], wrong: { message: 'the file is compressed with gzip', expected: 'unpack it first: gunzip -c FILE' } },
   {
     signature: [0x50, 0x4b, 0x03, 0x04],
-    wrong: { message: 'the file is a ZIP archive, or a workbook of Excel', expected: 'unpack it; save a workbook as CSV' },
+    wrong: { message: 'the file is a ZIP archive or an Excel workbook', expected: 'unpack it; save a workbook as CSV' },
   },
 ];
 

@@ -9,15 +9,15 @@ const FLAGS = /\(\?[imsU-]+\)/;
 export const checkGoPattern: Check<string> = (pattern) => {
   if (NOT_IN_GO.test(pattern)) {
     return {
-      message: "uses what Go's regular expressions do not have",
-      expected: 'write it without looking ahead or behind, and without references back',
+      message: "uses syntax that Go's regular expressions do not support",
+      expected: 'write the pattern without lookahead, lookbehind and backreferences',
     };
   }
   try {
     RegExp(pattern.replace(new RegExp(FLAGS, 'g'), '').replaceAll('(?P<', '(?<'));
     return undefined;
   } catch {
-    return { message: 'is no regular expression', expected: 'close each bracket, and write "\\(" for a bracket of the text itself' };
+    return { message: 'is not a regular expression', expected: 'close each bracket, and write "\\(" for a bracket of the text itself' };
   }
 };
 

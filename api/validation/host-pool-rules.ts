@@ -26,7 +26,7 @@ const SAME_ADDRESS: Wrong = {
   message: 'another host of the file has this address and port',
   expected: 'keep one of them',
 };
-const SAME_NAME: Wrong = { reason: 'Duplicate value', message: 'another host of the file is called so', expected: 'use another name' };
+const SAME_NAME: Wrong = { reason: 'Duplicate value', message: 'another host of the file has this name', expected: 'use another name' };
 
 /** Checks the hosts of all pools in the file together, because they share one inventory. */
 const checkHosts = (resources: readonly Resource[]): readonly ManifestProblem[] => {

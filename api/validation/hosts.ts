@@ -22,7 +22,10 @@ const OWN_RANGES = new Set(['unspecified', 'loopback', 'broadcast', 'multicast']
 export const checkEndpointHost: Check<string> = (host) => {
   const isAddress = ipaddr.IPv4.isValidFourPartDecimal(host);
   if (isAddress ? OWN_RANGES.has(ipaddr.IPv4.parse(host).range()) : host.toLowerCase() === 'localhost') {
-    return { message: 'leads each machine to itself', expected: 'write an address by which all machines reach the API servers' };
+    return {
+      message: 'is an address at which each machine would reach only itself',
+      expected: 'write an address by which all machines reach the API servers',
+    };
   }
   if (isAddress || (isDnsSubdomain(host.toLowerCase()) && !/^[\d.]+$/.test(host))) return undefined;
   return {
@@ -34,7 +37,7 @@ export const checkEndpointHost: Check<string> = (host) => {
 /** Checks the address that moves between the hosts of a load balancer. "" means that none is set. */
 export const checkSharedAddress: Check<string> = (host) => {
   if (ipaddr.IPv4.isValidFourPartDecimal(host)) return undefined;
-  const expected = 'write an IPv4 address of their network that no machine has';
+  const expected = "write an unused IPv4 address of the hosts' network";
   return host === ''
     ? { reason: 'Required value', message: 'is missing: the hosts of a loadBalancer share an address', expected }
     : { message: 'must be an IPv4 address: it moves between the hosts of the loadBalancer', expected };
@@ -61,7 +64,7 @@ export const checkHostKey: Check<string> = (line) => {
     ? undefined
     : {
         reason: 'Unsupported value',
-        message: 'is a key of another type: Slipway knows hosts by their Ed25519 key',
+        message: 'is not an Ed25519 key, the only type of host key that Slipway uses',
         expected: KEY_EXPECTED,
       };
 };
@@ -73,6 +76,6 @@ export const checkFingerprint: Check<string> = (text) =>
   FINGERPRINT.test(text)
     ? undefined
     : {
-        message: 'is not a fingerprint of SHA-256',
+        message: 'is not a SHA-256 fingerprint',
         expected: 'write "SHA256:…", as "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub" prints it on the host',
       };

@@ -30,7 +30,7 @@ const IN_STRUCTURE = new RegExp(`^([ \\t]*(?:-[ \\t]+)*-?(?:["']?[A-Za-z][\\w./-
 const FENCE = /^(```|~~~)/;
 const AS_FENCE: Wrong = {
   reason: 'Syntax error',
-  message: 'a Markdown fence stands here, which is not part of the manifest',
+  message: 'this line is a Markdown fence, which is not part of the manifest',
   expected: 'remove the line',
 };
 

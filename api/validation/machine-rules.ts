@@ -37,7 +37,7 @@ const checkCount = (resources: readonly Resource[]): readonly ManifestProblem[] 
     total += countReplicas(deployment);
     if (total <= LIMITS.machines) continue;
     const wrong = {
-      message: `makes ${total} machines in the cluster so far`,
+      message: `brings the cluster to ${total} machines`,
       expected: `use at most ${LIMITS.machines} in all`,
     };
     return [problemAt(deployment.document, REPLICAS, wrong)];
@@ -67,7 +67,7 @@ const checkNames = (resources: readonly Resource[]): readonly ManifestProblem[] 
     .map(({ document, name }) =>
       problemAt(document, ['metadata', 'name'], {
         reason: 'Duplicate value',
-        message: 'the KubeadmControlPlane has this name already, and Machines are called after it',
+        message: 'the KubeadmControlPlane has this name already, and Machines are named after their owner',
         expected: `use a name such as "${name}-md-0"`,
       }),
     );

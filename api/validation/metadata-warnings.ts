@@ -42,9 +42,12 @@ const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined
   if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations that steer Cluster API's controllers have no effect");
   if (!key.startsWith('slipway.dev/') || OWN_ANNOTATIONS[kind]?.includes(key)) return undefined;
   const [place] = Object.entries(OWN_ANNOTATIONS).find(([, known]) => known.includes(key)) ?? [];
-  if (place !== undefined) return notUsed(`Slipway reads this annotation of a ${place}`, `put it on the ${place}`);
+  if (place !== undefined) return notUsed(`Slipway reads this annotation only on a ${place}`, `put it on the ${place}`);
   const names = OWN_ANNOTATIONS[kind] ?? [];
-  return notUsed('Slipway has no annotation of this name here', names.length === 0 ? 'leave it out' : `use ${names.join(' or ')}`);
+  return notUsed(
+    'Slipway knows no annotation with this name on this kind',
+    names.length === 0 ? 'leave it out' : `use ${names.join(' or ')}`,
+  );
 };
 
 /** Returns warnings for labels and annotations that have no effect. */

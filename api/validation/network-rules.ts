@@ -68,7 +68,7 @@ const findMachineIn = (resources: readonly Resource[], network: Network, whose: 
   });
   if (inside === undefined) return undefined;
   return {
-    message: `${inside}, where machines are, is in the network of ${whose} ${formatNetwork(network)}: they would not be reachable`,
+    message: `${inside}, which machines use, is inside the network of ${whose} ${formatNetwork(network)}, so the machines would be unreachable`,
     expected: `use a network that no machine is in, such as "${whose === 'Pods' ? '10.244.0.0/16' : '10.96.0.0/12'}"`,
   };
 };

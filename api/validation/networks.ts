@@ -45,14 +45,14 @@ export const checkNetwork: Check<string> = (text) => {
   }
   if (formatNetwork(network) !== text) {
     return {
-      message: 'has bits set behind its prefix length',
+      message: 'has host bits set',
       expected: `write "${formatNetwork(network)}", or the prefix length that you mean`,
     };
   }
   const first = ipaddr.IPv4.parse(formatNetwork(network).split('/')[0] ?? '');
   if (UNUSABLE_RANGES.has(first.range())) {
     return {
-      message: `lies in a range for other purposes (${first.range()})`,
+      message: `is in a reserved range (${first.range()})`,
       expected: 'use a private network such as "10.96.0.0/12"',
     };
   }
@@ -94,7 +94,7 @@ export const checkPodNetworkSize = ({
 }): Wrong | undefined => {
   if (nodeMask - network.prefix > 16) {
     return {
-      message: `/${network.prefix} is too large for Node networks of /${nodeMask}: at most 16 bits lie between them`,
+      message: `/${network.prefix} is too large for Node networks of /${nodeMask}: the prefix lengths may differ by at most 16`,
       expected: `use a prefix length of /${nodeMask - 16} or longer`,
     };
   }

@@ -9,7 +9,7 @@ const URI_EXPECTED = 'write its address, such as "http://mirror.example.com/debi
 
 export const checkRepositoryUri: Check<string> = (uri) => {
   if (/\s/.test(uri.trim())) {
-    return { message: 'must be an address alone', expected: 'write suites and components into fields of their own' };
+    return { message: 'must contain only the address', expected: 'write suites and components into fields of their own' };
   }
   const url = URL.canParse(uri) ? new URL(uri) : undefined;
   if (url === undefined || !SCHEMES.has(url.protocol)) {

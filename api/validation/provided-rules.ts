@@ -34,7 +34,9 @@ const checkNetworkAddon = ({ document }: Resource<'Cluster'>): readonly Manifest
   const value = textAt(document, path);
   if (value === undefined || NETWORK_ADDON_VALUES.some((known) => known === value)) return [];
   const expected = `use ${NETWORK_ADDON_VALUES.map((known) => `"${known}"`).join(' or ')}, or leave it out`;
-  return [problemAt(document, path, { reason: 'Unsupported value', message: 'does not say who brings the network of pods', expected })];
+  return [
+    problemAt(document, path, { reason: 'Unsupported value', message: 'is not a valid choice of who installs the Pod network', expected }),
+  ];
 };
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -54,8 +56,8 @@ export const findEndingAuthorities = (resources: readonly Resource[], now: numbe
     return [
       problemAt(secret.document, placeOf(secret, CERTIFICATE_KEY), {
         reason: 'Ends soon',
-        message: `the certificate authority ends in ${days} ${days === 1 ? 'day' : 'days'}, on ${describeDate(endsAt)}, and with it all that it has signed`,
-        expected: 'write one that is valid for longer: a cluster keeps the one that it was created with',
+        message: `the certificate authority expires in ${days} ${days === 1 ? 'day' : 'days'}, on ${describeDate(endsAt)}, and so do all certificates that it has signed`,
+        expected: "use one that is valid for longer: a cluster's certificate authority cannot be changed later",
       }),
     ];
   });
@@ -131,10 +133,13 @@ const checkSources = (resources: readonly Resource[]): readonly ManifestProblem[
     }
     if (use === 'passwd') {
       const wrong = checkPasswordHash(decodeText(value)?.trimEnd() ?? '');
-      return wrong === undefined ? [] : at({ ...wrong, message: `what the Secret ${secret} holds ${wrong.message}` });
+      return wrong === undefined ? [] : at({ ...wrong, message: `the value of the Secret ${secret} ${wrong.message}` });
     }
     if (decodeContent(value, use) !== undefined) return [];
-    return at({ message: `what the Secret ${secret} holds is not encoded as ${use}`, expected: 'encode it again, or leave encoding out' });
+    return at({
+      message: `the value of the Secret ${secret} is not encoded as ${use}`,
+      expected: 'encode it again, or leave encoding out',
+    });
   });
 
 const checkCertificates = (purpose: PkiPurpose, resource: Resource<'Secret'>, now: number): readonly ManifestProblem[] => {
@@ -153,7 +158,7 @@ const checkCertificates = (purpose: PkiPurpose, resource: Resource<'Secret'>, no
   const missing = [CERTIFICATE_KEY, PRIVATE_KEY_KEY].filter((key) => (data.get(key)?.length ?? 0) === 0);
   if (missing.length > 0) {
     const [key = ''] = missing;
-    const message = key === PRIVATE_KEY_KEY ? 'is missing: Slipway signs certificates of machines with it' : 'is missing';
+    const message = key === PRIVATE_KEY_KEY ? "is missing: Slipway needs it to sign the machines' certificates" : 'is missing';
     return [
       problemAt(document, ['data', key], {
         reason: 'Required value',

@@ -80,7 +80,7 @@ const checkSingleCluster = (resources: readonly Resource[]): readonly ManifestPr
       problemAt(document, ['kind'], {
         reason: 'Forbidden',
         message: 'a manifest describes one cluster',
-        expected: 'apply the other cluster by itself, from a file of its own',
+        expected: 'put the other cluster into its own file, and apply that separately',
       }),
     );
 

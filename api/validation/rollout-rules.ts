@@ -32,7 +32,7 @@ const checkSurge = ({ document }: Resource): readonly ManifestProblem[] => {
   if (replicas >= 3) return [];
   return SURGES.filter((path) => String(valueAt(document, path)) === '0').map((path) =>
     problemAt(document, path, {
-      message: `a control plane of ${replicas} would lose its majority with the machine that goes first`,
+      message: `a control plane of ${replicas} would lose its majority when the first machine is removed`,
       expected: 'use 1, or set spec.replicas to 3 or more',
     }),
   );
@@ -46,6 +46,6 @@ const checkDeadline = ({ document }: Resource): readonly ManifestProblem[] => {
   const path: Path = ['spec', 'progressDeadlineSeconds'];
   const [deadline, minReady] = [numberAt(document, path), numberAt(document, ['spec', 'minReadySeconds'])];
   if (deadline === undefined || minReady === undefined || deadline > minReady) return [];
-  const message = `a machine that must be ready for ${minReady} s (minReadySeconds) would never be in time`;
+  const message = `a machine must be ready for ${minReady} s (minReadySeconds), so every rollout would miss this deadline`;
   return [problemAt(document, path, { message, expected: `use more than ${minReady}` })];
 };

@@ -30,11 +30,15 @@ export const checkSignal: Check<string> = (signal) => {
   if (isAlert(signal)) return checkAlert(signal);
   const [type = '', status, ...more] = signal.split('=');
   const isBesideNode = BESIDE_NODES.includes(type);
-  if (isBesideNode && status !== undefined) return { message: `${type} is no condition, and has no status`, expected: `use "${type}"` };
+  if (isBesideNode && status !== undefined)
+    return { message: `${type} is not a condition, so it has no status`, expected: `use "${type}"` };
   if (isBesideNode) return undefined;
   const meant = status === undefined ? findNearest(type, BESIDE_NODES) : undefined;
   if (meant !== undefined) {
-    return { message: 'is not what a Machine is watched for', expected: `use "${meant}", or "${type}=True" for a condition of that name` };
+    return {
+      message: 'is not a signal that Slipway watches for',
+      expected: `use "${meant}", or "${type}=True" for a condition of that name`,
+    };
   }
   if (more.length > 0 || (status !== undefined && !STATUSES.includes(status))) {
     return { message: 'is not a condition with its status', expected: 'write "Ready=Unknown", with True, False or Unknown' };
@@ -56,7 +60,7 @@ export const checkConditionStatus = ({ type, status }: { readonly type: string; 
   const isReady = type === 'Ready';
   if (!KNOWN_TYPES.includes(type) || status !== (isReady ? 'True' : 'False')) return undefined;
   return {
-    message: `all Nodes that are well have ${type}=${status}`,
+    message: `all healthy Nodes have ${type}=${status}`,
     expected: `use the status ${isReady ? '"False" or "Unknown"' : '"True" or "Unknown"'}`,
   };
 };
@@ -71,7 +75,7 @@ export const checkTaint: Check<string> = (key) =>
   OWNED.test(key)
     ? {
         reason: 'Forbidden',
-        message: 'Kubernetes and Cluster API set and take away taints of this domain themselves',
+        message: 'Kubernetes and Cluster API manage the taints of this domain themselves',
         expected: 'use a domain of your own, such as "example.com/disk"',
       }
     : undefined;

@@ -19,20 +19,20 @@ const MAGIC = 'openssh-key-v1\0';
 export const checkPrivateKey: Check<string> = (text) => {
   const file = normalizePrivateKey(text);
   if (/^(ssh|ecdsa)-\S+ AAAA/.test(file)) {
-    return { message: 'is a public key', expected: 'write the private one: the text of the file without ".pub"' };
+    return { message: 'is a public key', expected: 'use the private key: the text of the file without ".pub"' };
   }
   const [, form, body = ''] = KEY_FILE.exec(file) ?? [];
   const isEncrypted = form === 'OPENSSH' ? readCipher(body) !== 'none' : /^Proc-Type: .*ENCRYPTED/.test(body);
   if (form === undefined || (form === 'OPENSSH' && readCipher(body) === undefined)) {
     return {
       message: 'is not a private key of OpenSSH',
-      expected: 'write the whole text of the key file, from BEGIN to END; "ssh-keygen -p -f FILE" writes one of another form anew',
+      expected: 'write the whole text of the key file, from BEGIN to END; "ssh-keygen -p -f FILE" converts a key of another format',
     };
   }
   return isEncrypted
     ? {
-        message: 'has a passphrase, which nobody is there to type',
-        expected: 'use a key of its own for Slipway, without one, or take it off: "ssh-keygen -p -f FILE"',
+        message: 'has a passphrase, which Slipway cannot enter',
+        expected: 'use a separate key without a passphrase for Slipway, or remove the passphrase: "ssh-keygen -p -f FILE"',
       }
     : undefined;
 };

@@ -24,7 +24,7 @@ const findUnusedAmounts = (document: ManifestDocument): readonly Warning[] =>
     ['maxSurge', 'maxUnavailable']
       .map((name): Path => [...strategy, 'rollingUpdate', name])
       .filter((path) => isSet(valueAt(document, path)))
-      .map((path) => ({ path, wrong: notUsed('with OnDelete a machine is replaced when somebody deletes it') })),
+      .map((path) => ({ path, wrong: notUsed('with OnDelete a machine is replaced only when you delete it') })),
   );
 
 /** Returns warnings for valid settings that have no effect or are unwise. */
@@ -48,7 +48,7 @@ const findUnselected = (resources: readonly Resource[]): readonly ManifestProble
       problemAt(
         document,
         ['spec', 'clusterSelector'],
-        notUsed('the Cluster has not the labels that are selected', 'add them to the Cluster, or leave the set out'),
+        notUsed("the selector does not match the Cluster's labels", 'add them to the Cluster, or leave the set out'),
       ),
     );
 };
@@ -61,8 +61,8 @@ const findUnused = ({ kind, document }: Resource): readonly Warning[] => {
   if (kind === 'MachineDeployment') return findUnusedAmounts(document);
   const config = CONFIG_PATHS[kind];
   if (config === undefined) return found;
-  look([...config, 'ntp'], notUsed("the clock of the machines is their host's"));
-  look([...config, 'useExperimentalRetryJoin'], notUsed('Slipway repeats a failed join itself'));
+  look([...config, 'ntp'], notUsed('machines use the clock of their host'));
+  look([...config, 'useExperimentalRetryJoin'], notUsed('Slipway retries a failed join itself'));
   for (const configuration of ['initConfiguration', 'joinConfiguration']) {
     const written = argumentsAt(document, [...config, configuration, 'nodeRegistration', 'kubeletExtraArgs']);
     const ignored = written.filter(({ name }) => MACHINE_ARGUMENTS.includes(name));
@@ -73,7 +73,7 @@ const findUnused = ({ kind, document }: Resource): readonly Warning[] => {
   for (const [index, user] of (Array.isArray(users) ? (users as readonly unknown[]) : []).entries()) {
     const field =
       isMap(user) && user['lockPassword'] === undefined ? ['passwd', 'passwdFrom'].find((name) => isSet(user[name])) : undefined;
-    const wrong = notUsed('the password is locked, as by cloud-init', 'set lockPassword: false, or leave it out');
+    const wrong = notUsed('the password is locked by default, as with cloud-init', 'set lockPassword: false, or leave it out');
     if (field !== undefined) found.push({ path: [...config, 'users', index, field], wrong });
   }
   found.push(...findLongTimeouts(document, config));
@@ -96,7 +96,7 @@ const findLongTimeouts = (document: ManifestDocument, config: Path): readonly Wa
     })
     .map((path) => ({
       path,
-      wrong: notUsed('Slipway ends a kubeadm that takes longer than 8 minutes, and begins it again', 'use 8 minutes at most'),
+      wrong: notUsed('Slipway stops kubeadm after 8 minutes and retries it', 'use 8 minutes at most'),
     }));
 };
 

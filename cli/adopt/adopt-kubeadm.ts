@@ -40,7 +40,9 @@ export async function adoptKubeadm(flags: AdoptKubeadmFlags): Promise<void> {
       input,
       timeoutMs: takeOver === true ? timeoutMs.takeOver : timeoutMs.look,
       where: `hosts ${hosts.join(', ')}`,
-      ...(takeOver === true ? { next: ['the same again: it goes on where it ended'] } : { unchanged: 'nothing was changed' }),
+      ...(takeOver === true
+        ? { next: ['run the same command again: it continues where it stopped'] }
+        : { unchanged: 'nothing was changed' }),
     }),
   );
   if (manifest !== undefined) writeManifest(report, manifest);

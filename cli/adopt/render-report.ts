@@ -21,7 +21,7 @@ export function renderKubeadmReport(report: KubeadmReport, { now, colors }: { re
             rows: addons.map(({ purpose, name, images }) => [purpose, name, images.join(', ')]),
           }),
         ]),
-    ...renderList('What Slipway would have made otherwise:', '•', differences),
+    ...renderList('Differences from a cluster that Slipway creates:', '•', differences),
     ...renderList('It cannot be taken over as it is:', colors.red('✗'), obstacles),
   ].join('\n');
 }

@@ -21,7 +21,7 @@ export function addGenerateFlags(command: Command): Command {
   return command
     .option('--kubernetes-version <version>', 'Kubernetes version', versions.kubernetes)
     .addOption(
-      new Option('--control-plane-machine-count <count>', 'Machines of the control plane, an odd number')
+      new Option('--control-plane-machine-count <count>', 'number of control-plane Machines; must be odd')
         .argParser(countArgument(1))
         .default(1),
     )
@@ -35,7 +35,7 @@ export function addGenerateFlags(command: Command): Command {
     .addOption(
       new Option(
         '--control-plane-endpoint <host[:port]>',
-        'of hosts: where the API servers are reached; needed for more than one control plane',
+        "with ssh: address of the API servers' load balancer; needed for more than one control plane",
       ).argParser(endpointArgument),
     );
 }

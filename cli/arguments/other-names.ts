@@ -3,7 +3,7 @@
  * same.
  */
 export const otherNames: ReadonlyMap<string, string> = new Map([
-  ['upgrade', 'slipway apply -f FILE, with another version in it'],
+  ['upgrade', 'slipway apply -f FILE, with the new version in the file'],
   ['edit', 'slipway apply -f FILE'],
   ['init', 'slipway create cluster NAME'],
   ['join', 'slipway scale machinedeployment/NAME --replicas N'],

@@ -43,7 +43,7 @@ export function parseResources(args: readonly string[], allowed: readonly Resour
   });
   const kinds = new Set(pairs.map(({ kind }) => kind));
   const [kind] = kinds;
-  if (kind === undefined || kinds.size > 1) throw new UsageError({ what: 'one kind at a time, please' });
+  if (kind === undefined || kinds.size > 1) throw new UsageError({ what: 'name only one kind of resource' });
   return { kind, names: pairs.map(({ name }) => name) };
 }
 
@@ -85,7 +85,7 @@ function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKi
   const kind = spellings[text.toLowerCase()];
   if (kind !== undefined && allowed.includes(kind)) return kind;
   throw new UsageError({
-    what: `"${text}" is no kind that this command takes`,
+    what: `this command does not take the kind "${text}"`,
     next: [`use one of: ${allowed.map((each) => (uncountable.includes(each) ? each : `${each}s`)).join(', ')}`],
   });
 }
@@ -93,5 +93,5 @@ function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKi
 /** Checks a name, because it becomes part of workflow IDs. */
 export function requireName(name: string): string {
   if (/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(name)) return name;
-  throw new UsageError({ what: `"${name}" is no name: lower-case letters, digits, "-" and "." only` });
+  throw new UsageError({ what: `"${name}" is not a valid name: lower-case letters, digits, "-" and "." only` });
 }

@@ -69,7 +69,7 @@ async function follow(
   const detached = Promise.withResolvers<never>();
   detached.promise.catch(() => undefined);
   const detach = (): void =>
-    detached.reject(new DetachedError({ what: `detached from backup ${id}`, unchanged: 'it goes on without this terminal', next }));
+    detached.reject(new DetachedError({ what: `detached from backup ${id}`, unchanged: 'the backup continues in the background', next }));
   process.once('SIGINT', detach);
   process.once('SIGTERM', detach);
   const abort = new AbortController();
@@ -97,7 +97,7 @@ async function timeOut(
   signal: AbortSignal,
 ): Promise<never> {
   await delay(ms, undefined, { signal });
-  throw new TimeoutError({ what: `backup ${id} was not complete within ${formatDuration(ms)}`, unchanged: 'it goes on', next });
+  throw new TimeoutError({ what: `backup ${id} was not complete within ${formatDuration(ms)}`, unchanged: 'the backup continues', next });
 }
 
 /** Prints the name of each phase once when it begins. */
@@ -121,6 +121,8 @@ async function tellPhases(session: TemporalSession, workflowId: string, signal: 
 async function remindOfKey(session: TemporalSession, keyId: string): Promise<void> {
   const key = (await fetchKeys(session)).find((known) => known.keyId === keyId);
   if (key === undefined || key.exported !== undefined) return;
-  writeStory(`${colorsFor(process.stderr).yellow('!')} its key ${keyId} was never exported: without this installation it cannot be opened`);
+  writeStory(
+    `${colorsFor(process.stderr).yellow('!')} its key ${keyId} was never exported: if this installation is lost, the backup cannot be decrypted`,
+  );
   writeStory(renderNext(['slipway backup key export -f FILE']));
 }

@@ -7,8 +7,8 @@ export async function deleteBackup({ cluster, id }: NamedBackup, flags: { readon
   const input = { cluster, id: requireBackupId(id, cluster) };
   const agreed = await confirmOrRefuse({
     yes: flags.yes,
-    question: `Delete backup ${id} of cluster ${cluster} for good?`,
-    what: 'a deleted backup is gone for good',
+    question: `Delete backup ${id} of cluster ${cluster} permanently?`,
+    what: 'a deleted backup cannot be restored',
   });
   if (!agreed) return writeStory(`backup ${id} stays`);
   await withTemporal((session) => askBackups(session, { type: 'deleteBackup', cluster, what: 'delete-backup', input }));

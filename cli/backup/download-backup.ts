@@ -36,7 +36,7 @@ export async function downloadBackup({ cluster, id }: NamedBackup, flags: { read
     return locationSchema.parse(JSON.parse(answer));
   });
   await fetchWhole(location, file);
-  writeStory(`wrote ${file} (${formatBytes(location.bytes)}, mode 0600); it opens with the exported key alone`);
+  writeStory(`wrote ${file} (${formatBytes(location.bytes)}, mode 0600); you need the exported backup key to decrypt it`);
 }
 
 async function fetchWhole(location: BackupLocation, path: string): Promise<void> {
@@ -75,7 +75,7 @@ async function source(location: BackupLocation): Promise<AsyncIterable<Uint8Arra
   if (location.kind === 'file') {
     if (existsSync(location.path)) return createReadStream(location.path);
     throw new BackupDestinationError({
-      what: `the backup lies in ${location.path} on the worker's host, which this host does not see`,
+      what: `the backup is in ${location.path} on the worker's host, which this host cannot read`,
       unchanged: 'nothing was fetched',
       next: ["copy that file from the worker's host"],
     });

@@ -24,7 +24,7 @@ export async function readKeyFile(path: string): Promise<string> {
     });
   }
   throw new UsageError({
-    what: `${path} is no key file: it is larger than 1 MiB`,
+    what: `${path} is not a key file: it is larger than 1 MiB`,
     unchanged: 'nothing was sent',
     next: ['name the file that "slipway backup key export" wrote'],
   });

@@ -40,19 +40,19 @@ export async function exportKeys(filename: string): Promise<void> {
       type: 'confirmBackupKeyExport',
       idPrefix: 'installation/backup-key-exported',
       input,
-      unchanged: `${filename} was written, and opens backups; the installation does not know that yet`,
+      unchanged: `${filename} was written and is valid, but the installation could not record the export`,
     });
     return input.keyIds;
   });
   writeStory(`wrote ${filename} (mode 0600) with ${keyIds.length === 1 ? `key ${keyIds[0]}` : `keys ${keyIds.join(', ')}`}`);
-  writeStory('Keep it where this installation is not: whoever has it and a backup has the cluster.');
+  writeStory('Keep the file apart from this installation. Together with a backup, it gives full access to the cluster.');
 }
 
 export async function rotateKey(flags: { readonly yes?: true }): Promise<void> {
   const agreed = await confirmOrRefuse({
     yes: flags.yes,
-    question: 'Seal new backups to a new key? It has to be exported then.',
-    what: 'a new key has to be exported, or nobody can open new backups without this installation',
+    question: 'Encrypt new backups with a new key? You must export it afterwards.',
+    what: 'a new key must be exported, or new backups cannot be decrypted if this installation is lost',
   });
   if (!agreed) return writeStory('the key stays');
   const [current] = await withTemporal((session) =>
@@ -62,7 +62,7 @@ export async function rotateKey(flags: { readonly yes?: true }): Promise<void> {
       unchanged: 'the key stays',
     }),
   );
-  writeStory(`backups are sealed to key ${current?.keyId ?? ''} from now on; older ones still open with the older key`);
+  writeStory(`new backups are encrypted with key ${current?.keyId ?? ''}; older ones still need the older key`);
   writeStory(renderNext(['slipway backup key export -f FILE']));
 }
 

@@ -68,7 +68,7 @@ export async function newestBackup(session: TemporalSession, cluster: string): P
 export function requireBackupId(id: string, cluster: string): string {
   if (isBackupId(id)) return id;
   throw new UsageError({
-    what: `"${id}" is no backup: they look like 20261121-144055-x7k2p9`,
+    what: `"${id}" is not a backup ID, such as 20261121-144055-x7k2p9`,
     unchanged: 'nothing was sent',
     next: [`slipway backup list cluster/${cluster}`],
   });

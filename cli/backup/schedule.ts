@@ -64,7 +64,7 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
     });
   });
   if (flags.output === 'json' || flags.output === 'yaml') return writeValue(schedule === undefined ? null : view(schedule), flags.output);
-  if (change.kind === 'trigger') writeStory('a backup is begun, unless one is under way');
+  if (change.kind === 'trigger') writeStory('a backup starts now, unless one is already running');
   if (schedule !== undefined) return writeData(describe(schedule));
   writeStory(change.kind === 'remove' ? 'the schedule is removed; backups stay' : `cluster ${cluster} has no schedule`);
   return change.kind === 'remove'
@@ -118,7 +118,7 @@ export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...fla
   const asked = [isSet, flags.pause, flags.resume, flags.trigger, flags.remove].filter((value) => value === true).length;
   if (asked > 1) {
     throw new UsageError({
-      what: '--pause, --resume, --trigger, --remove and a new schedule are one at a time',
+      what: 'give only one of --pause, --resume, --trigger, --remove and a new schedule',
       unchanged: 'nothing was sent',
     });
   }
@@ -144,8 +144,8 @@ function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedN
     ['Schedule', `${describeTime(schedule)}${pausedNow ? ', paused' : ''}`],
     ['Next', pausedNow || soonest === undefined ? '-' : `${describeTimeLeft(soonest, Date.now())} (${describeDateTime(soonest)})`],
     ['Keeps', `the newest ${keep.last}, ${keep.hourly} hourly, ${keep.daily} daily`],
-    ['Limit', `unhealthy when the newest is older than ${formatAge(maxAgeMs)}`],
-    ['Catch-up', `what was missed for more than ${formatAge(catchupWindowMs)} is left out; never two at once`],
+    ['Limit', `unhealthy if the newest backup is older than ${formatAge(maxAgeMs)}`],
+    ['Catch-up', `a backup that is more than ${formatAge(catchupWindowMs)} late is skipped; never two at once`],
     ['From', source === 'manifest' ? 'the manifest' : 'slipway backup schedule'],
     ['In Temporal', scheduleId],
     ['Note', note],

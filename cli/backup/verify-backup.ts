@@ -20,7 +20,7 @@ export async function verifyBackup(
     const backup = named ?? (await newestBackup(session, cluster));
     const sealed = key === undefined ? {} : { key: await sealKey(session, key) };
     const input = { cluster, id: backup, restore: flags.restore === true, ...sealed };
-    writeStory(`verifying backup ${backup} of cluster ${cluster}${flags.restore === true ? ', restoring it into an etcd of its own' : ''}`);
+    writeStory(`verifying backup ${backup} of cluster ${cluster}${flags.restore === true ? ', restoring it into a temporary etcd' : ''}`);
     return askBackups(session, {
       type: 'verifyBackup',
       cluster,
@@ -43,7 +43,7 @@ export async function verifyBackup(
 function renderVerified({ id, bytes, parts, etcd, checkedInMs, restored }: VerifiedBackup, ageMs: number): string {
   const good = colorsFor(process.stdout).green('✓');
   const lines = [
-    `${good} backup ${id}: ${formatBytes(bytes)}, every seal and checksum right, in ${formatDuration(checkedInMs)}`,
+    `${good} backup ${id}: ${formatBytes(bytes)}, all checksums correct, in ${formatDuration(checkedInMs)}`,
     ...parts.map(({ path, bytes: size }) => `    ${path}  ${formatBytes(size)}`),
     `${good} etcd's own hash: revision ${etcd.revision}, ${etcd.totalKeys} keys`,
   ];

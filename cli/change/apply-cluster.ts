@@ -55,7 +55,7 @@ export async function applyAfterPlan(
     if (hasChanges(plan) || coming.length > 0) {
       writeStory(renderPlan(plan, colorsFor(process.stderr)));
       if (coming.length > 0) {
-        writeStory(`Hosts that come into the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`);
+        writeStory(`Hosts that are added to the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`);
       }
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,

@@ -102,7 +102,7 @@ export async function replaceMachine(
     // The plan may contain more than this Machine, because it also continues what a cancelled operation left
     // unfinished.
     writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));
-    const question = `Delete Machine ${machine} of cluster ${cluster}? Its owner brings up another.`;
+    const question = `Delete Machine ${machine} of cluster ${cluster}? A new Machine replaces it.`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} moves what runs there` }))) {
       writeStory(`Machine ${machine} stays`);
       return false;

@@ -137,6 +137,6 @@ export function explainProblems(files: readonly Named[], problems: readonly Mani
   return new InvalidManifestError({
     what: `${nameFiles(files)} ${files.length === 1 ? 'has' : 'have'} ${problems.length} ${problems.length === 1 ? 'error' : 'errors'}`,
     unchanged: 'nothing was started',
-    next: ['mend what is listed above, then run the command again'],
+    next: ['fix the problems listed above, then run the command again'],
   });
 }

@@ -30,7 +30,9 @@ export function createCodecServer(settings: Settings): Server {
       response.setHeader('Access-Control-Allow-Private-Network', 'true');
     }
     void answer(request, settings)
-      .catch((error: unknown) => refusal(400, error instanceof PayloadKeyError ? error.message : 'the body is no list of payloads'))
+      .catch((error: unknown) =>
+        refusal(400, error instanceof PayloadKeyError ? error.message : "the request's body is not a list of payloads"),
+      )
       .then(({ status, body }) => response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body)));
   });
 }

@@ -18,8 +18,8 @@ export function register(command: Command): void {
   registerKubeadm(command.command('kubeadm'));
   command
     .description(
-      "Brings a cluster back under management when Temporal's database was lost, or its workflow cannot go on: from the\n" +
-        "store, the machines' labels and the member list. No machine is touched.",
+      "Brings a cluster back under management if Temporal's database was lost or its workflow is stuck.\n" +
+        "Rebuilds its state from the store, the machines' labels and etcd's member list. No machine is touched.",
     )
     .argument('<cluster...>', 'cluster/NAME or cluster NAME')
     .option(...reasonFlag)
@@ -53,18 +53,18 @@ function registerKubeadm(command: Command): void {
   command
     .summary('take over a cluster that was made with kubeadm')
     .description(
-      'Looks at a cluster that somebody has made with kubeadm on hosts of the inventory, and says what it is, what Slipway would\n' +
-        'have made otherwise, and what keeps it from being taken over. Nothing is changed. Exits with 1 where something does.\n' +
-        'With --take-over it is under management from then on, and its Nodes and its data stay as they are.',
+      'Inspects a kubeadm cluster on hosts of the inventory, and changes nothing. Shows how it differs from a cluster that Slipway\n' +
+        'creates, and what prevents a take-over; exits with 1 if something does.\n' +
+        'With --take-over, Slipway manages it from then on. Its Nodes and data stay unchanged.',
     )
     .requiredOption(
       '--host <name>',
-      'a host that it runs on, a control plane among them; the others are found in the inventory. May be given several times',
+      'a host of the cluster; name at least one control plane. Slipway finds the others in the inventory. May be repeated',
       collectArgument,
     )
-    .option('--name <cluster>', 'what it is to be called here (default: as kubeadm calls it)', requireName)
+    .option('--name <cluster>', 'name of the cluster in Slipway (default: its name in kubeadm)', requireName)
     .option('--take-over', 'bring it under management')
-    .option('--manifest <file>', 'write the manifest that describes it ("-": to standard output)')
+    .option('--manifest <file>', 'write the cluster\'s manifest to this file ("-": to standard output)')
     .addOption(outputOption(['table', 'json', 'yaml']))
     .option(...reasonFlag)
     .action(async (flags: AdoptKubeadmFlags) => (await import('../adopt/adopt-kubeadm.ts')).adoptKubeadm(flags));
@@ -81,8 +81,8 @@ export async function endUnreadable(session: TemporalSession, name: string): Pro
   );
   if (!isUnreadable) return false;
   await withDeadline(session, () =>
-    session.client.getHandle(clusterWorkflowId(name)).terminate('it could not go on; the cluster is adopted anew'),
+    session.client.getHandle(clusterWorkflowId(name)).terminate('the workflow was stuck; the cluster is adopted again'),
   );
-  writeStory(`the workflow of cluster ${name} could not go on, and was ended`);
+  writeStory(`the workflow of cluster ${name} was stuck, and has been ended`);
   return true;
 }

@@ -11,9 +11,9 @@ import { withTemporal } from '../temporal/session.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Writes on a machine what Slipway heeds, or takes it off again:\n' +
-        '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine=yes   it goes before others when its owner shrinks\n' +
-        '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine-      not any more',
+      'Sets or removes an annotation that Slipway reads on a machine:\n' +
+        '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine=yes    a scale-down removes it first\n' +
+        '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine-       removes the annotation',
     )
     .argument('<machine...>', 'machine NAME or machine/NAME, then KEY=VALUE, or KEY- to remove it')
     .option('--cluster <name>', 'the cluster of the machine')
@@ -57,5 +57,5 @@ function parseChange(text: string): { readonly key: string; readonly value?: str
   const equals = text.indexOf('=');
   if (equals > 0) return { key: text.slice(0, equals), value: text.slice(equals + 1) };
   if (equals < 0 && text.length > 1 && text.endsWith('-')) return { key: text.slice(0, -1) };
-  throw new UsageError({ what: `"${text}" is no annotation: use KEY=VALUE, or KEY- to remove it` });
+  throw new UsageError({ what: `"${text}" is not an annotation: use KEY=VALUE, or KEY- to remove it` });
 }

@@ -6,9 +6,9 @@ import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-inp
 export function register(command: Command): void {
   addConfirmFlags(addApplyFlags(command))
     .description(
-      "Creates or changes the cluster that a manifest of Cluster API's kinds describes: shows the plan, asks, follows the work.\n" +
-        'Hosts of the manifest (SSHHostPool) that the inventory lacks come into it first.\n' +
-        'Applied again it says unchanged, follows what is under way, or goes on with what stopped.',
+      'Creates or changes the cluster that a Cluster API manifest describes: shows the plan, asks, and shows the progress.\n' +
+        'Hosts of the manifest (SSHHostPool) are first added to the inventory.\n' +
+        'With an unchanged manifest, it follows the running operation or resumes one that has stopped.',
     )
     .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')
     .option('-R, --recursive', 'also read the folders inside a folder')

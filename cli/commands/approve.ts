@@ -9,12 +9,12 @@ import { withTemporal } from '../temporal/session.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Lets a rollout pass a gate that the Cluster asks for with the annotation slipway.dev/approve-before, once it waits there.\n' +
-        'It is for this very change of the templates: another one asks again.',
+      "Approves a rollout that waits at a gate of the Cluster's annotation slipway.dev/approve-before.\n" +
+        'The approval covers only this change of the templates; the next change needs a new one.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
     .addOption(
-      new Option('--gate <gate>', 'before the control plane is replaced, or after the first Machine of a pool')
+      new Option('--gate <gate>', 'the gate: before the control plane is replaced, or after the first Machine of a pool')
         .choices(APPROVAL_GATES)
         .makeOptionMandatory(),
     )
@@ -22,7 +22,7 @@ export function register(command: Command): void {
     .action(async (args: readonly string[], { gate, reason }: { readonly gate: ApprovalGate; readonly reason: string }) => {
       const { name } = parseOneResource(args, ['cluster']);
       if (reason.trim() === '') {
-        throw new UsageError({ what: '--reason is empty: who looks at it later wants to know why', unchanged: 'nothing was sent' });
+        throw new UsageError({ what: '--reason is empty: the history needs a reason', unchanged: 'nothing was sent' });
       }
       const request = { gate, reason, actor: currentActor() };
       await withTemporal((session) => carryOut(session, { cluster: name, command: 'approve', request }, { detach: true }));

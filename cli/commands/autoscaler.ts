@@ -12,13 +12,13 @@ const output = () => outputOption(['table', 'json', 'yaml']);
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
 export function register(command: Command): void {
   command.description(
-    'Shows how MachineDeployments grow and shrink by themselves, and why. Those with the annotations\n' +
-      'cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size and -max-size do; a ClusterAutoscaler in the manifest says how.',
+    'Shows what the autoscaler does, and why. It scales MachineDeployments that have the annotations\n' +
+      'cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size and -max-size. A ClusterAutoscaler in the manifest configures it.',
   );
   command
     .command('status')
-    .summary('node groups, Pods that wait and why, and why each Node stays')
-    .description('Shows the node groups of a cluster, for what reason each Pod still waits, and why each Node stays.')
+    .summary('show node groups, why Pods are pending, and why Nodes are not removed')
+    .description("Shows a cluster's node groups, why each pending Pod waits, and why each Node is not removed.")
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
     .addOption(output())
     .action(async (args: readonly string[], flags: Flags) =>
@@ -26,8 +26,8 @@ export function register(command: Command): void {
     );
   command
     .command('explain')
-    .summary('why a Pod waits, or a Node stays')
-    .description('Tells of one Pod which group does not grow for it and why, with the numbers, or of one Node why it stays.')
+    .summary('explain why a Pod is pending, or a Node is not removed')
+    .description('Explains why no node group grows for a Pod, with the numbers, or why a Node is not removed.')
     .argument('<cluster>', 'cluster/NAME')
     .argument('<subject>', 'pod/NAMESPACE/NAME or node/NAME')
     .action(async (cluster: string, subject: string) =>
@@ -35,21 +35,21 @@ export function register(command: Command): void {
     );
   command
     .command('simulate')
-    .summary('what would be done with other Pods or settings; nothing is')
+    .summary('show what the autoscaler would do with other Pods or settings')
     .description(
-      'Shows what the autoscaler would do, and does nothing: with Pods of a file beside those that there are, with other settings,\n' +
-        'or at the moment of an earlier decision (`slipway autoscaler history`). On the same input it is what the autoscaler itself decides.',
+      'Shows what the autoscaler would do, and changes nothing: with additional Pods from a file, with other settings,\n' +
+        'or at the time of an earlier decision (`slipway autoscaler history`). It runs the same code as the autoscaler.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
     .option(
       '-f, --filename <file>',
-      'Pods, Deployments, Jobs and others that make Pods: a file or a folder, "-" for standard input; may be given several times',
+      'file or folder with Pods, Deployments, Jobs or other workloads; "-" for standard input; may be repeated',
       collectArgument,
     )
-    .option('--replay <id>', 'the moment of that decision')
+    .option('--replay <id>', "use the cluster's state at the time of this decision")
     .option(
       '--set <name=value>',
-      'a field of a ClusterAutoscaler; may be given several times',
+      'override a field of the ClusterAutoscaler; may be repeated',
       (value: string, before: readonly string[]) => [...before, value],
       [],
     )
@@ -59,8 +59,8 @@ export function register(command: Command): void {
     );
   command
     .command('history')
-    .summary('what was decided, from what, and what came of it')
-    .description('Lists the decisions that changed a size, with what could have been done instead and what became of them.')
+    .summary("list the autoscaler's decisions and their results")
+    .description("Lists the decisions that changed a node group's size, with their alternatives and results.")
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
     .addOption(output())
     .action(async (args: readonly string[], flags: Flags) =>

@@ -5,7 +5,7 @@ import { parseNameOf } from '../arguments/resources.ts';
 import { keepArgument } from '../backup/keep-argument.ts';
 
 const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;
-const id = ['<id>', 'of the backup, as slipway backup list shows it'] as const;
+const id = ['<id>', 'ID of the backup, as slipway backup list shows it'] as const;
 
 /**
  * Loads the code of each subcommand only when it runs, because loading Temporal's client would delay messages about
@@ -13,7 +13,7 @@ const id = ['<id>', 'of the backup, as slipway backup list shows it'] as const;
  */
 export function register(command: Command): void {
   command.description(
-    'Takes, lists, verifies and schedules backups of clusters. One backup is all that a cluster needs to come back, sealed to a key of yours.',
+    'Takes, lists, verifies and schedules backups of clusters. One backup is enough to recover a cluster. Backups are encrypted with your key.',
   );
   registerCreate(command.command('create'));
   registerShowing(command);
@@ -23,15 +23,15 @@ export function register(command: Command): void {
   registerKey(
     command
       .command('key')
-      .summary('the key that backups are sealed to')
-      .description('The key that backups are sealed to. Without its private half no backup can be opened.'),
+      .summary('manage the key that encrypts backups')
+      .description('Manages the key that encrypts backups. No backup can be restored without its private key.'),
   );
 }
 
 function registerCreate(command: Command): void {
   addFollowFlags(command)
     .summary('take a backup now')
-    .description('Takes a backup now, and follows it. It stays until somebody deletes it.')
+    .description('Takes a backup now, and shows its progress. The backup is kept until you delete it.')
     .argument(...cluster)
     .option(...reasonFlag)
     .action(async (argument: string, flags: FollowFlags & { readonly reason?: string }) =>
@@ -42,8 +42,8 @@ function registerCreate(command: Command): void {
 function registerShowing(command: Command): void {
   command
     .command('list')
-    .summary('the backups of a cluster, the newest first')
-    .description('Lists the backups of a cluster, the newest first; also of one that is gone.')
+    .summary("list a cluster's backups, newest first")
+    .description("Lists a cluster's backups, newest first. Works for deleted clusters too.")
     .argument(...cluster)
     .addOption(outputOption(['table', 'wide', 'json', 'yaml', 'name']))
     .action(async (argument: string, { output }: { readonly output: OutputFormat }) =>
@@ -51,8 +51,8 @@ function registerShowing(command: Command): void {
     );
   command
     .command('describe')
-    .summary('all that is known of a backup without its key')
-    .description('Shows all that is known of a backup without its key.')
+    .summary("show a backup's details; needs no key")
+    .description('Shows the details of a backup that can be read without its key.')
     .argument(...cluster)
     .argument(...id)
     .addOption(outputOption(['table', 'json', 'yaml']))
@@ -63,15 +63,15 @@ function registerShowing(command: Command): void {
 
 function registerVerify(command: Command): void {
   command
-    .summary('check a backup from its first byte to its last')
+    .summary('check that a backup is complete and intact')
     .description(
       "Checks a backup from its first byte to its last: seals, checksums, etcd's own hash. With --restore an etcd of its own has to\n" +
         'serve the snapshot; then this says how long that took, and the age of the data that a recovery would go back to.',
     )
     .argument(...cluster)
     .argument('[id]', 'of the backup (default: the newest)')
-    .option('--restore', 'restore the snapshot into an etcd of its own, and ask that')
-    .option('--key <file>', "open it with this file, which slipway backup key export wrote, instead of the installation's own keys")
+    .option('--restore', 'also restore the snapshot into a temporary etcd, and query that')
+    .option('--key <file>', "decrypt with this file from slipway backup key export, instead of the installation's own keys")
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(
       async (
@@ -86,7 +86,7 @@ function registerRest(command: Command): void {
   command
     .command('delete')
     .summary('delete a backup')
-    .description('Deletes a backup for good.')
+    .description('Deletes a backup permanently.')
     .argument(...cluster)
     .argument(...id)
     .option('-y, --yes', 'do not ask')
@@ -96,8 +96,8 @@ function registerRest(command: Command): void {
     );
   command
     .command('download')
-    .summary('fetch a backup, sealed as it is')
-    .description('Fetches a backup, sealed as it is, into a file that is complete or not there.')
+    .summary('download a backup, still encrypted')
+    .description('Downloads a backup, still encrypted. The file appears only when it is complete.')
     .argument(...cluster)
     .argument(...id)
     .option('-f, --filename <file>', 'where to (default: ID.slipway-backup here)')
@@ -109,28 +109,24 @@ function registerRest(command: Command): void {
 
 function registerSchedule(command: Command): void {
   command
-    .summary('have backups taken by the clock')
+    .summary('take backups on a schedule')
     .description(
-      "Shows, sets or changes the schedule of a cluster's backups. A BackupSchedule of the manifest can be paused and triggered here, and is\n" +
-        'changed in the manifest alone. What is not given stays as it is; a new schedule has the defaults.',
+      "Shows, sets or changes a cluster's backup schedule. A BackupSchedule of the manifest can be paused and triggered here,\n" +
+        'but changed only in the manifest. Settings without a flag stay unchanged; a new schedule has the defaults.',
     )
     .argument(...cluster)
     .option('--cron <expression>', 'when: minute hour day month weekday, or @daily and the like (default: "*/10 * * * *")')
-    .option('--time-zone <name>', 'where these times count, such as Europe/Berlin (default: UTC)')
-    .option(
-      '--keep <rule>',
-      'what stays: "3" for the newest three, or "last=4,hourly=24,daily=7", of which each may be left out',
-      keepArgument,
-    )
+    .option('--time-zone <name>', 'time zone of the schedule, such as Europe/Berlin (default: UTC)')
+    .option('--keep <rule>', 'which backups to keep: "3" for the newest three, or any of "last=4,hourly=24,daily=7"', keepArgument)
     .option(
       '--max-age <duration>',
-      'describe calls backups unhealthy past this age of the newest (default: the time between two, and some more)',
+      'backups count as unhealthy if the newest is older (default: a little more than the time between two)',
       durationArgument,
     )
-    .option('--catchup-window <duration>', 'a time missed for longer is left out (default: the time between two)', durationArgument)
+    .option('--catchup-window <duration>', 'skip a missed backup that is later than this (default: the time between two)', durationArgument)
     .option('--pause', 'take none until --resume')
-    .option('--resume', 'go on')
-    .option('--trigger', 'take one now, unless one is under way')
+    .option('--resume', 'resume a paused schedule')
+    .option('--trigger', 'take a backup now, unless one is running')
     .option('--remove', 'no more schedule; backups stay')
     .addOption(outputOption(['table', 'json', 'yaml']))
     .option(...reasonFlag)
@@ -142,24 +138,27 @@ function registerSchedule(command: Command): void {
 function registerKey(command: Command): void {
   command
     .command('export')
-    .summary('write the private key to a file of yours')
+    .summary('write the private backup keys to a file')
     .description(
-      "Writes the keys that open this installation's backups to a file (mode 0600). Keep it where this installation is not: without it, and\nwithout the installation, no backup can be opened. describe calls backups unhealthy until this was done.",
+      "Writes the keys that decrypt this installation's backups to a file (mode 0600). Keep the file apart from the installation:\n" +
+        'if both are lost, no backup can be restored. describe reports backups as unhealthy until you have exported the keys.',
     )
-    .requiredOption('-f, --filename <file>', 'where to; there must be no such file')
+    .requiredOption('-f, --filename <file>', 'file to write; it must not exist yet')
     .option(...reasonFlag)
     .action(async ({ filename }: { readonly filename: string }) => (await import('../backup/keys.ts')).exportKeys(filename));
   command
     .command('rotate')
-    .summary('seal new backups to a new key')
-    .description('Makes a new key, to which backups are sealed from now on. Older backups still open with the older one; export again.')
+    .summary('encrypt new backups with a new key')
+    .description(
+      'Creates a new key that encrypts all further backups. Older backups still need the older key. Export the keys again afterwards.',
+    )
     .option('-y, --yes', 'do not ask')
     .option(...reasonFlag)
     .action(async (flags: { readonly yes?: true }) => (await import('../backup/keys.ts')).rotateKey(flags));
   command
     .command('list')
-    .summary('the keys, and who exported them when')
-    .description('Lists the keys, the current one first, and who exported each when.')
+    .summary('list the backup keys, and who exported them')
+    .description('Lists the backup keys, the current one first, with who exported each and when.')
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(async ({ output }: { readonly output: OutputFormat }) => (await import('../backup/keys.ts')).listKeys(output));
 }

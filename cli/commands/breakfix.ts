@@ -11,14 +11,14 @@ import { withTemporal } from '../temporal/session.ts';
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Says what becomes of a machine that was taken out of service for a person to look at (slipway get breakfix):\n' +
-        '  resolve  it was mended: what it ran on is cleared away and free for a new machine\n' +
-        '  return   it is well as it is: it goes on where it was (workers only)\n' +
-        '  retire   it is not worth mending: all of it is cleared away',
+      'Decides what happens to a machine that was taken out of service for inspection (slipway get breakfix):\n' +
+        '  resolve   you have fixed it: its container or host is cleaned, and becomes free for a new machine\n' +
+        '  return    it is healthy: it returns to service (workers only)\n' +
+        '  retire    it is not worth fixing: it is removed completely',
     )
     .addArgument(new Argument('<how>', 'what becomes of it').choices(breakfixEnds))
     .argument('<machine>', 'its name')
-    .requiredOption('--reason <text>', 'what was found, for the history')
+    .requiredOption('--reason <text>', 'what you found, for the history')
     .option('--cluster <name>', 'the cluster of the machine')
     .action(
       async (
@@ -28,7 +28,7 @@ export function register(command: Command): void {
       ) => {
         const machine = requireName(name.replace(/^machine\//, ''));
         if (reason.trim() === '') {
-          throw new UsageError({ what: '--reason is empty: who looks at it later wants to know why', unchanged: 'nothing was sent' });
+          throw new UsageError({ what: '--reason is empty: the history needs a reason', unchanged: 'nothing was sent' });
         }
         await withTemporal(async (session) => {
           const cluster =

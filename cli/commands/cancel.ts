@@ -11,8 +11,8 @@ import { writeStory } from '../terminal.ts';
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Stops an operation: running steps are told to end. What exists stays (`apply` goes on with it later, `delete` removes it),\n' +
-        'unless it was asked for with --on-failure=undo: then what it made is removed.',
+      'Cancels an operation and stops its running steps. What it has created stays: `apply` continues later, and `delete` removes it.\n' +
+        'If the operation was started with --on-failure=undo, what it has created is removed.',
     )
     .argument('<operation...>', 'an operation such as demo-create-1 (slipway get operations)')
     .option(...reasonFlag)

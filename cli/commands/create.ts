@@ -10,8 +10,8 @@ export function register(command: Command): void {
   addApplyFlags(addGenerateFlags(command.command('cluster').argument('<name>', "the cluster's name")))
     .summary('create a cluster from flags')
     .description(
-      'The same as `slipway generate cluster NAME … | slipway apply -f -`, without a question where there is no such cluster.\n' +
-        'One that is there is changed to what the flags say, and their defaults: that is shown and asked about first.',
+      'The same as `slipway generate cluster NAME … | slipway apply -f -`, but creates a new cluster without asking.\n' +
+        'An existing cluster is changed to match the flags and their defaults, after you have confirmed the plan.',
     )
     .option('-y, --yes', 'do not ask')
     .action(async (name: string, flags: GenerateFlags & CreateFlags) => {

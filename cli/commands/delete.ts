@@ -17,8 +17,8 @@ type DeleteFlags = FollowFlags & { readonly yes?: true; readonly cluster?: strin
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Deletes a cluster: its machines, network, volumes and secrets. Nothing is drained; it cannot be undone.\n' +
-        'Or one machine: it is drained and goes, and its owner brings up another.',
+      'Deletes a cluster with its machines, network, volumes and secrets. Nothing is drained, and it cannot be undone.\n' +
+        'Or deletes one machine: it is drained, removed and replaced with a new one.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
     .option('-y, --yes', 'do not ask')
@@ -43,7 +43,7 @@ export function register(command: Command): void {
 
 function mustConfirm(name: string): UsageError {
   return new UsageError({
-    what: `deleting cluster ${name} cannot be undone, and there is no terminal to ask on`,
+    what: `deleting cluster ${name} cannot be undone, and there is no terminal to confirm it`,
     unchanged: 'nothing was deleted',
     next: [`slipway delete cluster ${name} --yes`],
   });

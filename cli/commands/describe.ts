@@ -14,14 +14,14 @@ type DescribeFlags = {
 export function register(command: Command): void {
   command
     .description(
-      'Shows a cluster as a tree: control plane and workers, their Machines, what is observed of each, and what is under way.\n' +
-        'Or one machine, with its annotations and conditions.',
+      'Shows a cluster as a tree: control plane and workers, their Machines with their conditions, and running operations.\n' +
+        'Or shows one machine, with its annotations and conditions.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
     .option('--cluster <name>', 'the cluster of a machine')
     .option('--show-conditions <which>', 'also list all conditions: "all", or of one object, "Machine/NAME"', 'none')
     .addOption(
-      new Option('--grouping <boolean>', 'show Machines of one owner in one line where they stand alike; --grouping=false shows each')
+      new Option('--grouping <boolean>', "show an owner's Machines in one line if they are in the same state; --grouping=false shows each")
         .choices(['true', 'false'])
         .default('true'),
     )
@@ -29,7 +29,7 @@ export function register(command: Command): void {
     .action(async (args: readonly string[], { showConditions, grouping, output, cluster }: DescribeFlags) => {
       const { kind, name } = parseOneResource(args, ['cluster', 'machine']);
       if (kind === 'machine') return (await import('../describe/describe-machine.ts')).describeMachine({ name, cluster, output });
-      if (cluster !== undefined) throw new UsageError({ what: '--cluster goes with a machine' });
+      if (cluster !== undefined) throw new UsageError({ what: '--cluster applies only to a machine' });
       const { describeCluster } = await import('../describe/describe-cluster.ts');
       return describeCluster({ name, output, showConditions, grouping: grouping === 'true' });
     });

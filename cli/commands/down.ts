@@ -11,7 +11,7 @@ export function register(command: Command): void {
   command
     .description(
       'Stops the worker and the Temporal server that `slipway up` started, and nothing else.\n' +
-        'Clusters go on running; unfinished operations continue at the next `slipway up`.',
+        'Clusters keep running; unfinished operations continue at the next `slipway up`.',
     )
     .action(takeDown);
 }
@@ -25,12 +25,12 @@ export async function takeDown(): Promise<void> {
     if (simulator !== 'not running') tell('simulator', simulator);
     tell("Temporal's server", await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS }));
   });
-  writeStory('Clusters go on running. Unfinished operations continue at the next: slipway up');
+  writeStory('Clusters keep running. To continue unfinished operations: slipway up');
 }
 
 function tell(what: string, outcome: StopOutcome): void {
   const colors = colorsFor(process.stderr);
   const glyph = outcome === 'killed' ? colors.yellow('!') : colors.green('✓');
-  const text = outcome === 'killed' ? 'killed: it did not end in time' : outcome;
+  const text = outcome === 'killed' ? 'killed, because it did not stop in time' : outcome;
   writeStory(`${glyph} ${what} ${text}`);
 }

@@ -13,11 +13,9 @@ export function register(command: Command): void {
     });
   command
     .command('remediation-policy')
-    .summary('print the rules by which machines are repaired')
-    .description(
-      'Prints the built-in rules by which machines are repaired, as a RemediationPolicy to change and to add to the manifest of a cluster.',
-    )
-    .requiredOption('--cluster <name>', 'the cluster that it is for')
+    .summary('print the built-in remediation rules')
+    .description('Prints the built-in remediation rules as a RemediationPolicy, which you can change and add to the manifest of a cluster.')
+    .requiredOption('--cluster <name>', "name of the policy's cluster")
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .action(async (flags: PolicyFlags) => {
       writeData(await generatePolicyFrom(flags));

@@ -21,17 +21,16 @@ type GetFlags = KubeconfigFlags & {
 export function register(command: Command): void {
   command
     .description(
-      'Lists clusters, machines, operations, remediations (what was done for machines that were not well) or machines in breakfix,\n' +
-        'or prints the kubeconfig of a cluster.\n' +
-        'Singular and plural, short names (cl, ma, op) and KIND/NAME are all understood.',
+      'Lists clusters, machines, operations, remediations of unhealthy machines, or machines in breakfix,\n' +
+        "or prints a cluster's kubeconfig. Accepts singular and plural, short names (cl, ma, op) and KIND/NAME.",
     )
     .argument('<kind>', 'clusters, machines, operations, remediations, breakfix or kubeconfig; or KIND/NAME')
     .argument('[names...]', 'only these')
     .addOption(outputOption(outputFormats))
-    .option('--no-headers', 'tables: leave out the first line')
-    .option('--cluster <name>', 'only what is of that cluster')
+    .option('--no-headers', 'tables: leave out the header line')
+    .option('--cluster <name>', 'list only objects of this cluster')
     .option('--blocked', 'operations: only those that wait for a person to decide')
-    .option('-w, --watch', 'after listing, go on and show what changes; Ctrl-C ends it')
+    .option('-w, --watch', 'after listing, keep showing changes until Ctrl-C')
     .option('--timeout <duration>', 'with --watch: end after this long ("90s", "10m")', durationArgument)
     .option('-f, --filename <file>', 'kubeconfig: write it there (mode 0600) instead of to standard output; with --merge: merge into it')
     .option('--merge', "kubeconfig: merge it into your own, by kubectl's rules: the files of $KUBECONFIG, or ~/.kube/config")
@@ -52,12 +51,12 @@ export function register(command: Command): void {
       refuseFlags(
         flags,
         kind === 'kubeconfig' ? listFlags : kubeconfigFlags,
-        kind === 'kubeconfig' ? 'does not go with kubeconfig' : 'goes with kubeconfig alone',
+        kind === 'kubeconfig' ? 'does not apply to kubeconfig' : 'applies only to kubeconfig',
       );
       // Refused before a certificate is made, because a program that expects JSON could not read the kubeconfig.
       if (kind === 'kubeconfig' && flags.output !== 'table' && flags.output !== 'yaml') {
         throw new UsageError({
-          what: `-o ${flags.output} does not go with kubeconfig: it is YAML`,
+          what: `-o ${flags.output} does not apply to kubeconfig, which is always YAML`,
           next: ['kubectl --kubeconfig FILE config view --raw -o json   (the same as JSON, of a file that -f wrote)'],
         });
       }

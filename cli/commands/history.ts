@@ -26,14 +26,14 @@ type HistoryFlags = {
 export function register(command: Command): void {
   command
     .description(
-      'Shows what has been done with a cluster: every accepted command and every step, with start, duration, attempts,\n' +
-        "who asked and how it ended. From the store's journal: also of clusters that are gone.",
+      "Shows a cluster's history: every accepted command and every step, with start, duration, attempts, user and result.\n" +
+        "Reads the store's journal, so it works for deleted clusters too.",
     )
     .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME')
-    .option('--uid <uid>', 'which of the clusters that had the name (default: the newest)')
+    .option('--uid <uid>', 'choose among clusters that had the same name (default: the newest)')
     .option('--operation <id>', 'only that operation, "demo-create-1"')
-    .option('--limit <count>', "how many of the journal's entries, the newest", countArgument(1), 500)
-    .option('--timeline [file]', 'write a page with the operations on a time axis ("-": to standard output; default: NAME-timeline.html)')
+    .option('--limit <count>', 'number of journal entries to show, counted from the newest', countArgument(1), 500)
+    .option('--timeline [file]', 'write an HTML timeline of the operations ("-": to standard output; default: NAME-timeline.html)')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (args: readonly string[], flags: HistoryFlags) => {
       const name = parseNameOf('cluster', args);

@@ -7,18 +7,16 @@ import type { ImportFlags } from '../hosts/import-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
 
-const host = ['<host>', 'its name, as slipway host list shows it'] as const;
+const host = ['<host>', 'name of the host, as slipway host list shows it'] as const;
 const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;
-const trust = ['--trust-on-first-use', 'take the host key that is shown: in a network that you trust'] as const;
+const trust = ['--trust-on-first-use', 'accept the host key without comparing it; use this only in a network that you trust'] as const;
 
 /**
  * Loads the code of each subcommand only when it runs, because loading Temporal's client would delay messages about
  * wrong flags.
  */
 export function register(command: Command): void {
-  command.description(
-    'Keeps the inventory of machines that you own and lend to Slipway: clusters on hosts (SSHCluster) get their Machines from it.',
-  );
+  command.description('Manages the inventory of your own machines. Clusters on hosts (SSHCluster) get their Machines from it.');
   registerAdd(command.command('add'));
   registerImport(command.command('import'));
   registerShowing(command);
@@ -29,17 +27,17 @@ export function register(command: Command): void {
 
 function registerAdd(command: Command): void {
   command
-    .summary('lend a host, or change what is known of it')
+    .summary('add a host, or update its settings')
     .description(
-      'Adds a host, once Slipway can log in there and is root, and checks it. For a host that is there already it changes what is given.\n' +
-        'The first time somebody has to say that the host key is the right one. On the host itself this prints its fingerprint:\n' +
+      'Adds a host and checks it. Slipway must be able to log in and become root. For a known host, updates the given settings.\n' +
+        'The first time, you must confirm the host key. This command prints its fingerprint on the host:\n' +
         '  ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub',
     )
     .argument('<address>', 'IP address or DNS name')
-    .requiredOption('--user <user>', 'root, or somebody who may use sudo without a password')
-    .requiredOption('--key-file <file>', 'private key that lets that user in; it is stored encrypted')
+    .requiredOption('--user <user>', 'root, or a user who may run sudo without a password')
+    .requiredOption('--key-file <file>', 'private SSH key of that user; it is stored encrypted')
     .option('--port <port>', 'of its sshd (default: 22)')
-    .option('--name <name>', 'what it is called here (default: its address)')
+    .option('--name <name>', 'name of the host in Slipway (default: its address)')
     .option('--pool <pool>', 'group of hosts that clusters choose from (default: "default")')
     .option('--label <key=value>', 'for selectors of clusters; may be repeated', collectArgument)
     .option('--failure-domain <name>', 'what fails together: a rack, a room')
@@ -53,17 +51,17 @@ function registerImport(command: Command): void {
   command
     .summary('add the hosts of a file')
     .description(
-      'Adds the hosts of a CSV file (columns address, port, user, name, pool, failure domain, labels, key file, fingerprint; the first alone\n' +
-        'is needed), of an Ansible inventory, whose groups become labels, or of SSHHostPools. A file with errors is refused as a whole.',
+      'Adds the hosts of a CSV file (columns address, port, user, name, pool, failure domain, labels, key file, fingerprint; only address\n' +
+        'is required), of an Ansible inventory, whose groups become labels, or of SSHHostPools. A file with errors is refused as a whole.',
     )
     .requiredOption(
       '-f, --filename <file>',
       'CSV, Ansible inventory (INI, YAML, JSON) or manifest, "-" for standard input; may be given several times',
       collectArgument,
     )
-    .option('--user <user>', 'of hosts that say none')
-    .option('--key-file <file>', 'of hosts that say none')
-    .option('--pool <pool>', 'of hosts that say none')
+    .option('--user <user>', 'default for hosts that have none in the file')
+    .option('--key-file <file>', 'default for hosts that have none in the file')
+    .option('--pool <pool>', 'default for hosts that have none in the file')
     .option(...trust)
     .option(...reasonFlag)
     .action(async (flags: ImportFlags) => (await import('../hosts/import-hosts.ts')).importHosts(flags));
@@ -72,14 +70,14 @@ function registerImport(command: Command): void {
 function registerShowing(command: Command): void {
   command
     .command('list')
-    .summary('all hosts, and whose they are now')
-    .description('Lists the hosts of the inventory, and which Machine each of them is.')
+    .summary('list all hosts and the clusters that use them')
+    .description('Lists the hosts of the inventory, with the Machine that runs on each.')
     .addOption(outputOption(outputFormats))
     .action(async ({ output }: { readonly output: OutputFormat }) => (await import('../hosts/show-hosts.ts')).listHosts(output));
   command
     .command('describe')
-    .summary('all that is known of a host')
-    .description('Shows all that is known of a host, with what its last check has found.')
+    .summary('show the details of a host')
+    .description('Shows the details of a host, with the findings of its last check.')
     .argument(...host)
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(async (name: string, { output }: { readonly output: OutputFormat }) =>
@@ -89,15 +87,15 @@ function registerShowing(command: Command): void {
 
 function registerCheck(command: Command): void {
   command
-    .summary('whether hosts are fit for Machines, and why not')
+    .summary('check whether hosts are ready to become Machines')
     .description(
-      'Looks at hosts and names all that keeps a Machine from them, with what to do about it. Exits with 1 where there is any. A host that\n' +
-        'fails is in quarantine until a later check passes. With --clean, what a cluster has left there is removed first.',
+      'Checks hosts, and lists each problem that keeps a Machine from running there, with its remedy. Exits with 1 if there is any.\n' +
+        "A host that fails is in quarantine until a later check passes. With --clean, a cluster's remains are removed first.",
     )
     .argument('[host...]', 'their names')
     .option('--all', 'all of the inventory')
-    .option('--clean', 'clean those that nobody uses and that are not clean')
-    .option('-y, --yes', "do not ask, also where another cluster's files are removed")
+    .option('--clean', 'clean unused hosts that have remains of a cluster')
+    .option('-y, --yes', "do not ask, even before removing another cluster's files")
     .addOption(outputOption(['table', 'json', 'yaml']))
     .option(...reasonFlag)
     .action(async (names: readonly string[], flags: CheckFlags) => (await import('../hosts/check-hosts.ts')).checkHosts(names, flags));
@@ -106,22 +104,23 @@ function registerCheck(command: Command): void {
 function registerUse(command: Command): void {
   command
     .command('cordon')
-    .summary('have no other Machine made on a host')
-    .description('Has no other Machine made on a host; the one that is there stays.')
+    .summary('place no new Machine on a host')
+    .description('Places no new Machine on a host. Its current Machine stays.')
     .argument(...host)
     .option(...reasonFlag)
     .action(async (name: string, flags: { readonly reason?: string }) => (await import('../hosts/change-host.ts')).cordonHost(name, flags));
   command
     .command('uncordon')
-    .summary('let Machines be made there again')
-    .description('Lets Machines be made on a host again.')
+    .summary('allow new Machines on a host again')
+    .description('Allows new Machines on a host again.')
     .argument(...host)
     .option(...reasonFlag)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).uncordonHost(name));
   addFollowFlags(command.command('drain'))
-    .summary('have its Machine replaced on another host')
+    .summary("replace a host's Machine with one on another host")
     .description(
-      'Cordons a host, and has the Machine that is there replaced on another one: its Pods move first. Then the host is cleaned, and stays cordoned.',
+      'Cordons a host, and replaces its Machine with one on another host. Its Pods are evicted first.\n' +
+        'The host is then cleaned, and stays cordoned.',
     )
     .argument(...host)
     .option('-y, --yes', 'do not ask')
@@ -132,7 +131,7 @@ function registerUse(command: Command): void {
   command
     .command('remove')
     .summary('take a host back')
-    .description('Takes a host that nobody uses out of the inventory, and deletes its key there. Nothing is changed on the host.')
+    .description('Removes an unused host from the inventory, and deletes its stored SSH key. Nothing is changed on the host.')
     .argument(...host)
     .option(...reasonFlag)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).removeHost(name));
@@ -155,11 +154,11 @@ function registerPatch(command: Command): void {
     );
   command
     .command('patch-schedule')
-    .summary("patch a cluster's hosts by the clock")
+    .summary("patch a cluster's hosts on a schedule")
     .description('Shows, sets or removes the times at which Slipway starts a patch of all hosts of a cluster.')
     .argument(...cluster)
     .option('--cron <expression>', 'when: minute hour day month weekday, or @weekly and the like')
-    .option('--time-zone <name>', 'where these times count, such as Europe/Berlin (default: UTC)')
+    .option('--time-zone <name>', 'time zone of the schedule, such as Europe/Berlin (default: UTC)')
     .addOption(new Option('--remove', 'remove the schedule; a running patch continues').conflicts(['cron', 'timeZone']))
     .option(...reasonFlag)
     .action(async (argument: string, flags: PatchScheduleFlags) =>

@@ -17,12 +17,12 @@ export function register(command: Command): void {
     .argument('<machine...>', 'MACHINE, machine MACHINE or machine/MACHINE')
     .option('--unit <unit>', 'systemd unit', 'kubelet')
     .option('--lines <count>', 'how many lines', countArgument(1), 200)
-    .option('--cluster <name>', 'where to look for the machine')
+    .option('--cluster <name>', 'the cluster of the machine')
     .action(async (args: readonly string[], flags: LogsFlags) => {
       const name = parseNameOf('machine', args);
       const { unit, lines } = flags;
       if (!/^[A-Za-z0-9][A-Za-z0-9:_.@-]{0,119}$/.test(unit)) {
-        throw new UsageError({ what: `--unit: "${unit}" is no name of a systemd unit` });
+        throw new UsageError({ what: `--unit: "${unit}" is not the name of a systemd unit` });
       }
       const text = await withTemporal(async (session) => {
         const state = await findMachineCluster(session, { machine: name, cluster: flags.cluster });

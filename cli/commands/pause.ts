@@ -8,8 +8,8 @@ import { withTemporal } from '../temporal/session.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Has a cluster start nothing new: what runs comes to its end, and stays so until `slipway resume cluster NAME`.\n' +
-        'A delete goes on all the same, and so does a recovery that is asked for later.',
+      'Pauses a cluster: running steps finish, and no new ones start until `slipway resume cluster NAME`.\n' +
+        'A delete still runs, and so does a recovery that you request during the pause.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
     .option(...reasonFlag)

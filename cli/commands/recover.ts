@@ -9,29 +9,29 @@ import { recoverOnto } from '../recover/recover-onto.ts';
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Brings a cluster back from a backup, in place: a new control plane starts from the snapshot, behind the same endpoint and with the same keys.\n' +
-        'For a lost quorum, corrupted data or a mistake. What was written after the backup is lost; this says what, and asks.\n' +
-        'Also where Temporal and the store know nothing of the cluster any more: the backup and --key are enough.\n' +
-        "With --from a new cluster is made from another's backup instead: all Machines, the network and the endpoint are new.",
+      'Restores a cluster from a backup, in place: a new control plane starts from the snapshot, with the same endpoint and keys.\n' +
+        'Use it after a lost quorum, corrupted data or a mistake. Everything written after the backup is lost; the command lists that and asks.\n' +
+        'If Temporal and the store have lost the cluster too, the backup and --key are enough.\n' +
+        "With --from, creates a new cluster from another cluster's backup, with new Machines, network and endpoint.",
     )
     .argument('<cluster>', 'cluster/NAME', clusterArgument)
-    .option('--backup <id>', 'the backup to go back to, or "newest", which is the default')
+    .option('--backup <id>', 'ID of the backup to restore, or "newest" (the default)')
     .option(
       '--from <cluster|backup>',
-      'make cluster/NAME anew from the newest backup of cluster/OLD (or --backup of it), or from the backup with that ID',
+      'create cluster/NAME from the newest backup of cluster/OLD (or its --backup), or from the backup with this ID',
       sourceArgument,
     )
     .option(
       '--allow-clone',
-      'with --from: the other cluster lives on; the new one gets certificate authorities and service-account keys of its own',
+      'with --from: the old cluster keeps running, and the new one gets its own certificate authorities and service-account keys',
     )
-    .option('--key <file>', 'what slipway backup key export wrote, for an installation that does not have the key; it keeps it')
+    .option('--key <file>', 'file from slipway backup key export, for an installation that lacks the key; the installation stores it')
     .option('-y, --yes', 'do not ask')
     .option(...reasonFlag)
     .action((name: string, { from, allowClone, ...flags }: RecoverFlags & { readonly from?: string; readonly allowClone?: true }) => {
       if (from !== undefined) return recoverOnto(name, { ...flags, from, ...defined({ allowClone }) });
       if (allowClone === true) {
-        throw new UsageError({ what: '--allow-clone is for a new cluster, which --from makes', unchanged: 'nothing was sent' });
+        throw new UsageError({ what: '--allow-clone needs --from, which creates a new cluster', unchanged: 'nothing was sent' });
       }
       return recoverCluster(name, flags);
     });

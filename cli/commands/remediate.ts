@@ -8,22 +8,24 @@ import { carryOut } from '../change/send-command.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-type RemediateFlags = FollowFlags & { readonly rung?: RemediationAction; readonly cluster?: string };
+type RemediateFlags = FollowFlags & { readonly action?: RemediationAction; readonly rung?: RemediationAction; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Repairs one machine now, also where too many others are not well for Slipway to begin by itself:\n' +
-        '  restart      its services, then the machine\n' +
-        '  reprovision  it is drained and goes, and its owner brings up another\n' +
-        '  breakfix     it is drained and kept for whoever looks; another takes its place\n' +
-        'What does not help is followed by the next. `slipway get remediations` shows what was done and why.',
+      'Remediates one machine now, even if a limit keeps Slipway from beginning by itself:\n' +
+        '  restart      restarts its services, then the machine\n' +
+        '  reprovision  drains it, and replaces it with a new one\n' +
+        '  breakfix     drains and replaces it, but keeps it for inspection\n' +
+        'If an action does not help, the next one follows. `slipway get remediations` shows what was done and why.',
     )
     .argument('<machine...>', 'machine NAME or machine/NAME')
-    .addOption(new Option('--rung <rung>', 'begin with this (default: the next that was not tried)').choices(REMEDIATION_ACTIONS))
+    .addOption(new Option('--action <action>', 'action to begin with (default: the next one that has not been tried)').choices(REMEDIATION_ACTIONS))
+    // The older name of --action.
+    .addOption(new Option('--rung <action>').choices(REMEDIATION_ACTIONS).conflicts('action').hideHelp())
     .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of the machine')
-    .action(async (args: readonly string[], { rung, cluster: of, ...flags }: RemediateFlags) => {
+    .action(async (args: readonly string[], { action, rung = action, cluster: of, ...flags }: RemediateFlags) => {
       const machine = parseNameOf('machine', args);
       await withTemporal(async (session) => {
         const { identity } = await findMachineCluster(session, { machine, cluster: of });

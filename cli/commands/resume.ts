@@ -16,15 +16,15 @@ type ResumeFlags = ChangeFlags & { readonly retry?: true; readonly skip?: true; 
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Lets a paused cluster go on. With a flag, decides how a Blocked operation goes on: the same again, without what failed,\n' +
-        'or back to what the cluster was. Only waits, drains and add-ons can be skipped: never membership or infrastructure.\n' +
-        'Of removals that run, --skip cuts short the drain, or the wait for volumes; also of repairs beside what is Blocked.',
+      'Resumes a paused cluster. With a flag, decides about a Blocked operation: retry the failed phase, skip it, or abort the operation.\n' +
+        "Only waits, drains and add-ons can be skipped, never changes of etcd's membership or of infrastructure.\n" +
+        '--skip also ends the drain or the wait for volumes of a running removal, including a remediation beside a Blocked operation.',
     )
-    .argument('<cluster...>', 'cluster NAME, or operation ID where several are Blocked')
+    .argument('<cluster...>', 'cluster NAME, or operation ID if several operations are Blocked')
     .option('--retry', 'try again what failed')
     .option('--skip', 'leave it out')
-    .option('--machine <name>', 'with --skip: that of this machine alone')
-    .option('--abort', 'go back to what the cluster was before the operation')
+    .option('--machine <name>', 'with --skip: skip only for this machine')
+    .option('--abort', "restore the cluster's specification from before the operation")
     .option('--dry-run', 'with --abort: show the steps, and do nothing')
     .option('-y, --yes', 'with --abort: do not ask before Machines are removed')
     .option(...reasonFlag)
@@ -56,7 +56,7 @@ async function unpause(session: TemporalSession, cluster: string): Promise<void>
   throw new ConflictError({
     what: message,
     unchanged: 'nothing was changed',
-    next: ['for a Blocked operation say --retry, --skip or --abort', `slipway describe cluster ${cluster}`],
+    next: ['for a Blocked operation, add --retry, --skip or --abort', `slipway describe cluster ${cluster}`],
   });
 }
 

@@ -5,7 +5,7 @@ import { outputOption, type OutputFormat } from '../output.ts';
 import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
 
 const targetHelp = `${ownerHelp}; or cluster/NAME for all of a cluster`;
-const clusterFlag = ['--cluster <name>', 'the cluster, where two have an owner of that name'] as const;
+const clusterFlag = ['--cluster <name>', 'the cluster, if several have a control plane or MachineDeployment of that name'] as const;
 
 type DataFormat = Extract<OutputFormat, 'table' | 'json' | 'yaml'>;
 type StatusFlags = { readonly watch: boolean; readonly timeout?: number; readonly cluster?: string; readonly output: DataFormat };
@@ -26,14 +26,15 @@ export function register(command: Command): void {
 
 function registerStatus(command: Command): void {
   command
-    .summary('how far a rollout is, and what it waits for')
+    .summary("show a rollout's progress, and what it waits for")
     .description(
-      'Shows how far a rollout is and what it waits for, until it is complete. Exits with 0 when it is, and with 1 where it is not and --no-watch was given.',
+      "Shows a rollout's progress and what it waits for, until it is complete.\n" +
+        'Exits with 0 when it is complete, and with 1 if it is not and --no-watch was given.',
     )
     .argument('<target>', targetHelp)
-    .option('-w, --watch', 'go on until it is complete (the default)', true)
-    .option('--no-watch', 'show how it stands now, once')
-    .option('--timeout <duration>', 'stop following after this long; the work goes on ("90s", "10m")', durationArgument)
+    .option('-w, --watch', 'keep watching until the rollout is complete (the default)', true)
+    .option('--no-watch', 'show the current status once')
+    .option('--timeout <duration>', 'stop following after this long; the rollout continues ("90s", "10m")', durationArgument)
     .option(...clusterFlag)
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(async (argument: string, flags: StatusFlags) => {
@@ -61,17 +62,17 @@ function registerPauseAndResume(command: Command): void {
   };
   addVerb(
     'pause',
-    'replace no more Machines of one owner',
-    'Has no more Machines of one owner replaced: those under way come to their end. Repairs and scaling go on.',
+    'pause the rollout of a control plane or MachineDeployment',
+    'Pauses the rollout of a control plane or MachineDeployment. Replacements that have begun are completed. Remediation and scaling continue.',
   );
-  addVerb('resume', 'let a paused rollout go on', 'Lets a paused rollout go on.');
+  addVerb('resume', 'resume a paused rollout', 'Resumes a paused rollout.');
 }
 
 function registerRestart(command: Command): void {
   addChangeFlags(command)
-    .summary('replace all Machines of one owner')
+    .summary('replace all Machines of a control plane or MachineDeployment')
     .description(
-      "Replaces all Machines of one owner, although nothing of its template has changed (Cluster API's rollout.after), and follows the work.",
+      "Replaces all Machines of a control plane or MachineDeployment although its template is unchanged (Cluster API's rollout.after), and shows the progress.",
     )
     .argument('<owner>', ownerHelp)
     .action(async (argument: string, flags: ChangeFlags) => {
@@ -85,12 +86,12 @@ function registerRestart(command: Command): void {
 
 function registerHistory(command: Command): void {
   command
-    .summary('the revisions: who, when, why, and what changed')
+    .summary('list revisions: who changed what, when and why')
     .description(
-      'Lists the revisions of a cluster, or those that changed one owner: who wanted it, when and why, and what changed. Also of a cluster that is gone.',
+      'Lists the revisions of a cluster, control plane or MachineDeployment: who changed what, when and why. Works for deleted clusters too.',
     )
     .argument('<target>', targetHelp)
-    .option('--revision <number>', 'show all that this one changed', countArgument(1))
+    .option('--revision <number>', 'show all changes of this revision', countArgument(1))
     .option(...clusterFlag)
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(async (argument: string, flags: HistoryFlags) => {
@@ -104,13 +105,17 @@ function registerHistory(command: Command): void {
 
 function registerUndo(command: Command): void {
   addChangeFlags(command)
-    .summary('back to an earlier revision, by the same rolling means')
+    .summary('roll back to an earlier revision')
     .description(
-      'Goes back to the template of an earlier revision by the same rolling means, and follows the work; with cluster/NAME all of that revision counts.\n' +
-        'A control plane goes back by a minor version only until its last Machine of the older one has gone.',
+      'Rolls back to the template of an earlier revision, and shows the progress. With cluster/NAME, restores that whole revision.\n' +
+        'A control plane can return to an older minor version only while it still has a Machine of that version.',
     )
     .argument('<target>', targetHelp)
-    .option('--to-revision <number>', 'which one (default: the newest before the current whose template is another)', revisionArgument)
+    .option(
+      '--to-revision <number>',
+      'revision to roll back to (default: the newest earlier one with a different template)',
+      revisionArgument,
+    )
     .action(async (argument: string, flags: ChangeFlags & { readonly toRevision?: number }) => {
       const target = parseRolloutTarget(argument, ['slipway rollout undo machinedeployment/NAME', 'slipway rollout undo cluster/NAME']);
       return (await import('../rollout/undo-rollout.ts')).undoRollout(target, flags);

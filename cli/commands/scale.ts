@@ -14,12 +14,12 @@ const usage = ['slipway scale machinedeployment/NAME --replicas N', 'slipway sca
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Sets the number of replicas of a KubeadmControlPlane or a MachineDeployment, and follows the work.\n' +
-        'Control planes have 1, 3, 5 or 7; members come and go one at a time, and never against the quorum.',
+      'Sets the number of replicas of a KubeadmControlPlane or a MachineDeployment, and shows the progress.\n' +
+        'A control plane has 1, 3, 5 or 7. Its members are added and removed one at a time, and only if etcd keeps its quorum.',
     )
     .argument('<owner>', ownerHelp)
-    .requiredOption('--replicas <count>', 'how many Machines it shall have', replicasArgument)
-    .option('--cluster <name>', 'the cluster, where two have an owner of that name')
+    .requiredOption('--replicas <count>', 'the new number of Machines', replicasArgument)
+    .option('--cluster <name>', 'the cluster, if several have a control plane or MachineDeployment of that name')
     .option('--dry-run', 'show the steps, and do nothing')
     .option('-y, --yes', 'do not ask before Machines are removed')
     .option(...reasonFlag)

@@ -14,8 +14,8 @@ const stay = (): void => undefined;
 export function register(command: Command): void {
   command
     .description(
-      'Prepares this host: a Docker engine where root may install one, the machine and load balancer images,\n' +
-        "Temporal's CLI and kubectl. What is there is left alone. The same as `npm run setup` in a checkout.",
+      "Prepares this host: installs a Docker engine (as root), and builds the machine and load balancer images, Temporal's CLI and kubectl.\n" +
+        'Skips what exists already. The same as `npm run setup` in a checkout.',
     )
     // Set-up parses its flags itself, because it must also run before anything is installed.
     .allowUnknownOption()

@@ -16,7 +16,7 @@ export function register(command: Command): void {
     )
     .argument('<machine>', 'MACHINE or machine/MACHINE')
     .argument('[command...]', 'after --')
-    .option('--cluster <name>', 'where to look for the machine')
+    .option('--cluster <name>', 'the cluster of the machine')
     .option(...reasonFlag)
     .action(async (argument: string, remote: readonly string[], flags: { readonly cluster?: string }) => {
       const name = requireName(argument.replace(/^machines?\//, ''));

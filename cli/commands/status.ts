@@ -29,7 +29,7 @@ export function register(command: Command): void {
  */
 function nextStep({ components }: LocalStatus): string {
   const disk = components.find(({ name }) => name === 'disk');
-  if (disk !== undefined) return 'make room on that disk: the rest then goes on by itself';
+  if (disk !== undefined) return 'free space on that disk; Slipway then continues by itself';
   const failing = components.filter(({ healthy }) => !healthy).map(({ name }) => name);
   if (failing.every((name) => name === 'docker')) {
     const chosen = process.env['DOCKER_HOST'];

@@ -23,12 +23,12 @@ export function register(command: Command): void {
         'The source stays unchanged, and the copy needs the same key. A password comes from PGPASSWORD.',
     )
     .option('--from <store>', `${storeAddressForms} (default: SLIPWAY_STORE)`)
-    .option('--to <store>', 'the same forms, and the same default')
+    .option('--to <store>', 'takes the same kinds of address, and has the same default')
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action(copy);
   command
     .command('key')
-    .summary("the key of the store's secrets")
+    .summary("manage the key that encrypts the store's secrets")
     .description("The key that the store's secrets are encrypted with. All workers of a store need the same.")
     .command('generate')
     .summary('write a key for a new store')
@@ -39,7 +39,7 @@ export function register(command: Command): void {
     .requiredOption('-f, --file <file>', 'the file to create')
     .action(async ({ file }: { readonly file: string }) => {
       await runStoreTool({ kind: 'generateKey', path: resolve(file) }, 'no key was written');
-      writeStory(`wrote ${file}: keep a copy of it, because nobody can read the store's secrets without it`);
+      writeStory(`wrote ${file}: keep a copy of it, because the store's secrets cannot be read without it`);
     });
 }
 

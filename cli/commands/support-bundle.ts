@@ -20,12 +20,12 @@ type BundleFlags = { readonly filename?: string; readonly histories: number };
 export function register(command: Command): void {
   command
     .description(
-      'Writes one archive with what somebody needs who is to find out what is wrong with a cluster: state, journal,\n' +
-        'histories, logs and listings, without secrets. What cannot be had is named in its MANIFEST.txt.',
+      'Writes an archive for troubleshooting a cluster: state, journal, workflow histories, logs and listings, without secrets.\n' +
+        'Its MANIFEST.txt lists what could not be collected.',
     )
     .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME')
     .option('-f, --filename <file>', 'where to (default: slipway-support-NAME-TIME.tar.gz here); "-" is standard output')
-    .option('--histories <count>', 'how many histories of workflows, the newest', countArgument(0), 60)
+    .option('--histories <count>', 'number of workflow histories to include, counted from the newest', countArgument(0), 60)
     .action(async (args: readonly string[], flags: BundleFlags) => {
       const name = parseNameOf('cluster', args);
       const writtenAt = new Date();
@@ -67,7 +67,8 @@ function describeFacts(facts: RemoteFacts | undefined): { readonly uid?: string;
   const { uid, deletedAt } = facts;
   return {
     uid,
-    notes: deletedAt === undefined ? [] : [`The cluster was deleted ${describeDateTime(deletedAt)}: what ran in it is gone.`],
+    notes:
+      deletedAt === undefined ? [] : [`The cluster was deleted ${describeDateTime(deletedAt)}, so its Machines and Pods no longer exist.`],
   };
 }
 
@@ -81,7 +82,7 @@ function tellMissing(bundle: Bundle, file: string): void {
   throw new PartialError({
     what: `${missing.length} ${missing.length === 1 ? 'thing is' : 'things are'} missing in the bundle`,
     ...(file === '-' ? {} : { where: file }),
-    unchanged: 'everything else is in it',
+    unchanged: 'the archive contains everything else',
     evidence: missing
       .slice(0, 12)
       .map(({ path, reason }) => `${path}: ${reason}`)

@@ -23,13 +23,13 @@ export function register(command: Command): void {
   command
     .description(
       "Starts Temporal's dev server (with its Web UI) and a worker on this host, and waits until both answer.\n" +
-        'What runs already is left as it is, but for a worker of another version, which is replaced. Clusters that an older\n' +
-        'version has made are taken over. With TEMPORAL_ADDRESS set, or a profile that names one, only the worker is started.',
+        'Running processes are kept, except a worker of another version, which is replaced. Clusters of an older version are taken over.\n' +
+        'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.',
     )
     .option('--port <port>', `port of Temporal's server (SLIPWAY_TEMPORAL_PORT, default ${variables.SLIPWAY_TEMPORAL_PORT.default})`)
     .option('--ui-port <port>', `port of its Web UI (SLIPWAY_UI_PORT, default ${variables.SLIPWAY_UI_PORT.default})`)
     .option('--simulator', 'also start the simulator, for clusters with backend.inMemory; apply starts it when it is needed')
-    .option('--simulator-speed <factor>', `how many times faster time passes in it (default ${defaultSimulatorSpeed})`)
+    .option('--simulator-speed <factor>', `how many times faster time passes in the simulator (default ${defaultSimulatorSpeed})`)
     .action(async (flags: UpFlags) => {
       const ended = await bringUp(flags);
       writeStory('');
@@ -97,7 +97,7 @@ function choosePorts(home: LocalHome, flags: UpFlags): { readonly port: number; 
 
 function parseSpeed(text: string): string {
   if (/^\d{1,4}(\.\d{1,3})?$/.test(text) && Number(text) > 0) return text;
-  throw new UsageError({ what: `--simulator-speed: "${text}" is no factor; use a number above 0 and below 10000` });
+  throw new UsageError({ what: `--simulator-speed: "${text}" is not a valid factor; use a number above 0 and below 10000` });
 }
 
 function tellDocker(installation: InstallationDescription): void {

@@ -10,10 +10,10 @@ import { writeStory } from '../terminal.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Follows the newest operation of a cluster until it rests: the steps, what each waits for, and for how long.\n' +
-        'Ctrl-C ends the watching, never the work.',
+      "Follows a cluster's newest operation until it ends or is Blocked: its steps, what each waits for, and for how long.\n" +
+        'Ctrl-C stops the watch, not the operation.',
     )
-    .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME; operation ID for one of several')
+    .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME; or operation ID to choose one of several operations')
     .option('--timeout <duration>', 'stop following after this long ("90s", "10m")', durationArgument)
     .action(async (args: readonly string[], flags: { readonly timeout?: number }) => {
       const { kind, name } = parseNameOrResource(args, ['cluster', 'operation']);

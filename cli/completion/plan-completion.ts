@@ -27,7 +27,7 @@ export function planCompletion(program: Command, words: readonly string[]): Comp
       candidates: [
         ...subcommands(command),
         ...own.candidates,
-        ...(command === program ? [{ value: 'help', description: 'show what a command takes' }] : []),
+        ...(command === program ? [{ value: 'help', description: "show a command's arguments and flags" }] : []),
       ],
     };
   }

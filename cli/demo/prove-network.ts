@@ -55,7 +55,7 @@ async function askOnce(kubectl: Kubectl, pod: string): Promise<string> {
     await kubectl(['-n', namespace, 'exec', pod, '--', '/probe', 'fetch', `http://${serviceName}/`], 20_000),
   );
   if (typeof answer === 'object' && answer !== null && 'node' in answer && typeof answer.node === 'string') return answer.node;
-  throw new GeneralError({ what: 'the probe answered something else than its identity' });
+  throw new GeneralError({ what: 'the probe answered with something other than its identity' });
 }
 
 async function listPods(kubectl: Kubectl): Promise<readonly { readonly pod: string; readonly node: string }[]> {

@@ -36,7 +36,7 @@ export function selectWaits(
   });
   if (machine === undefined || waits.length > 0) return waits;
   throw new ConflictError({
-    what: `Machine ${machine} waits for no drain and no volume`,
+    what: `Machine ${machine} is not waiting for a drain or for volumes`,
     unchanged: 'nothing was cut short',
     next: [`slipway describe cluster ${cluster}`],
   });

@@ -44,7 +44,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
       throw new OperationBlockedError({
         what: `${operation.id} is Blocked`,
         where,
-        unchanged: 'what was done so far stays; nothing more is started',
+        unchanged: 'finished steps stay; no new step is started',
         ...(evidence === undefined ? {} : { evidence: evidence.message }),
         next: [
           `slipway describe cluster ${cluster}`,
@@ -54,7 +54,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
       });
     case 'Failed':
       throw new OperationFailedError({
-        what: `${operation.id} failed, and --on-failure=retain keeps everything as it stands`,
+        what: `${operation.id} failed, and --on-failure=retain keeps everything that it created`,
         where,
         ...(evidence === undefined ? {} : { evidence: evidence.message }),
         next: [`slipway describe cluster ${cluster}`, `slipway delete cluster ${cluster}`],
@@ -107,7 +107,7 @@ function concludeClosed(followed: Extract<Followed, { kind: 'closed' }>, { clust
 /** Lists Machines whose removal has begun and does not continue by itself. Their Nodes accept no Pods. */
 function halfRemoved(operation: Operation, { state }: Progress): readonly string[] {
   const { back, tooFar } = sortRemovals(state, operation);
-  return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation goes on with it`);
+  return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);
 }
 
 /** Returns the error for an undone operation. Without evidence it did not fail; the user cancelled it. */
@@ -118,7 +118,7 @@ function undone(operationId: string, evidence: string | undefined): OperationFai
   return new OperationFailedError({
     what: `${operationId} failed and was undone: nothing of it is left`,
     evidence,
-    next: ['mend what it failed on, then apply again; --on-failure=block keeps everything to look at'],
+    next: ['fix the cause, then apply again; --on-failure=block keeps the cluster for inspection'],
   });
 }
 

@@ -98,7 +98,7 @@ function endsCluster({ verb, phase }: Operation): boolean {
 function timedOut({ cluster, operationId }: FollowRequest): TimeoutError {
   return new TimeoutError({
     what: `${operationId} has not ended within --timeout`,
-    unchanged: 'the work goes on',
+    unchanged: 'the work continues',
     next: [`slipway watch cluster ${cluster}`, `slipway cancel ${operationId}`],
   });
 }

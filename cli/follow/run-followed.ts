@@ -76,7 +76,7 @@ async function readEnd(
 function detached({ cluster, operationId }: FollowTarget): DetachedError {
   return new DetachedError({
     what: `detached from ${operationId}`,
-    unchanged: 'the work goes on without this terminal',
+    unchanged: 'the operation continues in the background',
     next: [`slipway watch cluster ${cluster}   (looks again)`, `slipway cancel ${operationId}   (stops it)`],
   });
 }

@@ -62,7 +62,7 @@ export function describeSilence({ who, forMs, fullDisk }: Silence): string {
   const age = formatAge(forMs);
   if (fullDisk !== undefined) {
     const silent = who === 'Temporal' ? 'Temporal has not answered' : 'no worker has answered';
-    return `${silent} for ${age}: no room is left on the disk at ${fullDisk}; make room there, and all goes on by itself; clusters are not affected`;
+    return `${silent} for ${age}: no room is left on the disk at ${fullDisk}; free space there, and Slipway continues by itself; clusters are not affected`;
   }
   switch (who) {
     case 'Temporal':
@@ -70,7 +70,7 @@ export function describeSilence({ who, forMs, fullDisk }: Silence): string {
     case 'noWorker':
       return `no worker has answered for ${age}, and none is running; start one with "slipway up"; clusters are not affected`;
     case 'slowWorkers':
-      return `no worker has answered for ${age}: they are busy, or have just gone; clusters are not affected; asking again`;
+      return `no worker has answered for ${age}: they are busy, or have just stopped; clusters are not affected; asking again`;
   }
 }
 

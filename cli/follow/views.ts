@@ -35,7 +35,7 @@ function createLiveView(): ProgressView {
     const tree = last === undefined ? '' : paintLines(renderOperationTree(last), colors, width);
     // Commands are not cut to the terminal's width, because the user must be able to copy them.
     const next = last === undefined ? '' : renderNext(nextForWaiting(last).map(({ command }) => command));
-    const hint = colors.dim('Ctrl-C detaches; the work goes on');
+    const hint = colors.dim('Ctrl-C detaches; the work continues');
     update([tree, next, note === undefined ? hint : colors.yellow(note)].filter((part) => part !== '').join('\n'));
   };
   return {

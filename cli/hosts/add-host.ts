@@ -42,7 +42,7 @@ export async function addHost(address: string, flags: AddFlags): Promise<void> {
     } else {
       throw new (answer.refused.kind === 'conflict' ? ConflictError : HostUnfitError)({
         what: answer.refused.what,
-        unchanged: 'the inventory is as it was',
+        unchanged: 'the inventory is unchanged',
         next: answer.refused.next,
       });
     }

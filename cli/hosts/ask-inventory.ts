@@ -12,7 +12,7 @@ const questions = {
   listHosts: { idPrefix: 'inventory/list', unchanged: 'nothing was changed' },
   addHosts: { idPrefix: 'inventory/add', unchanged: 'hosts may have been added: slipway host list shows them', timeoutMs: surveyTimeoutMs },
   checkHosts: { idPrefix: 'inventory/check', unchanged: 'nothing was changed on the hosts', timeoutMs: surveyTimeoutMs },
-  cleanHosts: { idPrefix: 'inventory/clean', unchanged: 'what was not cleaned stays in quarantine', timeoutMs: surveyTimeoutMs },
+  cleanHosts: { idPrefix: 'inventory/clean', unchanged: 'hosts that were not cleaned stay in quarantine', timeoutMs: surveyTimeoutMs },
   cordonHost: { idPrefix: 'inventory/cordon', unchanged: 'nothing was changed' },
   removeHost: { idPrefix: 'inventory/remove', unchanged: 'nothing was changed' },
 };

@@ -29,21 +29,21 @@ export async function findNewHosts(session: TemporalSession, { hosts, source }: 
     if ('refused' in matched) return refuse(matched.refused.what, matched.refused.next.join('; '));
     if (matched.known !== undefined && isSame(described, { ...matched, known: matched.known })) return [];
     if (key === undefined) {
-      return refuse('the file has no key that lets Slipway in', `name a Secret with sshKeySecretRef, or: ${byHand} --key-file FILE`);
+      return refuse('the file has no SSH key for logging in', `name a Secret with sshKeySecretRef, or: ${byHand} --key-file FILE`);
     }
     if (matched.known !== undefined || described.hostKey !== undefined) return [{ described, key, place }];
     return refuse(
-      'is not known yet, and nobody says which host key it has',
+      'is a new host, and the manifest has no host key for it',
       `write its hostKey or hostKeyFingerprint into the file, or in a network that you trust: ${byHand} --trust-on-first-use`,
     );
   });
   if (problems.length === 0) return coming;
   writePlaced(problems);
   throw new HostUnfitError({
-    what: `${problems.length} of ${hosts.length} hosts cannot come into the inventory`,
+    what: `${problems.length} of ${hosts.length} hosts cannot be added to the inventory`,
     where: source,
     unchanged: 'nothing was changed',
-    next: ['mend what is listed above, then the same command again'],
+    next: ['fix the problems listed above, then run the command again'],
   });
 }
 
@@ -58,10 +58,10 @@ export async function bringHosts(
   const { refusals } = await sendHosts(session, coming, { trustOnFirstUse: false });
   if (refusals.length === 0) return;
   throw new HostUnfitError({
-    what: `${refusals.length} of ${coming.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not taken`,
+    what: `${refusals.length} of ${coming.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not added`,
     where: source,
-    unchanged: 'the cluster is as it was; hosts that are not listed above are in the inventory',
-    next: ['the same command again, once what is listed above is mended'],
+    unchanged: 'the cluster is unchanged; hosts that are not listed above are in the inventory',
+    next: ['fix the problems listed above, then run the command again'],
   });
 }
 

@@ -7,10 +7,10 @@ import { parseHost } from './host-argument.ts';
 
 type Reason = { readonly reason?: string };
 
-export async function cordonHost(argument: string, { reason = 'nobody has said why' }: Reason): Promise<void> {
+export async function cordonHost(argument: string, { reason = 'no reason given' }: Reason): Promise<void> {
   const name = parseHost(argument);
   await withTemporal((session) => askInventory(session, 'cordonHost', { name, cordoned: { actor: currentActor(), reason } }));
-  writeStory(`host ${name} is cordoned: no other Machine gets it; one that is there stays`);
+  writeStory(`host ${name} is cordoned: it gets no new Machine, and its current one stays`);
 }
 
 export async function uncordonHost(argument: string): Promise<void> {
@@ -22,6 +22,6 @@ export async function uncordonHost(argument: string): Promise<void> {
 export async function removeHost(argument: string): Promise<void> {
   const name = parseHost(argument);
   await withTemporal((session) => askInventory(session, 'removeHost', { name }));
-  writeStory(`host ${name} is not in the inventory any more, and its key is deleted here; nothing was changed on the host`);
-  writeStory(renderNext(["on the host: take Slipway's key out of ~/.ssh/authorized_keys"]));
+  writeStory(`host ${name} was removed from the inventory, and its stored key was deleted; nothing was changed on the host`);
+  writeStory(renderNext(["on the host: remove Slipway's key from ~/.ssh/authorized_keys"]));
 }

@@ -58,8 +58,8 @@ async function cleanUnclean(session: TemporalSession, entries: readonly HostEntr
     others.length === 0 ||
     (await confirmOrRefuse({
       yes,
-      question: `Remove all that Kubernetes has on ${others.join(', ')}? A cluster that is not Slipway's may still use it.`,
-      what: `cleaning ${others.join(', ')} removes what a cluster has there that is not Slipway's`,
+      question: `Remove all Kubernetes files from ${others.join(', ')}? A cluster that Slipway does not manage may still use them.`,
+      what: `cleaning ${others.join(', ')} removes the files of a cluster that Slipway does not manage`,
     }));
   const names = unclean.map(({ host }) => host.name).filter((name) => isAgreed || !others.includes(name));
   if (names.length === 0) return entries;

@@ -17,7 +17,7 @@ export async function drainHost(argument: string, flags: FollowFlags & { readonl
   const { reason = 'drained' } = flags;
   const cordon = async (session: TemporalSession): Promise<void> => {
     await askInventory(session, 'cordonHost', { name, cordoned: { actor: currentActor(), reason } });
-    writeStory(`host ${name} is cordoned: no other Machine gets it`);
+    writeStory(`host ${name} is cordoned: it gets no new Machine`);
   };
   const claim = await withTemporal(async (session) => {
     const [entry] = await askInventory(session, 'listHosts', { names: [name] });
@@ -28,9 +28,9 @@ export async function drainHost(argument: string, flags: FollowFlags & { readonl
   const { machine, cluster } = claim;
   if (machine === undefined) {
     throw new ConflictError({
-      what: `host ${name} carries the endpoint of cluster ${cluster.name}`,
+      what: `host ${name} runs the load balancer of cluster ${cluster.name}`,
       unchanged: 'nothing was changed',
-      next: ['the other hosts of the endpoint take over by themselves while this one is off; which hosts carry it cannot be changed yet'],
+      next: ['the other load balancer hosts take over while this one is off; the list of these hosts cannot be changed yet'],
     });
   }
   // Cordons the host before its Machine is removed, because the replacement could otherwise use the same host.

@@ -20,9 +20,9 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
   if (!areFit) process.exitCode = exitCodeOf('differs');
   if (refusals.length === 0) return;
   throw new PartialError({
-    what: `${refusals.length} of ${hosts.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not taken`,
+    what: `${refusals.length} of ${hosts.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not added`,
     where: nameFiles(files),
-    unchanged: refusals.length === hosts.length ? 'the inventory is as it was' : 'the others are in the inventory',
+    unchanged: refusals.length === hosts.length ? 'the inventory is unchanged' : 'the others are in the inventory',
     next: [
       ...(refusals.some(({ kind }) => kind === 'unknown')
         ? [
@@ -30,7 +30,7 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
             'in a network that you trust: the same command with --trust-on-first-use',
           ]
         : []),
-      'the same command again, once what is listed above is mended: hosts that are there already stay',
+      'fix the problems listed above, then run the command again: hosts that were already added stay',
     ],
   });
 }

@@ -69,11 +69,15 @@ async function readList({ text, source }: ManifestText, { user, keyFile, pool }:
   const problems: ListProblem[] = [];
   const ready = hosts.flatMap(({ line, keyFile: path, user: login, ...host }): readonly HostWithKey[] => {
     if (login === undefined) {
-      problems.push({ line, message: `${host.address} has no user`, expected: 'say it in the list, or for all with --user' });
+      problems.push({ line, message: `${host.address} has no user`, expected: 'add it to the list, or set it for all hosts with --user' });
     }
     const key = path === undefined ? undefined : keys.get(path);
     if (key === undefined) {
-      problems.push({ line, message: `${host.address} has no key file`, expected: 'say it in the list, or for all with --key-file' });
+      problems.push({
+        line,
+        message: `${host.address} has no key file`,
+        expected: 'add it to the list, or set it for all hosts with --key-file',
+      });
     } else if ('problem' in key) problems.push({ line, message: key.problem, expected: key.next });
     else if (login !== undefined) return [{ described: { ...host, user: login }, key: key.key, place: `${source}:${line}` }];
     return [];
@@ -107,6 +111,6 @@ function explainPlaced(source: string, problems: readonly PlacedProblem[]): Inva
   return new InvalidManifestError({
     what: `${source} has ${problems.length} ${problems.length === 1 ? 'error' : 'errors'}`,
     unchanged: 'no host was added',
-    next: ['mend what is listed above, then run the command again'],
+    next: ['fix the problems listed above, then run the command again'],
   });
 }

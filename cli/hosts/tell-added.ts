@@ -25,6 +25,6 @@ export function tellAdded(
   }
   writeProblem(`${colors.yellow('!')} ${done}, and in quarantine: no Machine gets it before its check passes`);
   writeProblem(renderFindings(whole ? findings : findings.filter(({ severity }) => severity === 'failure'), colors));
-  if (whole) writeStory(renderNext([`slipway host check ${name}   (once that is mended)`]));
+  if (whole) writeStory(renderNext([`slipway host check ${name}   (once that is fixed)`]));
   return false;
 }

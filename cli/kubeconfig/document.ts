@@ -41,21 +41,21 @@ export function readKubeconfig(path: string): KubeconfigDocument {
 export function parseKubeconfig(path: string, text: string): KubeconfigDocument {
   const composed = composeDocuments(text.trim() === '' ? emptyKubeconfig : text, new LineCounter(), CONTENT);
   if ('stopped' in composed) {
-    throw malformed(path, `it holds more than any kubeconfig does (line ${lineOf(text, composed.stopped.offset)})`);
+    throw malformed(path, `it is too large for a kubeconfig (line ${lineOf(text, composed.stopped.offset)})`);
   }
   const [document, ...more] = composed.documents;
-  if (document === undefined) throw malformed(path, 'it is empty but for comments');
+  if (document === undefined) throw malformed(path, 'it contains only comments');
   if (more.length > 0) throw malformed(path, 'it has more than one document');
   const [error] = document.errors;
   if (error !== undefined) throw malformed(path, `it is no YAML (${error.code}, line ${lineOf(text, error.pos[0])})`);
   const repeated = findRepeatedKey(document);
   if (repeated !== undefined) throw malformed(path, `it is no YAML (DUPLICATE_KEY, line ${lineOf(text, repeated)})`);
-  if (!isMap(document.contents)) throw malformed(path, 'it is no mapping');
+  if (!isMap(document.contents)) throw malformed(path, 'it is not a mapping');
   const kind = textOf(document.get('kind'));
   if (kind !== undefined && kind !== 'Config') throw malformed(path, 'its kind is not Config');
   for (const section of Object.keys(sections)) {
     const list = document.get(section, true);
-    if (!isSeq(list) && !isNothing(list)) throw malformed(path, `its ${section} are no list`);
+    if (!isSeq(list) && !isNothing(list)) throw malformed(path, `its ${section} are not a list`);
   }
   return { path, text, document, unchanged: printKubeconfig({ text, document }) };
 }
@@ -187,9 +187,9 @@ function lineOf(text: string, offset: number): number {
 
 function malformed(path: string, why: string): GeneralError {
   return new GeneralError({
-    what: `${path} is no kubeconfig that can be changed: ${why}`,
+    what: `the kubeconfig ${path} cannot be changed: ${why}`,
     where: path,
     unchanged: 'no kubeconfig was changed',
-    next: ['mend it or move it away, or leave it out of $KUBECONFIG'],
+    next: ['fix the file or move it away, or remove it from $KUBECONFIG'],
   });
 }

@@ -21,6 +21,6 @@ export async function forgetCluster({ identity, allocation }: ClusterState): Pro
     if (removed.kind === 'another') writeStory(`${entryName(name)} in ${removed.file} leads to another cluster: it stays`);
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    writeStory(`kubeconfig entries ${entryName(name)} stay, if there are any: ${error.facts.what}`);
+    writeStory(`kubeconfig entries ${entryName(name)} could not be removed: ${error.facts.what}`);
   }
 }

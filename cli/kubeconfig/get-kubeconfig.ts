@@ -72,7 +72,7 @@ export function accessTo(state: ClusterState): ClusterAccessReference {
  */
 function holderOf({ user, group = [], ttl }: KubeconfigFlags): KubeconfigHolder {
   if (user === undefined && group.length > 0) {
-    throw new UsageError({ what: '--group goes with --user: a certificate is for a user in groups' });
+    throw new UsageError({ what: '--group needs --user, because a certificate is issued to a user' });
   }
   const identity = user === undefined ? undefined : { user, groups: [...new Set(group)] };
   const problem = identity === undefined ? undefined : findIdentityProblem(identity);
@@ -93,5 +93,7 @@ function holderOf({ user, group = [], ttl }: KubeconfigFlags): KubeconfigHolder 
 
 function tellMerged({ files, context }: { readonly files: readonly string[]; readonly context: string }, keptContext: boolean): void {
   writeStory(`merged context ${context} into ${files.join(', ')} (mode 0600)`);
-  writeStory(keptContext ? `current-context is as it was; kubectl --context ${context} uses this one` : `current-context is ${context}`);
+  writeStory(
+    keptContext ? `current-context is unchanged; to use this cluster: kubectl --context ${context}` : `current-context is ${context}`,
+  );
 }

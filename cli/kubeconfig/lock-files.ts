@@ -78,7 +78,7 @@ function busy(lock: string): ConflictError {
     unchanged: 'no kubeconfig was changed',
     next: [
       'run the command again when the kubectl (or other tool) that changes the file has ended',
-      `if none does, it was left behind: rm -f '${lock}'`,
+      `if no such tool is running, remove the stale lock: rm -f '${lock}'`,
     ],
   });
 }

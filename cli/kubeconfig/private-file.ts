@@ -30,7 +30,7 @@ export function writePrivateFile(path: string, content: string | Uint8Array): vo
     rmSync(temporary, { force: true });
     throw new UsageError({
       what: `${path} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
-      unchanged: 'the file is as it was',
+      unchanged: 'the file is unchanged',
       cause,
     });
   }

@@ -34,9 +34,9 @@ export async function requireFreePorts(uses: readonly PortUse[]): Promise<void> 
     what: reasons.join('; '),
     unchanged: 'nothing was started',
     next: [
-      ...[...left].map((pid) => `kill ${pid}   (the folder that it was started in is gone), then slipway up`),
+      ...[...left].map((pid) => `kill ${pid}   (its working folder no longer exists), then slipway up`),
       `slipway up ${flags.join(' ')}   (or set ${taken.map(({ variable }) => variable).join(', ')})`,
-      "where it is a Temporal server of yours and not another installation's: TEMPORAL_ADDRESS=host:port slipway up",
+      'to use a Temporal server that you run yourself: TEMPORAL_ADDRESS=host:port slipway up',
     ],
   });
 }
@@ -81,10 +81,10 @@ function portsFile(home: LocalHome): string {
 
 /**
  * Parses a port number.
- * @throws UsageError if the text is no port
+ * @throws UsageError if the text is not a port
  */
 export function parsePort(text: string, name: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (port >= 1 && port <= 65_535) return port;
-  throw new UsageError({ what: `${name}: "${text}" is no port; use a number from 1 to 65535` });
+  throw new UsageError({ what: `${name}: "${text}" is not a port; use a number from 1 to 65535` });
 }

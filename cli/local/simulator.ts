@@ -75,10 +75,10 @@ async function untilListening(request: {
       continue;
     }
     throw new SetupError({
-      what: ended === undefined ? 'the simulator did not answer in time' : `the simulator ended as it started (${ended})`,
+      what: ended === undefined ? 'the simulator did not answer in time' : `the simulator exited during its start (${ended})`,
       where: `log: ${log}`,
       evidence: lastLogLines(log, 10),
-      next: ['mend what the log says, then: slipway up --simulator'],
+      next: ['fix the error in the log, then: slipway up --simulator'],
     });
   }
 }

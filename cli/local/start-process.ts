@@ -44,7 +44,7 @@ export async function startProcess(request: {
     throw new SetupError({
       what: `${command} cannot be started: ${cause instanceof Error ? cause.message : String(cause)}`,
       unchanged: 'nothing was started',
-      next: [errnoOf(cause) === 'ENOENT' ? 'slipway setup' : 'mend that, then run the command again'],
+      next: [errnoOf(cause) === 'ENOENT' ? 'slipway setup' : 'fix that, then run the command again'],
       cause,
     });
   } finally {

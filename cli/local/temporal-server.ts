@@ -127,8 +127,8 @@ async function untilAccepting(record: ProcessRecord, exited: Promise<string>): P
       evidence: lastLogLines(record.log, 10),
       next:
         ended === undefined
-          ? ['slipway status   (whether it answers by now)', 'slipway down, then slipway up']
-          : ['mend what the log says, then: slipway up'],
+          ? ['slipway status   (shows whether it answers now)', 'slipway down, then slipway up']
+          : ['fix the error in the log, then: slipway up'],
     });
   }
 }

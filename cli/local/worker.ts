@@ -147,10 +147,10 @@ async function untilAnswering(request: {
 
 function endedWorker(log: string, how?: string): SetupError {
   return new SetupError({
-    what: `the worker ended as it started${how === undefined ? '' : ` (${how})`}`,
+    what: `the worker exited during its start${how === undefined ? '' : ` (${how})`}`,
     where: `log: ${log}`,
     evidence: withoutNoise(lastLogLines(log, 12)),
-    next: ['mend what the log says, then: slipway up'],
+    next: ['fix the error in the log, then: slipway up'],
   });
 }
 
@@ -175,10 +175,10 @@ async function answerWhenPolling(session: TemporalSession, record: ProcessRecord
     if (isGone) throw endedWorker(log);
   }
   throw new SetupError({
-    what: `the worker (process ${pid}) has not begun to work within ${START_LIMIT_MS / 60_000} minutes`,
+    what: `the worker (process ${pid}) did not become ready within ${START_LIMIT_MS / 60_000} minutes`,
     where: `log: ${log}`,
-    unchanged: 'it goes on starting: on a busy host that takes longer',
+    unchanged: 'the worker is still starting, which takes longer on a busy host',
     evidence: lastLogLines(log, 12),
-    next: ['slipway status   (whether it answers by now)', 'slipway down, then slipway up'],
+    next: ['slipway status   (shows whether it answers now)', 'slipway down, then slipway up'],
   });
 }

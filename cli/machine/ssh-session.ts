@@ -13,7 +13,7 @@ import { shellWord } from '../render/shell-word.ts';
 export function parseMachineAccess(text: string): MachineAccess {
   const value: unknown = JSON.parse(text);
   if (isMachineAccess(value)) return value;
-  throw new GeneralError({ what: "the worker's answer is none that this version understands", next: ['slipway down', 'slipway up'] });
+  throw new GeneralError({ what: "this version of the CLI does not understand the worker's answer", next: ['slipway down', 'slipway up'] });
 }
 
 function isMachineAccess(value: unknown): value is MachineAccess {

@@ -51,7 +51,7 @@ function findUnderWay(state: ClusterState, { key, backup }: RecoverFlags): strin
   if (key === undefined || recovery === undefined || (backup !== undefined && backup !== 'newest' && backup !== recovery.backup.id)) {
     return undefined;
   }
-  writeStory(`backup ${recovery.backup.id} is being recovered from already: operation ${operation.id}`);
+  writeStory(`a recovery from backup ${recovery.backup.id} is already running: operation ${operation.id}`);
   return operation.id;
 }
 
@@ -97,7 +97,7 @@ async function begin(session: TemporalSession, { name, state, key, flags }: Want
         ...question,
         idPrefix: `${clusterWorkflowId(name)}/recover`,
         unchanged: 'no machine was touched',
-        next: ['run the same command again: it goes on where it was interrupted'],
+        next: ['run the same command again: it continues where it was interrupted'],
       }).catch((error: unknown) => {
         throw otherwise(name, error);
       })
@@ -134,7 +134,7 @@ function decide(state: ClusterState, backup: CheckedBackup): readonly string[] {
 export function tellOfBackup(backup: CheckedBackup, losses: readonly string[]): void {
   const colors = colorsFor(process.stderr);
   writeStory(
-    `${colors.green('✓')} backup ${backup.id} is whole: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, ${backup.bytes} bytes of etcd at revision ${backup.etcdRevision}`,
+    `${colors.green('✓')} backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, ${backup.bytes} bytes of etcd at revision ${backup.etcdRevision}`,
   );
   for (const id of backup.passedOver ?? []) {
     writeStory(

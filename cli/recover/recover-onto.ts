@@ -17,7 +17,7 @@ import { CHECK_TIMEOUT_MS, findCluster, tellOfBackup, type RecoverFlags } from '
 export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true };
 type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;
 
-const unchanged = 'nothing was made, and no cluster was touched';
+const unchanged = 'nothing was created, and no cluster was touched';
 
 /**
  * Creates a new cluster from the backup of another one. Checks the backup, shows the result, asks for confirmation, and
@@ -74,7 +74,7 @@ function underWay({ identity, recovery, operations }: ClusterState, { from, id }
       next: ['give another name', `slipway describe cluster ${name}`],
     });
   }
-  writeStory(`cluster ${name} is being made from backup ${recovery?.backup.id} already: operation ${operationId}`);
+  writeStory(`cluster ${name} is already being created from backup ${recovery?.backup.id}: operation ${operationId}`);
   return operationId;
 }
 

@@ -9,7 +9,7 @@ import { renderTable } from './table.ts';
 export function renderAutoscaler(view: AutoscalerView): string {
   const { groups, waiting, nodes, held, differences, warnings, at } = view;
   const unread = warnings.map((warning) => `${warning}\n`).join('');
-  if (groups.length === 0) return `${unread}No MachineDeployment has the annotations min-size and max-size: nothing is scaled by itself.\n`;
+  if (groups.length === 0) return `${unread}No MachineDeployment has the annotations min-size and max-size, so nothing is autoscaled.\n`;
   return [
     unread,
     ...(held === undefined ? [] : [`Nothing is scaled: ${held}\n`]),
@@ -71,7 +71,7 @@ function withAge({ reason, lookedAt }: Pick<NodeStatus, 'reason' | 'lookedAt'>, 
 }
 
 export function renderNode({ name, group, reason, lookedAt, unneededSince }: NodeStatus, now: number): string {
-  return `${name}${group === undefined ? '' : ` of ${group}`}: ${withAge({ reason, ...defined({ lookedAt }) }, now)}\n${unneededSince === undefined ? '' : `nobody has needed it for ${formatAge(now - unneededSince)}\n`}`;
+  return `${name}${group === undefined ? '' : ` of ${group}`}: ${withAge({ reason, ...defined({ lookedAt }) }, now)}\n${unneededSince === undefined ? '' : `it has been unneeded for ${formatAge(now - unneededSince)}\n`}`;
 }
 
 export type ToldEntry = LedgerEntry & { /** Result of each change that the autoscaler requested. */ readonly outcomes: readonly string[] };

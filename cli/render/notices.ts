@@ -11,12 +11,12 @@ export function describeNotices(notices: readonly ToldNotice[], now: number): re
 function describeDelivery({ delivery, problem = '' }: ToldNotice): string {
   switch (delivery) {
     case 'underWay':
-      return 'the webhook is being told';
+      return 'sending to the webhook';
     case 'delivered':
-      return 'the webhook was told';
+      return 'sent to the webhook';
     case 'off':
-      return 'nobody was told: the worker has no SLIPWAY_WEBHOOK_URL';
+      return 'not sent: the worker has no SLIPWAY_WEBHOOK_URL';
     case 'failed':
-      return `nobody could be told: ${printableLine(problem)}`;
+      return `could not be sent: ${printableLine(problem)}`;
   }
 }

@@ -45,18 +45,18 @@ function headline({ cluster, action, reasons, steps, waiting, drift = [] }: Clus
           steps.length === 0 && waiting.length > 0
             ? ' would change, and wait:'
             : steps.length === 0
-              ? ' would change in its record alone:'
+              ? ' would change only in its stored specification:'
               : ` would change in ${count}:`,
         ),
       ];
     case 'resume':
-      return [name, segment(` would go on (${reasons.join('; ')}) in ${count}:`)];
+      return [name, segment(` would continue (${reasons.join('; ')}) in ${count}:`)];
     case 'attach':
       return [name, segment(`: ${reasons.join('; ')}`)];
     case 'unchanged':
       return drift.length === 0
         ? [name, segment(' is as asked: nothing to do', 'green')]
-        : [name, segment(' is to stay as it is, and not all of it is there:')];
+        : [name, segment(' has an unchanged specification, but parts of it are missing:')];
     case 'refuse':
       return [name, segment(` would be refused:\n  ${reasons.join('\n  ')}`, 'red')];
   }
@@ -70,16 +70,16 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   JoinControlPlane: { mark: '+', style: 'green', verb: 'join the control plane' },
   JoinWorker: { mark: '+', style: 'green', verb: 'join' },
   InstallAddons: { mark: '+', style: 'green', verb: 'apply the add-ons' },
-  StopControlPlane: { mark: '-', style: 'red', verb: 'stop what is left of the old control plane' },
+  StopControlPlane: { mark: '-', style: 'red', verb: 'stop the remains of the old control plane' },
   RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
   TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
   UploadConfig: { mark: '~', style: 'yellow', verb: "upload kubeadm's configuration" },
   UpgradeMachine: { mark: '~', style: 'yellow', verb: 'upgrade in place' },
   UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS and kube-proxy' },
   UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
-  ConfigureDetector: { mark: '~', style: 'yellow', verb: 'set up node-problem-detector on Machines, or take it away' },
+  ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
   RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
-  UncordonNode: { mark: '~', style: 'yellow', verb: 'let its Node take Pods again' },
+  UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
   RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
   PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
   RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },

@@ -29,11 +29,11 @@ export function renderRevision(subject: string, { revision, at, actor, reason, c
     [segment(`${subject}, revision ${revision}`, 'bold')],
     [
       segment(
-        `  ${moment(at)} by ${actor === '' ? 'nobody known' : printableLine(actor)}${reason === '' ? '' : `: ${printableLine(reason)}`}`,
+        `  ${moment(at)} by ${actor === '' ? 'an unknown user' : printableLine(actor)}${reason === '' ? '' : `: ${printableLine(reason)}`}`,
       ),
     ],
     ...(changes.length === 0
-      ? [[segment('  nothing is known to be before it', 'dim')]]
+      ? [[segment('  no earlier revision is known', 'dim')]]
       : changes.map((change): Line => [segment('  ~ ', 'yellow'), segment(printable(change))])),
   ];
   return paintLines(lines, colors);

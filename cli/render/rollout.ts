@@ -24,7 +24,14 @@ export function renderRollout({ cluster, owners, waitsFor }: ShownRollout, color
     ...owners.flatMap((owner) => [
       ...(owner.canary === undefined
         ? []
-        : [[segment(`  ◇ ${owner.canary} is the first of the new template of ${owner.name}: the others wait for it`, 'cyan')]]),
+        : [
+            [
+              segment(
+                `  ◇ ${owner.canary} is the first Machine with the new template of ${owner.name}: the others wait until it is available`,
+                'cyan',
+              ),
+            ],
+          ]),
       ...owner.waitsFor.map((reason): Line => [segment(`  ○ ${owner.name} waits: ${printableLine(reason)}`, 'yellow')]),
     ]),
     ...waitsFor.map((reason): Line => [segment(`  ○ cluster ${cluster} waits: ${printableLine(reason)}`, 'yellow')]),

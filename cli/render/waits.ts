@@ -21,7 +21,7 @@ function renderWait(
   const times = [
     ...(since === undefined ? [] : [`for ${formatAge(now - since)}`]),
     ...(person === true ? ['needs a person'] : []),
-    ...(until === undefined ? [] : [`goes on by itself ${describeTimeLeft(until, now)}`]),
+    ...(until === undefined ? [] : [`continues by itself ${describeTimeLeft(until, now)}`]),
   ];
   return [
     `${colors.yellow('Waiting')}: ${what}${times.length === 0 ? '' : ` (${times.join(', ')})`}`,

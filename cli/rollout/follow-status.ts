@@ -72,13 +72,13 @@ function refuseStopped(state: ClusterState): void {
     throw new OperationBlockedError({
       what: `the rollout is not complete, and ${operation.id} is Blocked`,
       ...evidence,
-      unchanged: 'what was done so far stays; nothing more is started',
+      unchanged: 'finished steps stay; no new step is started',
       next: [`slipway describe cluster ${cluster}`, ...waysOutOf(state, operation)],
     });
   }
   if (operation?.phase === 'Cancelled' || operation?.phase === 'Failed') {
     throw new OperationCancelledError({
-      what: `the rollout is not complete, and ${operation.id} is ${operation.phase}: nothing goes on by itself`,
+      what: `the rollout is not complete, and ${operation.id} is ${operation.phase}, so it does not continue by itself`,
       unchanged: 'what exists stays',
       next: nextForCancelled(state, operation),
     });
@@ -88,7 +88,7 @@ function refuseStopped(state: ClusterState): void {
 function timedOut({ cluster, owner }: StatusRequest): TimeoutError {
   return new TimeoutError({
     what: `the rollout of ${owner === undefined ? `cluster ${cluster}` : describeOwner(owner)} is not complete within --timeout`,
-    unchanged: 'the work goes on',
+    unchanged: 'the work continues',
     next: [`slipway describe cluster ${cluster}`],
   });
 }

@@ -57,7 +57,10 @@ async function follow(
   const detach = (): void => {
     if (abort.signal.aborted) process.exit(exitCodeOf('detached'));
     abort.abort(
-      new DetachedError({ what: `detached from the rollout of cluster ${cluster}`, unchanged: 'the work goes on without this terminal' }),
+      new DetachedError({
+        what: `detached from the rollout of cluster ${cluster}`,
+        unchanged: 'the operation continues in the background',
+      }),
     );
   };
   // Uses `on` instead of `once`, because log-update ends the process on a signal that has no other listener.

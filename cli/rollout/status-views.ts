@@ -27,7 +27,7 @@ function createLiveView(): StatusView {
   const update = createLogUpdate(process.stdout);
   const colors = colorsFor(process.stdout);
   let text = '';
-  const hint = colors.dim('Ctrl-C detaches; the work goes on');
+  const hint = colors.dim('Ctrl-C detaches; the work continues');
   return {
     show: (shown) => {
       text = renderRollout(shown, colors);

@@ -21,7 +21,7 @@ export async function askPart(session: TemporalSession, name: string, part: Supp
   });
   const value: unknown = JSON.parse(gunzipSync(answer).toString('utf8'));
   if (isAnswer(value)) return value;
-  throw new GeneralError({ what: "the worker's answer is none that this version understands", next: ['slipway down', 'slipway up'] });
+  throw new GeneralError({ what: "this version of the CLI does not understand the worker's answer", next: ['slipway down', 'slipway up'] });
 }
 
 function isAnswer(value: unknown): value is SupportAnswer {

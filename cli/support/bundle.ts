@@ -8,7 +8,7 @@ export class Bundle {
 
   add({ path, content }: SupportFile): void {
     if (isInside(path)) this.#files.set(path, scrub(content));
-    else this.miss(path, 'its name would lead out of the bundle');
+    else this.miss(path, 'its file name points outside the bundle');
   }
 
   miss(path: string, reason: string): void {

@@ -21,12 +21,12 @@ export function renderManifest(
     `Written ${writtenAt.toISOString()} by slipway ${version}, Node ${process.version} on ${process.platform} ${process.arch}`,
     ...notes,
     '',
-    'Keys, tokens, passwords and what the manifest keeps secret were taken out of every file: "[removed: …]" stands there.',
-    'Names, addresses and what programs wrote are as they were: read it before you hand it on.',
+    'Keys, tokens, passwords and the manifest\'s secrets were replaced with "[removed: …]" in every file.',
+    'Names, addresses and program output are unchanged: read the bundle before you share it.',
     '',
     `Contents: ${files.length} files`,
     renderTable({ header: ['BYTES', 'FILE'], rows }),
-    missing.length === 0 ? 'Nothing is missing.\n' : `Could not be had, or not as a whole: ${missing.length}`,
+    missing.length === 0 ? 'Nothing is missing.\n' : `Missing or incomplete: ${missing.length}`,
   ];
   const absent =
     missing.length === 0

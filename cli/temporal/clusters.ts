@@ -32,7 +32,7 @@ function unreadable(name: string, error: unknown): ClusterUnreadableError {
   return new ClusterUnreadableError({
     what: `the workflow of cluster "${name}" cannot be read: ${error instanceof Error ? error.message : String(error)}`,
     where: `workflow ${clusterWorkflowId(name)}`,
-    unchanged: 'nothing was changed; other clusters are not concerned',
+    unchanged: 'nothing was changed; other clusters are not affected',
     next: ["slipway status   (names the worker's log)", ...waysOut(name)],
     cause: error,
   });
@@ -51,7 +51,12 @@ export async function listClusterNames(session: TemporalSession): Promise<readon
   return (await listEntries(session)).map(({ name }) => name);
 }
 
-type Entry = { readonly name: string; /** The cluster's summary from Temporal's workflow list; undefined while the cluster is changing. */ readonly summary: ClusterSummary | undefined };
+type Entry = {
+  readonly name: string;
+  /** The cluster's summary from Temporal's workflow list; undefined while the cluster is changing. */ readonly summary:
+    | ClusterSummary
+    | undefined;
+};
 
 async function listEntries(session: TemporalSession): Promise<readonly Entry[]> {
   const query = `WorkflowType='${workflowTypes.cluster}' AND ExecutionStatus='Running'`;
@@ -135,8 +140,8 @@ export function clusterOfOperation(operationId: string): string {
   const name = /^(.+)-[a-z]+-\d+$/.exec(operationId)?.[1];
   if (name !== undefined) return name;
   throw new UsageError({
-    what: `"${operationId}" is no operation: they look like demo-create-1`,
-    next: ['slipway get operations', `slipway get operations --cluster ${operationId}   (where that is a cluster)`],
+    what: `"${operationId}" is not an operation ID, such as demo-create-1`,
+    next: ['slipway get operations', `slipway get operations --cluster ${operationId}   (if that is a cluster's name)`],
   });
 }
 

@@ -86,8 +86,8 @@ export async function deliverToCluster(
     if (meetingOf(error) === 'silence' && (await isStuck(session, cluster))) throw stuckCluster(cluster, error);
     const unchanged =
       meetingOf(error) === 'silence'
-        ? 'it is not known whether the cluster takes it yet: "slipway describe cluster" tells'
-        : 'the cluster stays as it was';
+        ? 'it is unknown whether the cluster has accepted the command; "slipway describe cluster" shows that'
+        : 'the cluster is unchanged';
     throw translateFailure(error, {
       session,
       where: `cluster ${cluster}`,

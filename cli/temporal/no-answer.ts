@@ -13,7 +13,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
   return new NoWorkerError({
     what: 'no Slipway worker answers',
     where: whereOf({ session: attempt.session }),
-    unchanged: attempt.unchanged ?? 'clusters go on running; what was accepted continues when a worker is back',
+    unchanged: attempt.unchanged ?? 'clusters keep running; accepted work continues when a worker is back',
     // A worker on another host cannot be started from here.
     next:
       attempt.session.target.origin === 'environment'
@@ -38,14 +38,14 @@ export function tooSlow(attempt: Attempt, cause: unknown): NoWorkerError {
 /** Returns the error for too many waiting updates. Temporal accepts only ten for each workflow (history.maxInFlightUpdates). */
 export function tooMany(attempt: Attempt, cause: unknown): NoWorkerError {
   return notYet(attempt, {
-    what: 'Temporal takes no more for now: too many wait for an answer already',
-    next: ['slipway status   (whether the worker is well)', 'the same command again in a minute'],
+    what: 'Temporal accepts no more requests for now, because too many are waiting for an answer',
+    next: ['slipway status   (shows whether the worker is healthy)', 'run the same command again in a minute'],
     cause,
   });
 }
 
 function notYet(attempt: Attempt, facts: Pick<ErrorFacts, 'what' | 'next' | 'cause'>): NoWorkerError {
-  return new NoWorkerError({ ...facts, where: whereOf(attempt), unchanged: attempt.unchanged ?? 'clusters go on running' });
+  return new NoWorkerError({ ...facts, where: whereOf(attempt), unchanged: attempt.unchanged ?? 'clusters keep running' });
 }
 
 function whereOf({ where, session: { target } }: Pick<Attempt, 'where' | 'session'>): string {

@@ -11,7 +11,11 @@ const UNAUTHENTICATED = 16;
 export function explainRefusal(error: unknown): CliError | undefined {
   const keyError = causesOf(error).find((cause) => cause instanceof PayloadKeyError);
   if (keyError !== undefined) {
-    return new SetupError({ what: keyError.message, next: ['with the key, check whether the request was carried out'], cause: error });
+    return new SetupError({
+      what: keyError.message,
+      next: ['set the payload key, then check whether the request was carried out'],
+      cause: error,
+    });
   }
   if (!isDenied(error)) return undefined;
   const reader = findReader();
@@ -28,7 +32,7 @@ export function explainRefusal(error: unknown): CliError | undefined {
   }
   return new NotAllowedError({
     what: `Temporal refuses the request: ${causesOf(error).at(-1)?.message}`,
-    unchanged: 'clusters go on running, and so does work that was accepted before',
+    unchanged: 'clusters keep running, and so does work that was accepted before',
     next: [
       'check that the token of SLIPWAY_TEMPORAL_TOKEN_FILE or TEMPORAL_API_KEY has not expired',
       'check its role in this namespace: read to look, write to change anything',

@@ -69,7 +69,7 @@ export async function openSession(
     const refused = explainRefusal(cause);
     if (refused !== undefined) throw refused;
     const isBusy = isDirect && performance.now() - startedAt >= patienceMs && (await tryConnection(target.address)) === undefined;
-    throw unreachable(target, cause, isBusy ? `: it accepts connections, and has said nothing for ${patienceMs / 1000} s` : '');
+    throw unreachable(target, cause, isBusy ? `: it accepts connections, but has not answered for ${patienceMs / 1000} s` : '');
   }
   writeTrace(`connected to Temporal at ${target.address}, namespace ${target.namespace} (${target.origin}): ${sinceMs(startedAt)}`);
   const options = { connection, namespace: target.namespace, interceptors: [tracingInterceptor], dataConverter };
@@ -92,11 +92,13 @@ export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): 
   return new TemporalUnreachableError({
     what: `Temporal at ${target.address} does not answer${through}${how}`,
     where: `${target.address}${decidedBy[target.origin]}, namespace ${target.namespace}`,
-    unchanged: 'clusters go on running; nothing was sent',
+    unchanged: 'clusters keep running; nothing was sent',
     next: [
-      ...(proxy === undefined ? [] : [`where it can be reached without the proxy: export no_proxy="$no_proxy,${hostOf(target.address)}"`]),
+      ...(proxy === undefined
+        ? []
+        : [`if Temporal can be reached without the proxy: export no_proxy="$no_proxy,${hostOf(target.address)}"`]),
       ...(target.origin === 'local'
-        ? ['the same command again   (its process runs, and answers late on a busy host)', 'slipway down, then slipway up']
+        ? ['run the same command again   (Temporal is running, but answers late on a busy host)', 'slipway down, then slipway up']
         : [`check the address${target.connection.tls ? ', the certificates' : ''} and the network, then run the command again`]),
     ],
     ...defined({ cause }),

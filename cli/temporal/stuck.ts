@@ -18,15 +18,15 @@ export async function isStuck(session: TemporalSession, cluster: string): Promis
 
 export function stuckCluster(cluster: string, cause: unknown): ClusterUnreadableError {
   return new ClusterUnreadableError({
-    what: `the workflow of cluster "${cluster}" cannot go on: its history and the code of the workers do not fit together`,
+    what: `the workflow of cluster "${cluster}" is stuck: its history does not match the workers' code`,
     where: `workflow ${clusterWorkflowId(cluster)}`,
-    unchanged: 'the cluster goes on running; other clusters are not concerned',
+    unchanged: 'the cluster keeps running; other clusters are not affected',
     next: waysOut(cluster),
     cause,
   });
 }
 
 export const waysOut = (cluster: string): readonly string[] => [
-  'where the worker is of another version than the one before: start that one again',
-  `else: slipway adopt cluster/${cluster}   (ends that workflow and begins another, from the store; touches no machine)`,
+  "if you changed the worker's version: start the previous version again",
+  `else: slipway adopt cluster/${cluster}   (replaces that workflow with a new one from the store; touches no machine)`,
 ];

@@ -68,10 +68,10 @@ function installationDown(home: string, lastAddress: string | undefined): Tempor
   return new TemporalUnreachableError({
     what:
       lastAddress === undefined
-        ? 'this installation is down: it has no Temporal server that runs'
+        ? 'this installation is down: its Temporal server is not running'
         : `this installation is down: its Temporal server (${lastAddress}) has ended`,
     where: `SLIPWAY_HOME ${home}`,
-    unchanged: 'clusters go on running; nothing was sent',
+    unchanged: 'clusters keep running; nothing was sent',
     next: ['slipway up', 'to use a Temporal server that runs elsewhere: set TEMPORAL_ADDRESS=host:port'],
   });
 }

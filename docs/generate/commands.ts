@@ -18,7 +18,7 @@ export async function printCommands(): Promise<string> {
   return page('Commands', {
     from: 'cli/commands/ and cli/exit-codes.ts',
     parts: [
-      'The same as `slipway help COMMAND`. What is behind the commands: [cli.md](../cli.md).\n',
+      'The same as `slipway help COMMAND`. How commands work: [cli.md](../cli.md).\n',
       'With every command:\n',
       table(HEAD, program.options.map(optionRow)),
       ...commands.flatMap((command) => describeCommand(command, 'slipway')),

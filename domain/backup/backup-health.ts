@@ -52,7 +52,7 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   if (newest === undefined) {
     const advice =
       schedule === undefined
-        ? `make one with slipway backup create cluster/${cluster}, or have them made with slipway backup schedule cluster/${cluster}`
+        ? `take one with slipway backup create cluster/${cluster}, or schedule them with slipway backup schedule cluster/${cluster}`
         : `the schedule is ${describeTime(schedule)}`;
     // A new schedule has not run yet, but without any backup the cluster is still not protected.
     return condition(type, 'False', {
@@ -105,13 +105,13 @@ function findKeyProblem(key: BackupFacts['key']): { readonly reason: string; rea
   if (key === undefined) {
     return {
       reason: 'NoKey',
-      message: 'this installation has no backup key, and can open none of the backups: they were sealed elsewhere',
+      message: 'this installation has no backup key, so it cannot decrypt the backups, which another installation made',
     };
   }
   if (key.exportedAt !== undefined) return undefined;
   return {
     reason: 'KeyNotExported',
-    message: `the backup key ${key.keyId} was never exported: without this installation no backup can be opened. Run: slipway backup key export -f FILE`,
+    message: `the backup key ${key.keyId} was never exported: if this installation is lost, no backup can be decrypted. Run: slipway backup key export -f FILE`,
   };
 }
 

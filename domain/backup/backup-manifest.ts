@@ -54,7 +54,11 @@ export type SnapshotFacts = {
 };
 
 /** A file in the archive after the manifest, in the order of the archive. */
-export type BackupPart = { readonly path: BackupPartPath; readonly bytes: number; /** SHA-256 of the part, in hexadecimal. */ readonly sha256: string };
+export type BackupPart = {
+  readonly path: BackupPartPath;
+  readonly bytes: number;
+  /** SHA-256 of the part, in hexadecimal. */ readonly sha256: string;
+};
 
 /**
  * - revisions.json: all specifications that were accepted (ClusterRevision[])

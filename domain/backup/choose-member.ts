@@ -32,7 +32,8 @@ export function chooseSnapshotMember<M extends SnapshotMachine>(request: {
     return { action: 'refuse', reasons: reasons.length === 0 ? ['there is no control-plane Machine'] : reasons };
   }
   const others = judged.flatMap(({ machine, refusal }) => (refusal === undefined ? [] : [`${machine.name} ${refusal}`]));
-  const why = chosen.member?.leader === true ? 'the only healthy member that stays' : 'healthy, stays, and does not lead';
+  const why =
+    chosen.member?.leader === true ? 'the only healthy member that is not being removed' : 'healthy, not being removed, and not the leader';
   return { action: 'snapshot', machine: chosen.machine, reasons: [why, ...others] };
 }
 
@@ -42,7 +43,7 @@ function refusalOf(machine: SnapshotMachine, member: EtcdMember | undefined, lea
   if (member === undefined) return 'has no member';
   if (member.learner) return 'is a learner still';
   if (!member.healthy) return `does not answer (${describeMember(member)})`;
-  return (member.alarms ?? []).includes('CORRUPT') ? 'has data that etcd calls corrupt' : undefined;
+  return (member.alarms ?? []).includes('CORRUPT') ? 'has data that etcd reports as corrupt' : undefined;
 }
 
 /** Returns the Machines whose etcd member a running step removes or may reboot. */

@@ -28,20 +28,20 @@ export function decideRetention(backups: readonly KeptBackup[], rule: BackupRete
 
   keep(
     newestFirst.filter(({ origin }) => origin === 'manual'),
-    () => 'somebody asked for it',
+    () => 'it was taken on request',
   );
   keep(newestFirst.slice(0, 1), () => 'it is the newest');
   const applyRule = (to: readonly KeptBackup[]): void => {
     keep(to.slice(0, rule.last), (index) => `one of the newest ${rule.last} (number ${index + 1})`);
-    keep(newestOfEach(to, HOUR).slice(0, rule.hourly), () => 'the newest of its hour');
-    keep(newestOfEach(to, DAY).slice(0, rule.daily), () => 'the newest of its day');
+    keep(newestOfEach(to, HOUR).slice(0, rule.hourly), () => 'the newest backup of its hour');
+    keep(newestOfEach(to, DAY).slice(0, rule.daily), () => 'the newest backup of its day');
   };
   applyRule(scheduled);
   const good = newestFirst.filter(({ damaged }) => damaged === undefined);
   // Applies the rule again without the damaged backups. They are kept as long as good ones would be, but cause no good
   // backup to be removed.
   if (good.length < newestFirst.length) {
-    keep(good.slice(0, 1), () => 'it is the newest good one');
+    keep(good.slice(0, 1), () => 'it is the newest intact backup');
     applyRule(good.filter(({ origin }) => origin === 'scheduled'));
   }
 

@@ -28,20 +28,20 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (verb === 'create') return refuse('Conflict', `${id} makes a new cluster: ${remove}`);
   if (verb === 'recover' && recovery?.from !== undefined) return refuse('Conflict', `${id} makes a new cluster from a backup: ${remove}`);
   if (verb === 'recover') {
-    return refuse('Conflict', `${id} has put the old control plane out of service: there is no way back from that. Use --retry`);
+    return refuse('Conflict', `${id} has already stopped the old control plane, which cannot be undone. Use --retry`);
   }
   if (verb === 'delete' || verb === 'adopt' || previous === undefined) {
-    return refuse('Conflict', `${id} has nothing to go back to. Use --retry`);
+    return refuse('Conflict', `${id} has no earlier state to restore. Use --retry`);
   }
   const desired = withScopeOf(state.desired, previous, scope);
   const against = whyTooLate(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);
   const reasons = [
-    'back to what the cluster was before',
-    ...back.map(({ name }) => `the removal of Machine ${name} is taken back: it had come no further than its drain`),
-    ...running.map(({ name }) => `the removal of Machine ${name} is finished: it is under way`),
-    ...tooFar.map(({ name }) => `the removal of Machine ${name} is finished: it has come too far to be taken back`),
+    'back to the specification from before the operation',
+    ...back.map(({ name }) => `the removal of Machine ${name} is cancelled: it had not got past the drain`),
+    ...running.map(({ name }) => `the removal of Machine ${name} is completed: it has already begun`),
+    ...tooFar.map(({ name }) => `the removal of Machine ${name} is completed: it has gone too far to be cancelled`),
   ];
   const since = begunAt(state, operation);
   const decided =

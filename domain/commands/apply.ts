@@ -143,5 +143,5 @@ export function agreedOnResume(operation: Operation | undefined): AgreedPlan | u
  * message.
  */
 function describeConflict({ change, override }: ApplyConflict): string {
-  return `${describeChange(change)}: ${override.actor} set ${describeValue(change.from)} since the last apply (${override.operation}); --force takes it back`;
+  return `${describeChange(change)}: ${override.actor} set ${describeValue(change.from)} since the last apply (${override.operation}); --force overrides that`;
 }

@@ -14,7 +14,7 @@ export type ApproveRequest = Caller & { readonly gate: ApprovalGate; readonly re
 export function approve(state: ClusterState, request: ApproveRequest, now: number): Decision {
   const { gate, actor, reason } = request;
   const cluster = `cluster ${state.identity.name}`;
-  if (reason.trim() === '') return refuse('Invalid', 'an approval needs a reason: who looks at it later wants to know why');
+  if (reason.trim() === '') return refuse('Invalid', 'an approval needs a reason for the history');
   const asked = approvalGates(state.desired.metadata);
   if (!asked.includes(gate)) {
     const gates = asked.length === 0 ? 'it asks for none' : `it asks for ${asked.join(', ')}`;
@@ -36,6 +36,6 @@ export function approve(state: ClusterState, request: ApproveRequest, now: numbe
   const next = goOn(approved, operationFor(request, [`${gate} is approved`], now));
   return accept(next, 'resumed', {
     reasons: waiting.map(({ subject }) => `${subject} waits at "${gate}"`),
-    message: `${cluster}: ${gate} is approved, operation ${currentChange(next)?.id} goes on`,
+    message: `${cluster}: ${gate} is approved, operation ${currentChange(next)?.id} continues`,
   });
 }

@@ -78,7 +78,7 @@ export function autoscale(state: ClusterState, { uid, changes }: AutoscalerReque
 export function autoscaleGroup(state: ClusterState, { group, from, to, machines = [], reason }: GroupChange, now: number): Decision {
   const owner = { role: 'worker', name: group } as const;
   const current = findDesired(state.desired, owner)?.replicas;
-  if (whyNotScaled(state) !== undefined) return refuse('Conflict', `cluster ${state.identity.name} is not to be scaled now`);
+  if (whyNotScaled(state) !== undefined) return refuse('Conflict', `cluster ${state.identity.name} cannot be autoscaled now`);
   if (current !== from) return refuse('Conflict', `${describeOwner(owner)} has ${current ?? 'no'} replicas by now`);
   const other = operationAt(state, owner, to > from ? 'grow' : 'shrink');
   if (other !== undefined) return refuse('Conflict', `operation ${other.id} is at ${describeOwner(owner)}`);

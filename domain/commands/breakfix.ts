@@ -29,7 +29,7 @@ export function breakfix(state: ClusterState, request: BreakfixRequest, now: num
   if (how === 'return' && machine.role === 'control-plane') {
     return refuse(
       'Conflict',
-      `Machine ${name} was a control plane and is no member of etcd any more: it cannot come back as it was. Resolve or retire it; another has taken its place.`,
+      `Machine ${name} was a control plane and is no longer an etcd member, so it cannot return to service. Resolve or retire it; another Machine has replaced it.`,
     );
   }
   const { deletion: _before, returnsTo: _place, ...rest } = machine;

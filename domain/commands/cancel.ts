@@ -11,7 +11,7 @@ export function cancel(state: ClusterState, { operationId, actor, reason }: Canc
   const operation = state.operations.find(({ id }) => id === operationId);
   if (operation === undefined) return refuse('NotFound', `cluster ${state.identity.name} has no operation ${operationId}`);
   if (!isOpen(operation)) return refuse('Conflict', `operation ${operationId} has ended: ${operation.phase}`);
-  if (isRemoval(operation)) return refuse('Conflict', `operation ${operationId} is removing the cluster: there is no way back from that`);
+  if (isRemoval(operation)) return refuse('Conflict', `operation ${operationId} is deleting the cluster, which cannot be cancelled`);
   const cancelled = { actor, at: now, ...defined({ reason }) };
   const message = `${operationId} is being cancelled`;
   const facts = { operation: operationId, reasons: [message], message };

@@ -18,7 +18,7 @@ export function checkGrowth(
 ): string | undefined {
   const { replicas } = after.controlPlane;
   if (replicas > 1 && isReachedAtMachine(after)) {
-    return `of ${replicas} control planes ${FAILS_WITH_MACHINE}. The endpoint cannot be changed: a cluster with more of them is a new one, with a controlPlaneEndpoint in its SSHCluster`;
+    return `with ${replicas} control planes ${FAILS_WITH_MACHINE}. The endpoint cannot be changed: for more control planes, create a new cluster with a controlPlaneEndpoint in its SSHCluster`;
   }
   const machines = countMachines(after);
   const grows = machines > countMachines(before);
@@ -29,7 +29,7 @@ export function checkGrowth(
   const wrong = network === undefined ? undefined : checkPodNetworkSize({ network, nodeMask: nodeMaskOf(after), machines });
   return wrong === undefined
     ? undefined
-    : `the network of pods is too small: ${wrong.message}. It cannot be changed: a larger cluster is a new one, with a larger spec.clusterNetwork.pods`;
+    : `the Pod network is too small: ${wrong.message}. It cannot be changed: create a new cluster with a larger spec.clusterNetwork.pods`;
 }
 
 /**

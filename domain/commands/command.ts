@@ -83,7 +83,7 @@ function describeResult(cluster: string, { result, operationId }: Pick<CommandAc
     case 'attached':
       return `cluster ${cluster}: operation ${operationId} is under way already; following it`;
     case 'resumed':
-      return `cluster ${cluster}: operation ${operationId} goes on from where it stopped`;
+      return `cluster ${cluster}: operation ${operationId} continues where it stopped`;
   }
 }
 
@@ -101,7 +101,7 @@ export function refuseStale({ identity, revision }: ClusterState, { seenRevision
   if (seenRevision === revision) return undefined;
   return refuse(
     'Conflict',
-    `cluster ${identity.name} is at revision ${revision} now, and you saw revision ${seenRevision}: somebody changed it meanwhile. Look again, and decide again`,
+    `cluster ${identity.name} is at revision ${revision} now, but you saw revision ${seenRevision}: it was changed meanwhile. Review the change, then repeat the command`,
   );
 }
 

@@ -40,8 +40,8 @@ function applyMissingSettings(state: ClusterState, now: number): ClusterState {
 }
 
 const missing: Partial<Readonly<Record<StepKind, string>>> = {
-  UpdateNodes: 'labels, annotations and taints of Nodes are not as the manifest has them',
-  ConfigureDetector: 'node-problem-detector is not set up as the manifest has it',
+  UpdateNodes: 'labels, annotations or taints of Nodes differ from the manifest',
+  ConfigureDetector: "node-problem-detector's setup differs from the manifest",
 };
 
 /** Recorded instead of a hash. It differs from every hash, so the planner writes the content again. */

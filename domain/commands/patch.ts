@@ -30,7 +30,7 @@ export function patch(state: ClusterState, request: PatchRequest, now: number): 
   const { machines: asked = serving.map(({ name }) => name) } = request;
   const unknown = asked.filter((name) => !serving.some((machine) => machine.name === name));
   if (unknown.length > 0) {
-    return refuse('NotFound', `cluster ${cluster} has no Machine ${unknown.join(', ')} that has joined and is to stay`);
+    return refuse('NotFound', `cluster ${cluster} has no Machine ${unknown.join(', ')} that has joined and is not being removed`);
   }
   const unpatched = serving
     .filter(({ name }) => asked.includes(name))

@@ -20,10 +20,10 @@ export function pauseRollout(state: ClusterState, request: PauseRolloutRequest, 
   }
   const said = withRolloutPause(state, request, now);
   if (paused) {
-    const message = `${rollout} is paused: none of its Machines is replaced; repairs and scaling go on`;
+    const message = `${rollout} is paused: none of its Machines is replaced; remediation and scaling continue`;
     return accept(said, 'started', { reasons, message });
   }
-  const message = `${rollout} goes on`;
+  const message = `${rollout} is resumed`;
   return accept(goOn(said, operationFor(request, [message], now)), 'resumed', { reasons, message });
 }
 

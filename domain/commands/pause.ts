@@ -18,6 +18,6 @@ export function pause(state: ClusterState, { paused: isWanted, actor, reason }: 
   const saying = { ...said, subject: `cluster/${state.identity.name}`, action: isWanted ? 'pause' : 'resume' };
   return accept(recordRolloutControl(changed, { saying }), isWanted ? 'started' : 'resumed', {
     reasons,
-    message: isWanted ? `${cluster} is paused: nothing new is started` : `${cluster} goes on`,
+    message: isWanted ? `${cluster} is paused: nothing new is started` : `${cluster} is resumed`,
   });
 }

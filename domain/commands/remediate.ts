@@ -127,19 +127,22 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
   const late = lateStarts(state).find((each) => each.machine === name && each.since <= now);
   const wanted = request.rung ?? (late === undefined ? undefined : 'reprovision');
   if (!isRemediable(machine) && (late === undefined || wanted !== 'reprovision')) {
-    return refuse('Conflict', `Machine ${name} is ${machine.phase}: only one that has joined and is to stay is repaired`);
+    return refuse(
+      'Conflict',
+      `Machine ${name} is ${machine.phase}: only a Machine that has joined and is not being removed can be remediated`,
+    );
   }
   if (!mayRemediate(state)) {
-    const busy = state.paused === undefined ? 'being made, brought back or deleted' : 'paused';
-    return refuse('Conflict', `cluster ${state.identity.name} is ${busy}: nothing is repaired meanwhile`);
+    const busy = state.paused === undefined ? 'being created, recovered or deleted' : 'paused';
+    return refuse('Conflict', `cluster ${state.identity.name} is ${busy}: nothing is remediated meanwhile`);
   }
   if (isStepRunning(state, machine, ['UpgradeMachine'])) {
     return refuse('Conflict', `Machine ${name} is being upgraded: try again when that has ended`);
   }
   const running = runningRemediation(state, name);
   if (running !== undefined) {
-    const reasons = [`Machine ${name} is being repaired: ${lastAction(running)}`];
-    return accept(state, 'attached', { reasons, message: `Machine ${name} is being repaired already` });
+    const reasons = [`Machine ${name} is being remediated: ${lastAction(running)}`];
+    return accept(state, 'attached', { reasons, message: `Machine ${name} is being remediated already` });
   }
   const decision = decideRemediation(state, machine, now, true);
   if (decision.action === 'wait') return refuse('Conflict', ...decision.reasons);

@@ -29,7 +29,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   const operation = operationOfOwner(state, owner);
   // Only an open operation can be followed. A cancelled one will not remove the Machine.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
-    const message = `Machine ${name} is on its way out already`;
+    const message = `Machine ${name} is already being removed`;
     return accept(confirmReplacement(state, name, actor), 'attached', { reasons: [message], message });
   }
   const isBeside = operation?.phase === 'Blocked' && isReplaceableBeside(state, operation, machine);
@@ -38,9 +38,9 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   const reasons = isBeside
     ? [
         `Machine ${name} is replaced beside ${operation.id}, which stays Blocked`,
-        ...(state.paused === undefined ? [] : ['it begins when the cluster is not paused any more']),
+        ...(state.paused === undefined ? [] : ['it begins when the cluster is resumed']),
       ]
-    : [`Machine ${name} is to be replaced`];
+    : [`Machine ${name} will be replaced`];
   const scope = scopeOfReplace(state, machine);
   const marked = { ...markToGo(state, name, { actor, at: now, ...defined({ reason }) }), ...wholeBefore(state) };
   // Replacing a Machine does not change the specification, so the plan that the user confirmed stays valid.

@@ -26,12 +26,12 @@ export function restart(state: ClusterState, request: RestartRequest, now: numbe
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const name = describeOwner(owner);
   const paused = pauseReasons(state, owner);
-  if (paused.length > 0) return refuse('Conflict', `${name}: ${paused.join('; ')}. slipway rollout resume ${name} lets it go on`);
+  if (paused.length > 0) return refuse('Conflict', `${name}: ${paused.join('; ')}. slipway rollout resume ${name} resumes it`);
   const { after } = wanted.rollout ?? {};
   if (after !== undefined && after > now) {
     return refuse(
       'Conflict',
-      `${name} is replaced ${describeTimeLeft(after, now)} (${describeDateTime(after)}), by its manifest: take spec.rollout.after out of it first`,
+      `the manifest already replaces ${name} ${describeTimeLeft(after, now)} (${describeDateTime(after)}): remove spec.rollout.after from it first`,
     );
   }
   const desired = withAfter(state.desired, owner, now);

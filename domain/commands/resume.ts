@@ -45,7 +45,7 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   const skipped = skippedPhase(operation);
   const host = how === 'skip' ? hostToSkip(state, operation) : undefined;
   if (host !== undefined) {
-    const message = `cluster ${state.identity.name}: operation ${id} goes on without Machine ${host}`;
+    const message = `cluster ${state.identity.name}: operation ${id} continues without Machine ${host}`;
     return accept(passHost(continueOperation(state, operation, decision), { machine: host }), 'resumed', {
       operation: id,
       reasons: [message],
@@ -55,14 +55,14 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   if (how === 'skip' && skipped === undefined) {
     return refuse(
       'Conflict',
-      `${id} stopped at ${evidence?.at ?? 'an unknown place'}, which cannot be skipped; what can: ${listSkippable()}. Use --retry or --abort`,
+      `${id} stopped at ${evidence?.at ?? 'an unknown place'}, which cannot be skipped; these can: ${listSkippable()}. Use --retry or --abort`,
     );
   }
   const skips = how === 'skip' && skipped !== undefined ? [skipped] : [];
   return accept(continueOperation(state, operation, decision, skips), 'resumed', {
     operation: id,
-    reasons: how === 'skip' ? skips.map(({ phase }) => `${phase} is left out`) : [`${id} goes on from where it stopped`],
-    message: `cluster ${state.identity.name}: operation ${id} goes on`,
+    reasons: how === 'skip' ? skips.map(({ phase }) => `${phase} is skipped`) : [`${id} continues where it stopped`],
+    message: `cluster ${state.identity.name}: operation ${id} continues`,
   });
 }
 
@@ -106,19 +106,19 @@ function endWaits(
 ): Decision {
   const { id, phase: phaseOfOperation } = operation;
   if (running.length === 0) {
-    return refuse('Conflict', `${id} is Running, and waits for nothing that can be left out; what can: ${waits.join(', ')}`);
+    return refuse('Conflict', `${id} is Running, and is not waiting in a phase that can be skipped; these can: ${waits.join(', ')}`);
   }
   const removals = runningSteps(state).filter(({ kind }) => draining.includes(kind));
   const wrong = running.flatMap(({ step, phase }) => {
-    if (!removals.some((removal) => removal.id === step)) return [`${step} is no removal that runs`];
-    return waits.includes(phase) ? [] : [`${phase} cannot be left out; what can: ${waits.join(', ')}`];
+    if (!removals.some((removal) => removal.id === step)) return [`${step} is not a running removal`];
+    return waits.includes(phase) ? [] : [`${phase} cannot be skipped; these can: ${waits.join(', ')}`];
   });
   if (wrong.length > 0) return refuse('Conflict', ...wrong);
   const decided = withOperation(state, withDecision(operation, decision));
   const next = { ...decided, skipped: [...(state.skipped ?? []), ...running] };
   const reasons = running.map(({ step, phase }) => `${step}: ${phase} is cut short`);
   const isBlocked = phaseOfOperation === 'Blocked';
-  const outcome = `cluster ${state.identity.name}: operation ${id} ${isBlocked ? 'stays Blocked' : 'goes on'}`;
+  const outcome = `cluster ${state.identity.name}: operation ${id} ${isBlocked ? 'stays Blocked' : 'continues'}`;
   return accept(next, isBlocked ? 'changed' : 'resumed', { operation: id, reasons, message: [...reasons, outcome].join('\n') });
 }
 

@@ -84,7 +84,7 @@ export function chooseUndoTarget(
     return {
       action: 'none',
       reasons: [
-        `revision ${restart} restarted ${subject} from the template that it had: there is nothing to undo. Before that its template was another in revision ${found.revision}: say --to-revision ${found.revision} if that is meant`,
+        `revision ${restart} restarted ${subject} with an unchanged template, so there is nothing to undo. The last different template is in revision ${found.revision}: use --to-revision ${found.revision} to go back to it`,
       ],
     };
   }

@@ -74,7 +74,7 @@ function checkReplicas(state: ClusterState, owner: Owner, replicas: number): str
 }
 
 const withoutRoom =
-  'with maxSurge 0 its majority would go with the Machine that is replaced first; use 3 or more, or apply maxSurge 1 before';
+  'with maxSurge 0 etcd would lose its majority when the first Machine is removed; use 3 or more, or apply maxSurge 1 first';
 
 function withReplicas(desired: DesiredCluster, { role, name }: Owner, replicas: number): DesiredCluster {
   if (role === 'control-plane') return { ...desired, controlPlane: { ...desired.controlPlane, replicas } };

@@ -22,7 +22,7 @@ export function schedule(state: ClusterState, request: Caller & { readonly chang
   }
   const wanted = wantedBy(change, kept?.schedule);
   if (findDifferences(kept?.schedule, wanted).length === 0) {
-    return accept(state, 'unchanged', { reasons: ['the schedule is kept so already'] });
+    return accept(state, 'unchanged', { reasons: ['the cluster already has this schedule'] });
   }
   const { backupSchedule: _before, ...rest } = state;
   const changed = bump(wanted === undefined ? rest : { ...rest, backupSchedule: { schedule: wanted, actor, at: now } });
@@ -49,7 +49,7 @@ export function scheduleConflicts(
   const differences = findDifferences(kept.schedule, { ...wanted, name: kept.schedule.name }).map(({ path }) => path.join('.'));
   if (differences.length === 0) return [];
   return [
-    `BackupSchedule ${wanted.name}: ${kept.actor} set another schedule of backups since the last apply (${kept.schedule.cron}; they differ in ${differences.join(', ')}); --force takes it back`,
+    `BackupSchedule ${wanted.name}: ${kept.actor} set another schedule of backups since the last apply (${kept.schedule.cron}; they differ in ${differences.join(', ')}); --force overrides that`,
   ];
 }
 

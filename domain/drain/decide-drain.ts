@@ -35,8 +35,8 @@ export function decidePod(pod: DrainPod, node: NodeStanding): PodDecision {
 /** Returns what is lost when the drain evicts this Pod. The drain continues anyway and records these reasons. */
 function lossesOf(pod: DrainPod): readonly string[] {
   return [
-    ...(pod.controller === undefined ? ['no controller makes it again'] : []),
-    ...(pod.emptyDir ? ['its emptyDir data ends with it'] : []),
+    ...(pod.controller === undefined ? ['no controller recreates the Pod'] : []),
+    ...(pod.emptyDir ? ["the Pod's emptyDir data is lost"] : []),
   ];
 }
 

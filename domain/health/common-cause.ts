@@ -16,7 +16,7 @@ export function findCommonCause(of: HealthReport, reports: readonly HealthReport
   const sick = reports.filter(isSick).length;
   return sick <= Math.max(few, reports.length * share)
     ? undefined
-    : `${sick} of ${reports.length} clusters of this installation are not well at once`;
+    : `${sick} of ${reports.length} clusters of this installation are unhealthy at the same time`;
 }
 
 function isSick({ lost, nodes = [] }: HealthReport): boolean {

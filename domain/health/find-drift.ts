@@ -20,11 +20,11 @@ export function seeEndpoint(
   if (!backends.known) return [];
   const missing = joinedControlPlanes(machines).filter((machine) => !backends.value.some(({ name }) => name === machine.name));
   const reasons = [
-    ...(missing.length === 0 ? [] : [`the load balancer does not lead to ${missing.map(({ name }) => name).join(', ')}`]),
+    ...(missing.length === 0 ? [] : [`the load balancer does not forward to ${missing.map(({ name }) => name).join(', ')}`]),
     // A host of the load balancer may have been down when the backends changed. The watch cannot see which host is
     // right, so correcting the drift writes the backends to all of them.
     ...backends.value.flatMap(({ name, missingOn }) =>
-      missingOn === undefined ? [] : [`not all hosts of the load balancer lead to ${name}: ${missingOn.join(', ')} does not`],
+      missingOn === undefined ? [] : [`not all hosts of the load balancer forward to ${name}: ${missingOn.join(', ')} does not`],
     ),
   ];
   return [reasons.length === 0 ? { part: 'endpoint' } : { part: 'endpoint', reason: reasons.join('; ') }];
@@ -46,7 +46,7 @@ export function seeNodes({ desired, machines }: Cluster, nodes: Observed<readonl
  */
 export function seeWhole(part: 'network add-on' | 'kubeadm configuration', isThere: Observed<boolean>): readonly SeenPart[] {
   if (!isThere.known) return [];
-  return [isThere.value ? { part } : { part, reason: `somebody has deleted the ${part}` }];
+  return [isThere.value ? { part } : { part, reason: `the ${part} was deleted outside Slipway` }];
 }
 
 /** Returns the current drift. Parts that could not be read now keep their earlier findings. */

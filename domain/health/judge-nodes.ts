@@ -36,7 +36,7 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   const isActedOn = ({ signal }: Seen): boolean => (rules.get(signal)?.rung ?? 'ignore') !== 'ignore';
   const isAskedFor = (seen: Seen): boolean => isActedOn(seen) || rules.get(seen.signal)?.taint !== undefined;
   if (node === undefined) {
-    const gone = { signal: 'NodeGone', message: `somebody has deleted the Node of Machine ${name}` };
+    const gone = { signal: 'NodeGone', message: `the Node of Machine ${name} was deleted outside Slipway` };
     return phase === 'Running' && isStaying(machine) && isAskedFor(gone) ? [gone] : [];
   }
   const all = node.conditions.map((condition) => signalOf(name, condition));

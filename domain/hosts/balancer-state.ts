@@ -38,7 +38,7 @@ export function chooseLinks(
   { address, virtualAddress }: { readonly address: string; readonly virtualAddress: string },
 ): { readonly own: string; readonly virtual: string } | string {
   const own = links.find((link) => link.address === address);
-  if (own === undefined) return `it no longer has the address ${address}, by which the others reach it`;
+  if (own === undefined) return `it no longer has the address ${address}, at which the other hosts reach it`;
   const wanted = parseIpv4Network(`${virtualAddress}/32`);
   const fitting = links.filter(
     (link) => link.address !== virtualAddress && networksOverlap(parseIpv4Network(`${link.address}/${link.prefix}`), wanted),
@@ -73,7 +73,7 @@ export function explainHolders(standings: readonly Standing[], virtualAddress: s
   if (holders.length === 0) {
     return `the address ${virtualAddress} is on none of ${standings.map(({ host }) => host).join(', ')}. See why: journalctl --unit slipway-keepalived --unit slipway-address`;
   }
-  return `${holders.join(' and ')} have the address ${virtualAddress} at the same time, because they do not hear each other. Let VRRP (IP protocol 112) pass between them, in both directions`;
+  return `${holders.join(' and ')} have the address ${virtualAddress} at the same time, because they do not receive each other's packets. Allow VRRP (IP protocol 112) between them, in both directions`;
 }
 
 /** Returns why the load balancer does not work yet; undefined if it does. */
@@ -84,9 +84,7 @@ export function explainStandings(
   const cutOff = standings.filter(({ reaches }) => !reaches).map(({ host }) => host);
   return (
     explainHolders(standings, address) ??
-    (cutOff.length === 0
-      ? undefined
-      : `no connection can be made from ${cutOff.join(' and ')} to ${address}:${port}. Let TCP port ${port} pass there`)
+    (cutOff.length === 0 ? undefined : `${cutOff.join(' and ')} cannot connect to ${address}:${port}. Open TCP port ${port} there`)
   );
 }
 

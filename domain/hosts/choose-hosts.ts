@@ -78,7 +78,7 @@ function refuseRequest(
   host: Host,
 ): string | undefined {
   if (pool !== undefined && host.pool !== pool) return 'in another pool';
-  if (hostSelector !== undefined && !selects(hostSelector, host.labels)) return 'without the labels that are asked for';
+  if (hostSelector !== undefined && !selects(hostSelector, host.labels)) return 'without the required labels';
   return failureDomain === undefined || host.failureDomain === failureDomain
     ? undefined
     : `in another failure domain than ${failureDomain}`;

@@ -63,7 +63,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
   if (!(clock > 0)) return undefined;
   const [id, version] = [text('system-id').toLowerCase(), text('system-version')];
   return {
-    system: { id, version, name: text('system-name') || `${id} ${version}`.trim() || 'a Linux without a name' },
+    system: { id, version, name: text('system-name') || `${id} ${version}`.trim() || 'an unknown Linux distribution' },
     systemd: text('systemd') === 'yes',
     architecture: text('architecture'),
     kernel: text('kernel'),

@@ -53,7 +53,7 @@ export function judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): r
       : [
           fail(
             'host-key',
-            `it has the host key of ${nameAll(sameKey)}, as copied images do: each can pose as the other`,
+            `it has the same host key as ${nameAll(sameKey)}, as happens with copied images, so each can impersonate the other`,
             `On the copy: sudo sh -c 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh'. Then add it again. If it is the same host, keep one name: slipway host remove ${host.name}`,
           ),
         ]),
@@ -66,8 +66,8 @@ export function judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): r
       : [
           fail(
             'address',
-            `other hosts would reach it by ${facts.nodeAddress}, as they do ${nameAll(sameAddress)}`,
-            'Add it by the address that is its own in the network that they share.',
+            `other hosts would reach it at ${facts.nodeAddress}, the same address as ${nameAll(sameAddress)}`,
+            'Add the host with its own address in the network that the hosts share.',
           ),
         ]),
     ...judgeClock(looked, others),

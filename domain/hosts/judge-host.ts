@@ -54,14 +54,16 @@ function judgeSystem({ system, systemd, architecture, missingTools }: HostFacts,
   const missingPackages = [...new Set(missingTools.flatMap((tool) => packages[tool] ?? []))];
   return [
     ...(isSupported ? [] : [fail('system', `it runs ${system.name}, which is not supported`, `Take a host with ${supportedSystems}.`)]),
-    ...(systemd ? [] : [fail('system', 'its init is not systemd, which starts the kubelet', 'Start it with systemd.')]),
+    ...(systemd
+      ? []
+      : [fail('system', 'its init system is not systemd, which Slipway needs to start the kubelet', 'Start it with systemd.')]),
     ...(architecture === installation.architecture
       ? []
       : [
           fail(
             'architecture',
-            `it is ${architecture}, and the programs that it would get are for ${installation.architecture}`,
-            `Take a host that is ${installation.architecture}, or run Slipway's worker on a machine that is ${architecture}.`,
+            `the host is ${architecture}, but Slipway's programs are built for ${installation.architecture}`,
+            `Use a host that is ${installation.architecture}, or run Slipway's worker on a machine that is ${architecture}.`,
           ),
         ]),
     ...(missingPackages.length === 0
@@ -106,18 +108,18 @@ function judgeDiskPressure({ diskMiB, diskSizeMiB }: HostFacts): readonly HostFi
         warn(
           'disk',
           `${percent} % of the disk of /var/lib are free: below ${evictionPercent} % the kubelet evicts Pods and takes no new ones`,
-          'Free some, or set eviction-hard in kubeletExtraArgs.',
+          'Free some disk space, or set eviction-hard in kubeletExtraArgs.',
         ),
       ]
     : [];
 }
 
 function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostFacts): readonly HostFinding[] {
-  const forWorkers = 'Use it for workers alone, or give it more.';
+  const forWorkers = 'Use the host only for workers, or give it more.';
   const podsSwap =
     cgroups.version === 1
-      ? 'Pods are swapped out, too, and answer late'
-      : 'Pods get none of it, but the kubelet and containerd may be swapped out: short of memory, the Node is then taken for lost';
+      ? 'Pods can be swapped out, and then answer slowly'
+      : 'Pods use no swap, but the kubelet and containerd may be swapped out, so a Node that is short of memory can appear lost';
   return [
     ...(cpus < controlPlane.cpus
       ? [warn('cpu', `${cpus} CPU: too few for a control plane, which needs ${controlPlane.cpus}`, forWorkers)]
@@ -127,7 +129,7 @@ function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostF
           fail(
             'memory',
             `${memoryMiB} MiB of memory: a worker needs ${needed.memoryMiB}, a control plane ${controlPlane.memoryMiB}`,
-            'Give it more, or take another host.',
+            'Give the host more, or use another one.',
           ),
         ]
       : memoryMiB < controlPlane.memoryMiB
@@ -138,14 +140,14 @@ function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostF
           fail(
             'disk',
             `${describeSize(diskMiB)} free below /var/lib: Kubernetes and its images need ${describeSize(needed.diskMiB)}`,
-            'Free some, or give it a larger disk.',
+            'Free some space, or give the host a larger disk.',
           ),
         ]
       : diskMiB < roomyDiskMiB
         ? [
             warn(
               'disk',
-              `${describeSize(diskMiB)} free below /var/lib: images of Pods fill that soon`,
+              `${describeSize(diskMiB)} free below /var/lib: container images will fill that soon`,
               `Have ${describeSize(roomyDiskMiB)} free.`,
             ),
           ]
@@ -154,7 +156,7 @@ function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostF
       ? [
           fail(
             'disk',
-            `${runMiB} MiB free in /run, where what a Machine is given lies at first: ${needed.runMiB} are needed`,
+            `${runMiB} MiB free in /run, where Slipway stages a Machine's files: ${needed.runMiB} are needed`,
             'Free some: du -xh /run',
           ),
         ]
@@ -178,7 +180,7 @@ function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, na
           fail(
             'address',
             'it has no IPv4 address by which other hosts reach it',
-            'Give it one and a default route, or add it by that address instead of a name.',
+            'Give the host an IPv4 address and a default route, or add it by that address instead of a name.',
           ),
         ]
       : []),
@@ -196,7 +198,7 @@ function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, na
       : [
           warn(
             'host-name',
-            `its own name, ${hostName.name}, leads to no address there: sudo and kubeadm wait for name servers in vain`,
+            `its own host name, ${hostName.name}, does not resolve there, so sudo and kubeadm wait for DNS timeouts`,
             `On the host: echo '127.0.1.1 ${hostName.name}' | sudo tee -a /etc/hosts`,
           ),
         ]),
@@ -204,7 +206,7 @@ function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, na
       ? [
           warn(
             'dns',
-            `its only name servers are on its loopback (${nameServers.join(', ')}), where a Pod finds itself: CoreDNS would ask itself, and end`,
+            `its only name servers are on its loopback (${nameServers.join(', ')}), so CoreDNS would forward queries to itself and crash`,
             'Name a server in /etc/resolv.conf that Pods reach, such as that of the network.',
           ),
         ]
@@ -213,8 +215,8 @@ function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, na
       ? [
           warn(
             'firewall',
-            'its firewall drops what no rule lets in',
-            'Let the other hosts in: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380.',
+            'its firewall drops incoming traffic by default',
+            'Allow traffic from the other hosts: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380.',
           ),
         ]
       : []),

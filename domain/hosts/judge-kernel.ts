@@ -26,7 +26,7 @@ export function judgeKernel(
             `its kernel counts no ${missing.join(', ')} for containers (cgroup v${cgroups.version})`,
             missing.includes('memory')
               ? "Add cgroup_enable=memory to its kernel's command line, and restart it."
-              : 'Take a host whose kernel has these cgroup controllers.',
+              : 'Use a host whose kernel has these cgroup controllers.',
           ),
         ]),
     ...inState('missing').map((name) =>
@@ -39,8 +39,8 @@ export function judgeKernel(
     ...inState('unknown').map((name) =>
       warn(
         'kernel',
-        `whether its kernel, ${kernel}, has the module ${name} cannot be seen: its modules are not there`,
-        'Restart it if its kernel was updated since it started.',
+        `cannot check whether its kernel, ${kernel}, has the module ${name}: the kernel's modules are not installed`,
+        'Reboot the host if its kernel was updated since it started.',
       ),
     ),
     ...(forwarding.on || (!forwarding.fixed && !isClaimed)
@@ -49,7 +49,9 @@ export function judgeKernel(
           fail(
             'network',
             `it forwards no packets (net.ipv4.ip_forward is 0${forwarding.fixed ? ', and cannot be set' : ''}): its Pods reach no other host`,
-            forwarding.fixed ? 'Turn it on where the host itself is started.' : 'On the host: sudo sysctl -w net.ipv4.ip_forward=1',
+            forwarding.fixed
+              ? 'Enable forwarding in the system that starts this host.'
+              : 'On the host: sudo sysctl -w net.ipv4.ip_forward=1',
           ),
         ]),
     ...later.map((path) =>

@@ -31,8 +31,8 @@ function judgeNetworks(name: string, networks: readonly string[]): readonly Host
   return [
     fail(
       'cluster',
-      `another cluster has left its network of Pods there (${networks.join(', ')})`,
-      `Remove it with all else that the cluster has left: slipway host check ${name} --clean`,
+      `another cluster has left its Pod network configuration there (${networks.join(', ')})`,
+      `Remove it with the cluster's other remains: slipway host check ${name} --clean`,
     ),
   ];
 }
@@ -47,7 +47,7 @@ export function judgePorts({ ports, cluster }: HostFacts, { isClaimed }: Use): r
     fail(
       'ports',
       taken.length === 1 ? `port ${names} is taken, and Kubernetes needs it` : `ports ${names} are taken, and Kubernetes needs them`,
-      'End what listens there, or have it use other ports. See it on the host: sudo ss -ltnp',
+      'Stop the program that listens there, or move it to other ports. To find it on the host: sudo ss -ltnp',
     ),
   ];
 }

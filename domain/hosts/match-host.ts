@@ -46,7 +46,9 @@ export function matchHost(
   const other = known === undefined ? entries.find(({ host }) => host.name === own) : undefined;
   if (other !== undefined || checkObjectName(own) !== undefined) {
     return refuse(
-      other === undefined ? `${address} gives no name for a host` : `host ${own} is at ${other.host.address} port ${other.host.port}`,
+      other === undefined
+        ? `no host name can be derived from ${address}`
+        : `host ${own} is at ${other.host.address} port ${other.host.port}`,
       ['the same command with --name'],
     );
   }
@@ -56,7 +58,9 @@ export function matchHost(
   const isElsewhere = before?.address !== address || before.port !== port;
   if (known?.claim !== undefined && (before?.user !== user || (isElsewhere && !mayMove(known)))) {
     const isFixed = known.claim.made?.role === 'control-plane' || known.claim.machine === undefined;
-    const what = isFixed ? 'these cannot be changed now, for other machines of the cluster know it by them' : 'these cannot be changed now';
+    const what = isFixed
+      ? 'these cannot be changed now, because other machines of the cluster use them to reach it'
+      : 'these cannot be changed now';
     return refuse(
       `host ${own} is in use by cluster ${known.claim.cluster.name}, which reaches it by ${before?.user} at ${before?.address} port ${before?.port}: ${what}`,
       [howToFree(own, known.claim)],

@@ -82,7 +82,7 @@ export function judgeReach(trials: readonly ReachTrial[], { node, pods }: Cluste
               ...warn(
                 'reach',
                 `whether others reach its ${untried.join(', ')} could not be tried: nothing could listen there`,
-                'Check it again. It takes systemd-socket-activate, which comes with systemd.',
+                'Check the host again. The test needs systemd-socket-activate, which comes with systemd.',
               ),
             },
           ]),
@@ -113,7 +113,7 @@ function describeClosed({
     ...say(
       'reach',
       `${ports} cannot be reached from ${names}: ${consequence}`,
-      'Let them in: in its own firewall, and in the network between them.',
+      "Allow these connections in the host's firewall, and in the network between the hosts.",
     ),
   };
 }

@@ -27,7 +27,7 @@ export function askForHostAfterMs({ operations }: Pick<ClusterState, 'operations
 
 /** Returns the decision to retry, as a user could have made it, because a host is available now. */
 export function goOnWithHost(now: number): OperationDecision {
-  return { at: now, actor: automatic, how: 'retry', reason: 'there is a host for it now' };
+  return { at: now, actor: automatic, how: 'retry', reason: 'a host is free for the Machine now' };
 }
 
 /** Updates why an operation waits; returns the same state if the reason is unchanged. */

@@ -7,8 +7,5 @@ export function whyIrreplaceable(
   { role }: { readonly role: 'control-plane' | 'worker' },
 ): string | undefined {
   if (role !== 'control-plane' || !isReachedAtMachine(desired)) return undefined;
-  return (
-    "the control plane's only Machine cannot be replaced: its address is the cluster's endpoint, and another Machine has another address. " +
-    'Leave its settings as they are, or create the cluster anew with a controlPlaneEndpoint in its SSHCluster'
-  );
+  return "the control plane's only Machine cannot be replaced: its address is the cluster's endpoint, and another Machine has another address. Keep its settings, or create a new cluster with a controlPlaneEndpoint in its SSHCluster";
 }

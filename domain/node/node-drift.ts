@@ -33,8 +33,8 @@ export function findNodeDrift(desired: DesiredCluster, machines: readonly Machin
         {
           subject: `Node/${node.name}`,
           reasons: [
-            ...(labels.length === 0 ? [] : [`labels are not as the manifest has them: ${labels.join(', ')}`]),
-            ...(taints.length === 0 ? [] : [`taints are not as the manifest has them: ${taints.join(', ')}`]),
+            ...(labels.length === 0 ? [] : [`labels differ from the manifest: ${labels.join(', ')}`]),
+            ...(taints.length === 0 ? [] : [`taints differ from the manifest: ${taints.join(', ')}`]),
           ],
           next: [
             ...(labels.length === 0 ? [] : [`kubectl label node ${node.name} --overwrite ${labels.join(' ')}`]),

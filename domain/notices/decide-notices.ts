@@ -68,7 +68,7 @@ function lostNotices(state: ClusterState, now: number): readonly Notice[] {
       subject: machine.name,
       since,
       reasons: [describeLost(state, machine)],
-      next: [`slipway describe machine ${machine.name}   (what is done about it)`],
+      next: [`slipway describe machine ${machine.name}   (shows its remediation)`],
     }));
 }
 
@@ -94,13 +94,13 @@ function expiryNotices(state: ClusterState): readonly Notice[] {
   const { certificates, since } = health.expiring;
   const next = certificates
     .filter(({ kind, name }) => kind === 'machine' && resultOf(replace(state, { machine: name, actor: 'somebody' }, since)) === 'started')
-    .map(({ name }) => `slipway delete machine ${name}   (another one takes its place, with new certificates)`);
+    .map(({ name }) => `slipway delete machine ${name}   (replaces it with a Machine that has new certificates)`);
   return [{ kind: 'CertificatesExpire', subject: desired.controlPlane.name, since, reasons: certificates.map(describeEnd), next }];
 }
 
 function staleNotices({ identity, backupStale }: ClusterState): readonly Notice[] {
   if (backupStale === undefined) return [];
-  const next = [`slipway backup create cluster/${identity.name}   (says what is in the way, if it fails)`];
+  const next = [`slipway backup create cluster/${identity.name}   (shows the error if it fails)`];
   return [{ kind: 'BackupStale', subject: identity.name, ...backupStale, next }];
 }
 

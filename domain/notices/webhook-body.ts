@@ -73,16 +73,16 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
     case 'Breakfix':
       return `Machine ${subject} is out of service and waits for a person to look at it`;
     case 'BackupStale':
-      return 'there is no backup that is new enough';
+      return 'the newest backup is too old, or there is none';
     case 'CertificatesExpire':
       return 'certificates end soon';
     case 'RepairHeld':
-      return `Machines of ${subject} are not well, and nothing is done about it`;
+      return `Machines of ${subject} are unhealthy, and their remediation is held back`;
     case 'HeldUp':
       return `a change of ${subject} waits`;
     case 'Draining':
       return `the drain of Machine ${subject} waits for Pods or volumes`;
     case 'NotManaged':
-      return 'its workflow cannot do its work';
+      return "the cluster's workflow keeps failing";
   }
 }

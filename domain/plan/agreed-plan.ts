@@ -90,9 +90,9 @@ function agreedFor(state: ClusterState, owner: Owner): Operation | undefined {
  */
 export function planChanged(cluster: string, reasons: readonly string[]): Evidence {
   const message = [
-    `cluster ${cluster}: what would be done is not what was agreed to any more.`,
+    `cluster ${cluster}: the plan has changed since you approved it.`,
     ...reasons,
-    `What was done by then stays. slipway resume cluster ${cluster} --retry goes on with the new order, and --abort goes back.`,
+    `Finished steps stay. slipway resume cluster ${cluster} --retry continues with the new plan, and --abort goes back.`,
   ].join('\n');
   return { at: `cluster/${cluster}: plan`, error: planChangedError, message, attempts: 1 };
 }

@@ -115,7 +115,7 @@ function blockedSteps(state: ClusterState, operation: Operation): readonly Step[
   });
 }
 
-const reason = 'it takes the place of one that is gone, which what is Blocked does not hold up';
+const reason = 'it replaces a lost Machine, which does not wait for the Blocked operation';
 
 /**
  * Plans the steps that continue while an operation is Blocked: Machines that a user wants replaced are removed, and new

@@ -182,14 +182,14 @@ function joinNewControlPlanes(state: ClusterState, operation: Operation): LanePl
   const prepare = unprepared.map(({ name }): PlannedStep => ({
     kind: 'PrepareControlPlane',
     machine: name,
-    reasons: ['what changes no membership needs no turn'],
+    reasons: ['a step that changes no etcd membership need not wait'],
   }));
   const { start, waiting } = bootstrapNext(state, operation, { unprepared, begin: join });
   return { start: [...prepare, ...start], waiting };
 }
 
 function join(machine: string): PlannedStep {
-  return { kind: 'JoinControlPlane', machine, reasons: ['the quorum lane is free'] };
+  return { kind: 'JoinControlPlane', machine, reasons: ["no other change of etcd's membership is running"] };
 }
 
 /** True while a step on this Machine may change etcd's membership. Only one Machine may do this at a time. */
@@ -220,7 +220,7 @@ function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): Lane
       return { start: [{ kind: 'JoinControlPlane', machine: next.machine, reasons: next.reasons }], waiting: [] };
     case 'removeMachine':
       if (isStillJoining(state, next.machine)) {
-        return { start: [], waiting: [{ subject: next.machine, reasons: ['it is to go, and its join ends first'] }] };
+        return { start: [], waiting: [{ subject: next.machine, reasons: ['the Machine will be removed once its join has ended'] }] };
       }
       return { start: [{ kind: 'RemoveMachine', machine: next.machine, expectedMembers, reasons: next.reasons }], waiting: [] };
     case 'removeMember':

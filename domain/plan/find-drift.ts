@@ -36,7 +36,7 @@ export function findDrift(state: ClusterState, facts: Facts): readonly Drift[] {
         ? owner === controlPlane
           ? [recover]
           : []
-        : owner.away.map(({ name }) => `slipway delete machine ${name}   (another one takes its place)`),
+        : owner.away.map(({ name }) => `slipway delete machine ${name}   (a new Machine replaces it)`),
     }));
 }
 
@@ -51,7 +51,7 @@ function lookAt({ machines }: ClusterState, { role, name, replicas }: Owner, fac
 
 function findAway({ name }: Machine, { infrastructure, nodes }: Facts): readonly Away[] {
   const state = infrastructure.known ? (infrastructure.value.find((found) => found.name === name)?.state ?? 'absent') : 'running';
-  if (state === 'absent') return [{ name, how: 'is gone: what it ran on does not exist any more', isOff: true }];
+  if (state === 'absent') return [{ name, how: 'is gone: its container or host no longer exists', isOff: true }];
   if (state === 'stopped') return [{ name, how: 'is switched off', isOff: true }];
   if (!nodes.known || nodes.value.some((node) => node.name === name)) return [];
   return [{ name, how: 'runs, and has no Node any more', isOff: false }];

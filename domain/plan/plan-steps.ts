@@ -127,7 +127,7 @@ function waitWhilePaused(state: ClusterState, operation: Operation): StepPlan | 
 function waitWhileQuorumLost(state: ClusterState, operation: Operation): StepPlan | undefined {
   const lost = state.health?.quorumLost;
   if (lost === undefined || isRecovering(state) || operation.verb === 'recover') return undefined;
-  const reason = `${lost.message}; nothing is begun until it is back`;
+  const reason = `${lost.message}; no step starts until it is back`;
   const held: Wait = { subject: state.desired.controlPlane.name, role: 'control-plane', reasons: [reason], recheck: true };
   const restarts = toStepPlan(state, operation, { start: planRestarts(state, operation).start });
   if (restarts.action === 'start') return { ...restarts, waiting: [...restarts.waiting, held] };
@@ -140,7 +140,7 @@ function planDelete(state: ClusterState, operation: Operation): StepPlan {
   if (others.length > 0) {
     return { action: 'wait', start: [], waiting: waitForRunning(state), reasons: ['steps that were under way must end first'] };
   }
-  return toStepPlan(state, operation, { start: [{ kind: 'DeleteCluster', reasons: ['the cluster is to be removed'] }] });
+  return toStepPlan(state, operation, { start: [{ kind: 'DeleteCluster', reasons: ['deletion of the cluster was requested'] }] });
 }
 
 /**
@@ -149,7 +149,7 @@ function planDelete(state: ClusterState, operation: Operation): StepPlan {
  * not of this kind.
  */
 function planReplacement(state: ClusterState, operation: Operation): StepPlan | undefined {
-  if (isRestartOver(state, operation)) return finished('the Machine that it restarted is well');
+  if (isRestartOver(state, operation)) return finished('the restarted Machine is healthy again');
   const waits = (operation.scope ?? []).map(({ machine, ...owner }) => {
     const other = operationOfOwner(state, owner);
     return machine === undefined || other === undefined || other.id === operation.id
@@ -159,8 +159,8 @@ function planReplacement(state: ClusterState, operation: Operation): StepPlan | 
   if (waits.length === 0 || waits.includes(undefined)) return undefined;
   const waiting = waits.flatMap((wait) => wait ?? []);
   return waiting.length === 0
-    ? finished('it is well, or another Machine has taken its place')
-    : { action: 'wait', start: [], waiting, reasons: ['another operation is at work on its owner'] };
+    ? finished('the Machine is healthy, or has been replaced')
+    : { action: 'wait', start: [], waiting, reasons: ["another operation is changing the Machine's control plane or MachineDeployment"] };
 }
 
 /**
@@ -187,7 +187,7 @@ function waitForAnother(
   if (found !== undefined) {
     const isRemediated = isStaying(found);
     if (isRemediated && remediationOf(state, machine) === undefined) return [];
-    return [{ subject: machine, reasons: [`it ${isRemediated ? 'is repaired' : 'goes'} beside ${other.id}`], operation: other.id }];
+    return [{ subject: machine, reasons: [`it ${isRemediated ? 'is remediated' : 'goes'} beside ${other.id}`], operation: other.id }];
   }
   const serving = state.machines.filter(
     (each) => each.role === owner.role && each.owner === owner.name && isStaying(each) && each.phase === 'Running',

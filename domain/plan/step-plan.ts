@@ -48,13 +48,13 @@ export function toStepPlan(
     return { action: 'start', start, waiting, reasons: [], ...(surge.length === 0 ? {} : { surge }) };
   }
   if (lanes.some(({ needsFacts }) => needsFacts === true)) {
-    return { action: 'observe', start: [], waiting, reasons: ['what is there must be looked at first'] };
+    return { action: 'observe', start: [], waiting, reasons: ["the cluster's current state must be checked first"] };
   }
   const soon = waiting.some(({ recheck }) => recheck === true) ? { recheckMs: recheckEveryMs } : {};
   const stuck = lanes.flatMap((lane) => lane.stuck ?? []);
   if (stuck.length > 0 && running.length === 0) return { action: 'stuck', start: [], waiting, reasons: stuck };
   if (running.length === 0 && isLeftToOthers(state, operation, waiting)) {
-    return { action: 'finished', start: [], waiting, reasons: ['what is left is a rollout that is held'] };
+    return { action: 'finished', start: [], waiting, reasons: ['only a rollout remains, and it is held back'] };
   }
   if (running.length > 0 || waiting.length > 0) {
     return { action: 'wait', start: [], waiting: [...waitForSteps(state, running), ...waiting], reasons: ['steps are under way'], ...soon };
@@ -156,7 +156,7 @@ function waitForOthers(others: readonly AtWork[]): readonly Wait[] {
   const once = new Map(others.map((other) => [describeOwner(other.owner), other]));
   return [...once.values()].map(({ owner, operation }) => {
     const { id = '', phase } = operation ?? {};
-    const reason = phase === 'Running' ? `${id} is at work on it` : `it belongs to ${id}, which is ${phase}`;
+    const reason = phase === 'Running' ? `${id} is changing it` : `it belongs to ${id}, which is ${phase}`;
     return { subject: owner.name, role: owner.role, reasons: [reason], operation: id };
   });
 }

@@ -69,7 +69,7 @@ function planRemovals(
         {
           subject: owner,
           role: 'worker',
-          reasons: [`which of its Machines are healthy could not be seen: ${facts.nodes.reason}`],
+          reasons: [`the health of its Machines could not be checked: ${facts.nodes.reason}`],
           recheck: true,
         },
       ],
@@ -140,7 +140,7 @@ function removeUnlessBusy(
       .map(({ machine, reasons }): PlannedStep => ({ kind: 'RemoveMachine', machine, reasons })),
     waiting: victims
       .filter(({ machine }) => busy.has(machine))
-      .map(({ machine }) => ({ subject: machine, reasons: ['it is to go, and its join ends first'] })),
+      .map(({ machine }) => ({ subject: machine, reasons: ['the Machine will be removed once its join has ended'] })),
   };
 }
 

@@ -58,13 +58,13 @@ export function decideAfterFailure(failure: {
   readonly machine?: MachineFound;
 }): AfterFailure {
   const { error, patience, times, failingForMs, machine } = failure;
-  if (!passingErrors.includes(error)) return { action: 'stop', reasons: [`${error} does not pass by itself`] };
-  if (patience === 'none') return { action: 'stop', reasons: ['the step has another means'] };
-  if (machine === 'absent') return { action: 'stop', machine, reasons: ['what the Machine ran on does not exist any more'] };
+  if (!passingErrors.includes(error)) return { action: 'stop', reasons: [`${error} is not a temporary error`] };
+  if (patience === 'none') return { action: 'stop', reasons: ['the step has a fallback'] };
+  if (machine === 'absent') return { action: 'stop', machine, reasons: ["the Machine's container or host no longer exists"] };
   if (machine === 'stopped' && patience === 'whileItRuns') return { action: 'stop', machine, reasons: ['the Machine is switched off'] };
   if (failingForMs >= patienceMs) {
     return { action: 'stop', waitedMs: failingForMs, reasons: [`it has failed for ${Math.round(failingForMs / 60_000)} minutes`] };
   }
   const afterMs = Math.min(longestPauseMs, 1000 * 2 ** (times - 1));
-  return { action: 'retry', afterMs, reasons: [`${error} passes by itself for the most part`] };
+  return { action: 'retry', afterMs, reasons: [`${error} is usually temporary`] };
 }

@@ -98,7 +98,7 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
   });
   const kept = recordRecovered({ ...state, machines }, remediation, now);
   const blocked = kept.operations.find(({ id, phase }) => id === remediation.operation && phase === 'Blocked');
-  const decision = { at: now, actor: automatic, how: 'retry', reason: `Machine ${name} is well again, and stays` } as const;
+  const decision = { at: now, actor: automatic, how: 'retry', reason: `Machine ${name} is healthy again, and stays` } as const;
   if (blocked === undefined) return kept;
   const { evidence: _outdated, decisions = [], ...operation } = blocked;
   return withOperation(kept, { ...operation, phase: 'Running', decisions: [...decisions, decision] });
@@ -119,7 +119,7 @@ export function planUncordons(state: ClusterState): readonly PlannedStep[] {
   return [...new Set([...takenBack, ...leftCordoned(state)])].map((machine) => ({
     kind: 'UncordonNode',
     machine: machine.name,
-    reasons: [takenBack.includes(machine) ? 'its removal was taken back' : 'its patch has ended'],
+    reasons: [takenBack.includes(machine) ? 'its removal was cancelled' : 'its patch has ended'],
   }));
 }
 

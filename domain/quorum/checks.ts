@@ -30,7 +30,7 @@ export function noMachineDeleting(view: ControlPlaneView, except?: string): Cond
   return answer(
     'NoMachineDeleting',
     'MachineDeleting',
-    deleting.map(({ name }) => `${name} is on its way out`),
+    deleting.map(({ name }) => `${name} is being removed`),
   );
 }
 
@@ -58,11 +58,11 @@ export function etcdMemberHealthy(view: ControlPlaneView, machines: readonly Con
 }
 
 function judgeMember(member: EtcdMember | undefined): Omit<Finding, 'name'> {
-  if (member === undefined) return { status: 'False', message: 'etcd lists no member for it' };
-  if (member.learner) return { status: 'False', message: 'its member is still a learner' };
+  if (member === undefined) return { status: 'False', message: 'it has no etcd member' };
+  if (member.learner) return { status: 'False', message: 'its etcd member is still a learner' };
   if (isSound(member)) return { status: 'True', message: '' };
   const alarms = member.alarms ?? [];
-  return { status: 'False', message: alarms.length > 0 ? describeAlarms(member) : 'its member does not answer' };
+  return { status: 'False', message: alarms.length > 0 ? describeAlarms(member) : 'its etcd member does not answer' };
 }
 
 /**
@@ -80,7 +80,7 @@ function describeAlarms({ name, alarms = [] }: EtcdMember): string {
   const advice = alarms.includes('NOSPACE')
     ? `; make space there, then slipway ssh ${name === '' ? 'MACHINE' : name} and etcdctl compact, defrag and alarm disarm, as docs/operations.md has them`
     : '';
-  return `its member has the alarm ${alarms.join(', ')}${advice}`;
+  return `its etcd member has the alarm ${alarms.join(', ')}${advice}`;
 }
 
 /** Checks that etcd's member list could be read. All other checks of etcd need it. */

@@ -21,7 +21,7 @@ export function findMemberListDifferences(
     const strays = members.filter((member) => !controlPlanes.some((candidate) => isMemberOf(member, candidate)));
     const missing = expected.filter((candidate) => !members.some((member) => !member.learner && isMemberOf(member, candidate)));
     return [
-      ...strays.map((member) => `etcd of ${machine} lists ${describeMember(member)} (${member.id}), which no Machine stands behind`),
+      ...strays.map((member) => `etcd of ${machine} lists ${describeMember(member)} (${member.id}), which belongs to no Machine`),
       ...missing.map(({ name }) => `etcd of ${machine} does not list ${name} as a voter`),
     ];
   });

@@ -73,7 +73,7 @@ function decide(
   if (missing.length + unexpected.length > 0) {
     return {
       action: 'refuse',
-      reasons: [`etcd's members are not those of the plan (missing: ${list(missing)}; unexpected: ${list(unexpected)})`],
+      reasons: [`etcd's members differ from the plan (missing: ${list(missing)}; unexpected: ${list(unexpected)})`],
     };
   }
   const target = targetMembershipSafe(members, { kind: 'remove', memberId: own.id });

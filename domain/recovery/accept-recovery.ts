@@ -59,9 +59,9 @@ export function lossesOfLost(
   const { controlPlane, machineDeployments } = backup.desired;
   const workers = machineDeployments.reduce((sum, { replicas }) => sum + replicas, 0);
   return [
-    `nobody manages cluster ${backup.cluster.name} here: it is taken over from the backup (UID ${backup.cluster.uid}); no other installation may manage it any more`,
+    `this installation does not manage cluster ${backup.cluster.name}: it takes it over from the backup (UID ${backup.cluster.uid}); no other installation may manage it any more`,
     lostWrites(backup),
-    `control-plane Machines that are left are put out of service; ${controlPlane.replicas} new ones, and ${workers} workers, of which those in the backup that still run stay`,
+    `the remaining control-plane Machines are stopped; the cluster gets ${controlPlane.replicas} new ones, and ${workers} workers, including those from the backup that still run`,
   ];
 }
 

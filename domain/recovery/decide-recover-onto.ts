@@ -36,13 +36,13 @@ export function decideRecoverOnto(changeRequest: RecoverOntoRequest): RecoverOnt
   if (name === other) {
     return refuse(
       'Invalid',
-      `backup ${backup.id} is of cluster ${name} itself: without --from it is recovered in place; for a second one give another name`,
+      `backup ${backup.id} belongs to cluster ${name} itself: leave out --from to recover it in place, or give another name for a second cluster`,
     );
   }
   const problems = nameProblems(backup.desired, name);
   if (problems.length > 0) return { action: 'refuse', refusal: 'Invalid', reasons: problems };
   if (taken !== undefined) return refuse('Conflict', taken);
-  const clone = `${name} would have its keys, and its workloads would do their work twice. Delete it first, or give --allow-clone for a cluster with keys of its own`;
+  const clone = `${name} would have the same keys, and all workloads would run twice. Delete it first, or give --allow-clone for a cluster with keys of its own`;
   if (!allowClone && answers) return refuse('Conflict', `cluster ${other} (UID ${backup.cluster.uid}) still answers: ${clone}`);
   if (!allowClone && source.standing === 'recovering') {
     return refuse('Conflict', `cluster ${other} is being recovered in place, and will answer again: ${clone}`);
@@ -59,20 +59,20 @@ function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest):
     `cluster ${name} is made from backup ${backup.id} of ${other} (UID ${backup.cluster.uid}): ${controlPlane.replicas} control-plane Machines and ${workers} workers, all new, with a network, an endpoint and SSH keys of its own`,
     lostWrites(backup),
     allowClone
-      ? `certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of ${other} do not open ${name}, nor the other way round`
-      : `certificate authorities and service-account keys are those of ${other}, which must never run again: what opened it opens ${name}`,
+      ? `certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of ${other} do not work for ${name}, nor the other way round`
+      : `certificate authorities and service-account keys are those of ${other}, which must never run again: its credentials also work for ${name}`,
     standing(checked, { answers, other }),
-    `volumes are not in a backup; PersistentVolumes of ${name} name those of ${other}`,
-    ...(allowClone ? [`what workloads do outside of their cluster (DNS, load balancers, databases, mail) ${name} does too`] : []),
+    `a backup contains no volumes; the PersistentVolumes of ${name} still point to those of ${other}`,
+    ...(allowClone ? [`the workloads of ${name} use the same external systems (DNS, load balancers, databases, mail)`] : []),
     ...(source.standing === 'unknown' || allowClone
       ? []
-      : [`${other} stays under management here, as it is: slipway delete cluster ${backup.cluster.name} removes what is left of it`]),
+      : [`${other} is still managed here, unchanged: slipway delete cluster ${backup.cluster.name} removes its remains`]),
   ];
 }
 
 function standing({ source }: CheckedSource, { answers, other }: { readonly answers: boolean; readonly other: string }): string {
   if (answers) return `${other} answers at ${source.endpoint}, and is not touched`;
-  return `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}, as seen from here; what runs elsewhere cannot be seen`;
+  return `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`;
 }
 
 function refuse(refusal: 'Conflict' | 'Invalid', reason: string): RecoverOntoDecision {

@@ -48,7 +48,9 @@ export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly 
   const known = new Set(lost.machines.map(({ uid }) => uid));
   const kept = lost.machines
     .filter(({ uid }) => there.has(uid))
-    .map((machine) => (hasJoined(machine) ? machine : leaving(machine, changeRequest, 'it was not done when the backup was taken')));
+    .map((machine) =>
+      hasJoined(machine) ? machine : leaving(machine, changeRequest, 'the Machine was not finished when the backup was taken'),
+    );
   const unknown = found
     .filter(({ uid }) => !known.has(uid))
     .map((one) => leaving(machineOf(one, lost), changeRequest, 'it is not in the backup'));

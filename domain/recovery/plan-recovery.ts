@@ -14,7 +14,7 @@ export function planStopControlPlane(state: ClusterState): PlannedStep | undefin
   if (recovery === undefined || recovery.stopped === true) return undefined;
   return {
     kind: 'StopControlPlane',
-    reasons: [`what is left of the old control plane must not answer beside what is restored from backup ${recovery.backup.id}`],
+    reasons: [`the old control plane must not run beside the one that is restored from backup ${recovery.backup.id}`],
   };
 }
 
@@ -47,7 +47,7 @@ export function planLostMachines(state: ClusterState): readonly PlannedStep[] {
   return waiting.slice(0, room).map(({ name }) => ({
     kind: 'RemoveMachine',
     machine: name,
-    reasons: [`it is of before the recovery from backup ${recovery.backup.id}`],
+    reasons: [`the Machine is older than the recovery from backup ${recovery.backup.id}`],
   }));
 }
 

@@ -9,7 +9,7 @@ export function openTicket(
 ): ClusterState {
   const machine = state.machines.find((each) => each.name === name);
   if (machine?.deletion?.keep !== true) return state;
-  const { actor, reason = 'it is not well' } = machine.deletion;
+  const { actor, reason = 'it is unhealthy' } = machine.deletion;
   const ticket: BreakfixTicket = { machine, since: now, actor, reason, ...(journal === undefined ? {} : { journal }) };
   return { ...state, breakfix: [...(state.breakfix ?? []), ticket] };
 }

@@ -42,8 +42,11 @@ function describeNext(state: ClusterState, machine: Machine, now: number): { rea
   }
   const decision = decideRemediation(state, machine, now);
   if (decision.action !== 'wait') {
-    return { reason: 'Waiting', message: decision.action === 'none' ? 'nothing is to be done for it' : `${decision.action} comes next` };
+    return {
+      reason: 'Waiting',
+      message: decision.action === 'none' ? 'no remediation rule applies to it' : `${decision.action} comes next`,
+    };
   }
-  const until = decision.until === undefined ? '' : `; goes on ${describeTimeLeft(decision.until, now)}`;
+  const until = decision.until === undefined ? '' : `; continues ${describeTimeLeft(decision.until, now)}`;
   return { reason: 'Waiting', message: `${decision.reasons.join('; ')}${until}` };
 }

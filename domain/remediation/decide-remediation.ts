@@ -51,7 +51,7 @@ export function decideRemediation(
     const due = { signal, rung: rule.rung, dueAt: signal.since + rule.afterSeconds * 1000 };
     return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
   });
-  if (found.length === 0) return { action: 'none', reasons: ['nothing tells that it is not well'] };
+  if (found.length === 0) return { action: 'none', reasons: ['no signal shows that the Machine is unhealthy'] };
   const held = findOwnHold(state, machine);
   if (held !== undefined) return { action: 'wait', ...held };
   const settledAt =
@@ -61,7 +61,7 @@ export function decideRemediation(
     return {
       action: 'wait',
       reasons: found.map(({ signal }) => signal.message),
-      waitsFor: 'a while, because many problems end without a repair',
+      waitsFor: 'a while, because many problems end by themselves',
       until: dueAt,
     };
   }
@@ -117,12 +117,12 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
  */
 function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
   if (state.desired.remediation?.off === true) {
-    return { reasons: ['the manifest turns repairs off'], waitsFor: 'a manifest that turns them on', person: true };
+    return { reasons: ['the manifest turns remediation off'], waitsFor: 'a manifest that turns remediation on', person: true };
   }
   if (isHeldBack(machine)) {
     return {
-      reasons: [`Machine ${machine.name} is annotated to be left alone`],
-      waitsFor: `a person to take the annotation off Machine ${machine.name}`,
+      reasons: [`Machine ${machine.name} has an annotation that skips remediation`],
+      waitsFor: `a person to remove the annotation from Machine ${machine.name}`,
       person: true,
     };
   }
@@ -132,7 +132,7 @@ function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
   if (own === undefined) return undefined;
   return {
     reasons: [
-      `operation ${own.id} is ${own.phase}${own.phase === 'Blocked' ? `: slipway resume operation ${own.id} --retry goes on with it` : ''}`,
+      `operation ${own.id} is ${own.phase}${own.phase === 'Blocked' ? `: slipway resume operation ${own.id} --retry continues it` : ''}`,
     ],
     waitsFor: `a person to decide about operation ${own.id}`,
     person: true,

@@ -99,7 +99,7 @@ function forQuorum({ health, identity }: ClusterState): Hold | undefined {
 
 function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Hold | undefined {
   const why = rung === 'restart' ? undefined : whyIrreplaceable(desired, machine);
-  return why === undefined ? undefined : { reasons: [why], waitsFor: 'a person to mend the machine', person: true };
+  return why === undefined ? undefined : { reasons: [why], waitsFor: 'a person to fix the machine', person: true };
 }
 
 /**
@@ -115,8 +115,8 @@ function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted)
   if (other !== undefined) {
     const isThere = controlPlanes.some(({ name }) => name === other.machine);
     return {
-      reasons: [`control-plane Machine ${other.machine} is being repaired: one at a time`],
-      waitsFor: isThere ? `the repair of ${other.machine} to end` : `the replacement of ${other.machine} to be Ready`,
+      reasons: [`control-plane Machine ${other.machine} is being remediated: one at a time`],
+      waitsFor: isThere ? `the remediation of ${other.machine} to end` : `the replacement of ${other.machine} to be Ready`,
     };
   }
   const { replicas } = state.desired.controlPlane;
@@ -133,12 +133,12 @@ function forInstallation({ health }: ClusterState, { machine }: Wanted): Hold | 
     ? undefined
     : {
         reasons: [`${health.common}: ${goAhead(machine)}`],
-        waitsFor: 'most clusters of this installation to be well again',
+        waitsFor: 'most clusters of this installation to be healthy again',
       };
 }
 
 function goAhead({ name }: Machine): string {
-  return `slipway remediate ${name} goes ahead all the same`;
+  return `slipway remediate ${name} starts it anyway`;
 }
 
 /** Holds remediations while too many Machines of the owner are unhealthy at once, and for five minutes after that. */
@@ -151,8 +151,8 @@ function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, no
   const until = isGone(signal) ? undefined : calmAt(state, owner, now);
   if (until === undefined) return undefined;
   return {
-    reasons: [`more of ${describeOwner(owner)} were not well a moment ago, and are given time to come back: ${goAhead(machine)}`],
-    waitsFor: 'the others to come back by themselves',
+    reasons: [`more Machines of ${describeOwner(owner)} were unhealthy a moment ago, and get time to recover: ${goAhead(machine)}`],
+    waitsFor: 'the other Machines to recover by themselves',
     until,
   };
 }
@@ -166,7 +166,7 @@ function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted):
   if (health?.unseen === undefined || machine.role === 'control-plane' || rung === 'restart' || isGone(signal)) return undefined;
   const owner = describeOwner(ownerOf(machine));
   return {
-    reasons: [`${health.unseen}, so Slipway cannot see how many Machines of ${owner} are well: ${goAhead(machine)}`],
+    reasons: [`${health.unseen}, so Slipway cannot see how many Machines of ${owner} are healthy: ${goAhead(machine)}`],
     waitsFor: 'the API server to report which Nodes are Ready',
   };
 }
@@ -191,7 +191,7 @@ function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'm
   const parts = others === 0 ? '' : ` (${others} of them leaving or not Ready yet)`;
   const range = `${allowed.min > 1 ? `from ${allowed.min} ` : ''}up to ${allowed.max} at once`;
   return {
-    reasons: [`${unhealthy} of ${count} Machines of ${of} are not well${parts}, and repairs begin ${range}: ${goAhead(machine)}`],
+    reasons: [`${unhealthy} of ${count} Machines of ${of} are unhealthy${parts}, and remediations begin ${range}: ${goAhead(machine)}`],
     waitsFor:
       unhealthy > allowed.max
         ? `at most ${allowed.max} of ${count} Machines of ${of} to be unhealthy`
@@ -213,16 +213,18 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
   const most = amountOf(maxInFlight, replicas, Math.ceil);
   if (most === 0) {
     return {
-      reasons: [`maxInFlight of ${describeOwner(owner)} is ${maxInFlight}, so Slipway repairs none of its Machines: ${goAhead(machine)}`],
-      waitsFor: 'a person to start the repair, or another maxInFlight',
+      reasons: [
+        `maxInFlight of ${describeOwner(owner)} is ${maxInFlight}, so Slipway remediates none of its Machines: ${goAhead(machine)}`,
+      ],
+      waitsFor: 'a person to start the remediation, or another maxInFlight',
       person: true,
     };
   }
   const underWay = remediationsBeside(state, machine).length;
   if (underWay < most || isStart(wanted)) return undefined;
   return {
-    reasons: [`${underWay} of ${describeOwner(owner)} are being repaired, and maxInFlight is ${maxInFlight}`],
-    waitsFor: 'one of these repairs to end',
+    reasons: [`${underWay} of ${describeOwner(owner)} are being remediated, and maxInFlight is ${maxInFlight}`],
+    waitsFor: 'one of these remediations to end',
   };
 }
 
@@ -252,7 +254,7 @@ function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number)
   if (before > maxRetry) {
     return {
       reasons: [
-        `${before} Machines of ${describeOwner(owner)} were replaced one after another, and the newest is not well either: slipway remediate ${machine.name} tries once more`,
+        `${before} Machines of ${describeOwner(owner)} were replaced one after another, and the newest is unhealthy too: slipway remediate ${machine.name} tries once more`,
       ],
       waitsFor: 'a person to find out why new Machines fail',
       person: true,

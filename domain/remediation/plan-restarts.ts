@@ -20,7 +20,7 @@ export function planRestarts(state: ClusterState, operation: Operation): LanePla
     ),
     waiting: underWay.flatMap((remediation) =>
       remediation.phase === 'Waiting' && remediation.operation === operation.id
-        ? [{ subject: remediation.machine, reasons: remediation.waitsFor ?? ['what comes after its restart is being decided'] }]
+        ? [{ subject: remediation.machine, reasons: remediation.waitsFor ?? ['Slipway is checking whether the restart has helped'] }]
         : [],
     ),
   };

@@ -10,7 +10,7 @@ import type { Observed } from '../state/observation.ts';
  */
 export function whyNoPowerCycle(machine: Machine, etcd: Observed<readonly EtcdMember[]>): readonly string[] {
   if (machine.role !== 'control-plane') return [];
-  if (!etcd.known) return [`whether etcd can do without ${machine.name} could not be seen: ${etcd.reason}`];
+  if (!etcd.known) return [`could not check whether etcd keeps its majority without ${machine.name}: ${etcd.reason}`];
   const voters = etcd.value.filter(({ learner }) => !learner);
   const own = voters.find((member) => isMemberOf(member, machine));
   if (own === undefined || !isSound(own) || voters.length === 1) return [];

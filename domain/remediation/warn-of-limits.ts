@@ -30,7 +30,9 @@ function warnOfChecks(desired: DesiredCluster): readonly string[] {
     const limit = limitOf(check, count);
     if (count === 0 || limit === undefined || limit.max > 0) return [];
     const machines = `the ${count === 1 ? 'only Machine' : `${count} Machines`} of ${check.owners.map(describeOwner).join(', ')}`;
-    return [`MachineHealthCheck ${check.name}: ${limit.said} of ${machines} is none, so Slipway repairs none by itself; ${limit.advice}`];
+    return [
+      `MachineHealthCheck ${check.name}: ${limit.said} of ${machines} rounds down to 0, so Slipway remediates no Machine by itself; ${limit.advice}`,
+    ];
   });
 }
 

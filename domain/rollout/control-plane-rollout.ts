@@ -40,7 +40,7 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const stuck = fixed === undefined ? etcdStuckReasons(state) : [fixed];
   if (stuck.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons: stuck }, stuck };
   const unseen = [
-    ...etcdToBeSeen(state).map(({ name }) => `the etcd version of ${name} is not known, and a newer one is to join it`),
+    ...etcdToBeSeen(state).map(({ name }) => `the etcd version of ${name} is unknown, and a newer etcd is about to join it`),
     ...(needsHostCount(state, { role, name: subject }) ? [hostsNotCounted] : []),
   ];
   return unseen.length === 0
@@ -61,7 +61,7 @@ export function planBackup(
   if (outdated.size === 0 && (upgrades === undefined || isHalfway)) return undefined;
   const risk = outdated.size === 0 ? 'kubeadm upgrade' : 'the removal of the last old member';
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
-  return isTaken ? undefined : { kind: 'TakeBackup', reasons: [`what ${risk} cannot take back, a backup can`] };
+  return isTaken ? undefined : { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`] };
 }
 
 /**
@@ -78,7 +78,9 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
   if (heldUp !== undefined && controlPlanes(state).every(hasJoined)) return undefined;
   const { olderEtcd, reasons } = nextVersion(state);
   const reader =
-    upgrades === undefined ? 'Machines of the new template read it when they join' : 'kubeadm upgrade reads the version from it';
+    upgrades === undefined
+      ? 'Machines with the new template read this configuration when they join'
+      : 'kubeadm upgrade reads the version from this configuration';
   return {
     kind: 'UploadConfig',
     brings: config,

@@ -122,9 +122,9 @@ function selectRemovals(
 
 function waitReasons(machines: readonly PoolMachine[], fresh: readonly PoolMachine[]): readonly string[] {
   const unavailable = machines.filter(({ available }) => !available);
-  if (unavailable.length === 0) return ['Machines that are on their way out must go first'];
+  if (unavailable.length === 0) return ['Machines that are being removed must be gone first'];
   const canary = isProven(fresh) ? undefined : fresh[0];
   return unavailable.map(({ name }) =>
-    name === canary?.name ? `${name}, the first of the new template, is not available yet` : `${name} is not available`,
+    name === canary?.name ? `${name}, the first Machine with the new template, is not available yet` : `${name} is not available`,
   );
 }

@@ -59,8 +59,7 @@ export function etcdStuckReasons(state: ClusterState): readonly string[] {
     ({ template, createdAt, etcd }) => template === hash && createdAt >= since && etcd !== undefined && isTooOld(etcd),
   );
   return failed.map(
-    ({ name, etcd }) =>
-      `${name} was made so that members of a newer etcd come first, and has ${etcd}: say which comes, by etcd.local.imageTag`,
+    ({ name, etcd }) => `${name} was created to bring a newer etcd first, but has ${etcd}: set the etcd version with etcd.local.imageTag`,
   );
 }
 

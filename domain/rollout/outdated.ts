@@ -54,7 +54,7 @@ function ageReasons(machine: Machine, { rollout = {}, asOf, certificateDays }: O
   const { after, certificatesExpiryDays: days } = rollout;
   const reasons: string[] = [];
   if (after !== undefined && after <= asOf && machine.createdAt < after) {
-    reasons.push(`made before ${describeDateTime(after)}, from which on all are replaced`);
+    reasons.push(`created before ${describeDateTime(after)}, the time after which all older Machines are replaced`);
   }
   if (days !== undefined && certificatesDueAt(machine, days, certificateDays) <= asOf) {
     reasons.push(`its certificates expire within ${days} days`);

@@ -95,7 +95,7 @@ function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, d
   );
   const busy = new Set([...runningSteps(state).map(({ machine }) => machine), ...unwell.map(({ name }) => name)]);
   const start = upgrades.filter(({ machine = '' }) => (due.includes(machine) || begun.includes(machine)) && !busy.has(machine));
-  const reasons = [...decision.reasons, ...unwell.map(({ name }) => `${name} is not available, and is upgraded only when it is`)];
+  const reasons = [...decision.reasons, ...unwell.map(({ name }) => `${name} is not available, and is upgraded only once it is available`)];
   return { start, remove, ...(reasons.length === 0 ? { waiting: [] } : waitFor(pool, reasons)) };
 }
 

@@ -104,7 +104,7 @@ function explain(state: ClusterState, from: KubernetesVersion, to: KubernetesVer
 function describeSnapshot({ identity, operations }: ClusterState): string {
   const snapshot = operations.findLast((operation) => operation.snapshot !== undefined)?.snapshot;
   return snapshot === undefined
-    ? `no snapshot of cluster ${identity.name} from before is on record: what was before can only be made anew`
+    ? `cluster ${identity.name} has no snapshot from before the upgrade: the older version needs a new cluster`
     : `the snapshot taken before is ${snapshot}: a cluster restored from it loses what was written since`;
 }
 

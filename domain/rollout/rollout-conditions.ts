@@ -20,7 +20,7 @@ export function rolloutConditions(state: ClusterState, owner: OwnerRollout): rea
       : [
           condition('RolloutPaused', 'True', {
             reason: 'Paused',
-            message: `${pauseReasons(state, { role, name }).join('; ')}. slipway rollout resume ${describeOwner({ role, name })} lets it go on`,
+            message: `${pauseReasons(state, { role, name }).join('; ')}. slipway rollout resume ${describeOwner({ role, name })} resumes it`,
             since: pause.at,
           }),
         ];
@@ -33,7 +33,7 @@ function rollingOut(state: ClusterState, { role, name, updated, outdated, canary
   const waitsForApproval = APPROVAL_GATES.some((gate) => waitingAt(state, gate).some((each) => concerns(each, { role, name })));
   const reason = isPaused ? 'RolloutPaused' : waitsForApproval ? 'WaitingForApproval' : holdUp === undefined ? 'RollingOut' : 'HeldUp';
   const progress = `${outdated} outdated, ${updated} up to date`;
-  const first = canary === undefined ? [] : [`${canary} is the first of the new template`];
+  const first = canary === undefined ? [] : [`${canary} is the first Machine with the new template`];
   const since = holdUp?.since ?? currentOperation(state)?.startedAt;
   return condition('RollingOut', 'True', { reason, message: [progress, ...first, ...waitsFor].join('; '), since });
 }

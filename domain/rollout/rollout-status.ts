@@ -108,8 +108,8 @@ function waitReasons(
   const owner = { role: roleOf(kind), name: wanted.name };
   const held = (state.holdUps ?? []).filter((each) => concerns(each, owner)).flatMap(({ reasons }) => reasons);
   const turn = isOutdated && 'nodeRegistration' in wanted ? whoIsFirst(state, wanted) : [];
-  const onDelete = isOutdated && isOnDelete(wanted) ? ['OnDelete: its Machines are replaced when somebody deletes them'] : [];
-  const unseen = nodes.known ? [] : [`which Nodes are Ready could not be seen: ${nodes.reason}`];
+  const onDelete = isOutdated && isOnDelete(wanted) ? ['OnDelete: its Machines are replaced only when you delete them'] : [];
+  const unseen = nodes.known ? [] : [`could not check which Nodes are Ready: ${nodes.reason}`];
   const coming = machines.filter((machine) => available?.includes(machine) === false).map(describe);
   return [...new Set([...(isOutdated ? pauseReasons(state, owner) : []), ...held, ...turn, ...onDelete, ...unseen, ...coming])];
 }
@@ -144,9 +144,9 @@ function unpublished(state: ClusterState): readonly string[] {
   const wanted = wantedPublished(state.desired, state.desired.controlPlane);
   const { config, addons, nodes, detector = noDetector } = publishedBefore(state);
   return [
-    ...(config === wanted.config ? [] : ["kubeadm's configuration in the cluster is the one from before"]),
-    ...(addons === wanted.addons ? [] : ['CoreDNS and kube-proxy are the ones from before']),
-    ...(nodes === wanted.nodes ? [] : ['labels and taints of Nodes are the ones from before']),
-    ...(detector === wanted.detector ? [] : ['node-problem-detector runs as it did before']),
+    ...(config === wanted.config ? [] : ["kubeadm's configuration in the cluster is not updated yet"]),
+    ...(addons === wanted.addons ? [] : ['CoreDNS and kube-proxy are not upgraded yet']),
+    ...(nodes === wanted.nodes ? [] : ['labels and taints of Nodes are not updated yet']),
+    ...(detector === wanted.detector ? [] : ['node-problem-detector is not updated yet']),
   ];
 }

@@ -61,7 +61,7 @@ function decideKubeadmUpgrade(state: ClusterState, machine: Machine, wanted: str
   const { desired } = state;
   const { version: current, infrastructure, upgrading, createdAt } = machine;
   if (abilitiesOf(infrastructure).upgradesInPlace !== true) return replace('its provider makes a new Machine for each change');
-  if (machine.template !== templateHash(desired, machine)) return replace('more than its version changes');
+  if (machine.template !== templateHash(desired, machine)) return replace('the template changes more than the Kubernetes version');
   const after = findOwner(desired, machine)?.rollout?.after;
   if (after !== undefined && createdAt < after && after <= lastChange(state, ownerOf(machine))) {
     return replace('rollout.after asks for new Machines');

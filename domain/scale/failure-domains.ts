@@ -70,7 +70,7 @@ export function pickFromFullestDomain<M extends Placed>(
     .toSorted((a, b) => b.eligible - a.eligible || b.all - a.all);
   const machine = fullest === undefined ? undefined : oldest(eligible.filter(({ failureDomain }) => failureDomain === fullest.name));
   if (machine === undefined || fullest === undefined) return undefined;
-  return { machine, reasons: [`the oldest in failure domain ${fullest.name}, the fullest`] };
+  return { machine, reasons: [`the oldest Machine in failure domain ${fullest.name}, which has the most Machines`] };
 }
 
 export function byAge(a: Placed, b: Placed): number {

@@ -69,7 +69,7 @@ function planQuorumStep(
 
 function waitForMachines(members: readonly EtcdMember[]): QuorumStep {
   const alarms = etcdNoAlarms(members);
-  return alarms.status === 'True' ? wait([], ['Machines are to be created first']) : wait([alarms]);
+  return alarms.status === 'True' ? wait([], ['the missing Machines must be created first']) : wait([alarms]);
 }
 
 /** Returns `done` if each Machine has its etcd member. It does not judge the health of the control plane. */
@@ -78,7 +78,7 @@ function conclude(view: ControlPlaneView, { goal, sorted }: { readonly goal: Con
   if (leavers.length > 0) {
     return wait(
       [],
-      leavers.map(({ name }) => `${name} is to be taken away first`),
+      leavers.map(({ name }) => `${name} must be removed first`),
     );
   }
   const { replicas } = goal;
@@ -112,7 +112,11 @@ function prepare(view: ControlPlaneView, sorted: Sorted): readonly FreeStep[] {
   const checks = [certificatesAvailable(view), etcdMembersKnown(view), etcdHasQuorum(view.etcd.value), controlPlaneOperational(view)];
   if (checks.some(({ status }) => status !== 'True')) return [];
   const unprepared = sorted.joining.filter((machine) => isUntouched(machine) && machine.prepared !== true);
-  return unprepared.map(({ name }) => ({ action: 'prepare', machine: name, reasons: ['what changes no membership needs no turn'] }));
+  return unprepared.map(({ name }) => ({
+    action: 'prepare',
+    machine: name,
+    reasons: ['a step that changes no etcd membership need not wait'],
+  }));
 }
 
 function discard(machine: string, reasons: readonly string[]): FreeStep {

@@ -31,10 +31,10 @@ export function planJoin(
   const own = memberOf(view, machine);
   const reason =
     own === undefined
-      ? 'the quorum lane is free'
+      ? "no other change of etcd's membership is running"
       : own.learner
-        ? 'it goes on with the learner that it has'
-        : 'its member votes, its join has not finished';
+        ? 'its join continues with its existing etcd learner'
+        : 'its etcd member votes, but its join has not finished';
   return { action: 'join', machine: machine.name, before, after: withVoter(before, own?.learner), reasons: [reason] };
 }
 

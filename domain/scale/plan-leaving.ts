@@ -48,7 +48,7 @@ export function planLeaving(view: ControlPlaneView, sorted: Sorted): QuorumStep 
 
 function leaversOf({ deleting, leaving, surplus }: Sorted): readonly Leaver[] {
   return [
-    ...deleting.map((machine) => ({ machine, reasons: ['it is on its way out'] })),
+    ...deleting.map((machine) => ({ machine, reasons: ['it is being removed'] })),
     ...leaving.map((machine) => ({ machine, reasons: [whyLeaving(machine)] })),
     ...surplus,
   ];
@@ -56,7 +56,7 @@ function leaversOf({ deleting, leaving, surplus }: Sorted): readonly Leaver[] {
 
 export function whyLeaving({ gone, deletion }: ControlPlaneMachine): string {
   if (gone === true) return 'its infrastructure is gone';
-  return deletion === undefined ? 'its template has changed since' : 'it was asked to go';
+  return deletion === undefined ? 'its template has changed since it was created' : 'its removal was requested';
 }
 
 function remove(view: ControlPlaneView, { machine, reasons }: Leaver): QuorumStep {

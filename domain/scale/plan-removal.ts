@@ -26,12 +26,12 @@ export type RemovalStage =
  * Cluster API's reconcilePreTerminateHook, because the leader or the health may have changed.
  */
 export function planRemoval(view: ControlPlaneView, machine: ControlPlaneMachine): RemovalStage {
-  if (isUntouched(machine)) return { stage: 'deleteMachine', reasons: ['kubeadm has not touched it'] };
+  if (isUntouched(machine)) return { stage: 'deleteMachine', reasons: ['kubeadm has not run on it'] };
   const { etcd } = view;
   const first = [oneChangeAtATime(view, machine.name), etcdMembersKnown(view)];
   if (!etcd.known || isHeldUp(first)) return wait(first);
   const own = memberOf(view, machine);
-  if (own === undefined) return { stage: 'deleteMachine', reasons: ['etcd lists no member for it'] };
+  if (own === undefined) return { stage: 'deleteMachine', reasons: ['it has no etcd member'] };
   return own.learner ? removeLearner(etcd.value, own, first) : removeVoter(view, { machine, own, members: etcd.value });
 }
 
@@ -41,7 +41,7 @@ export function planRemoval(view: ControlPlaneView, machine: ControlPlaneMachine
  */
 function removeLearner(members: readonly EtcdMember[], own: EtcdMember, first: readonly Condition[]): RemovalStage {
   const checks = [...first, etcdHasQuorum(members)];
-  return isHeldUp(checks) ? wait(checks) : removeMember(members, own, 'its member does not vote');
+  return isHeldUp(checks) ? wait(checks) : removeMember(members, own, 'its etcd member does not vote');
 }
 
 type Voter = { readonly machine: ControlPlaneMachine; readonly own: EtcdMember; readonly members: readonly EtcdMember[] };
@@ -51,7 +51,7 @@ function removeVoter(view: ControlPlaneView, { machine, own, members }: Voter): 
   const all = own.healthy ? [...checks, leaderKnown(members)] : checks;
   if (isHeldUp(all)) return wait(all);
   if (own.leader === true) return { stage: 'moveLeader', memberId: own.id, reasons: ['its member leads: another takes over first'] };
-  return removeMember(members, own, 'the others keep a healthy majority');
+  return removeMember(members, own, 'the other etcd members keep a healthy majority');
 }
 
 function removeMember(members: readonly EtcdMember[], own: EtcdMember, reason: string): RemovalStage {
@@ -63,7 +63,7 @@ function removeMember(members: readonly EtcdMember[], own: EtcdMember, reason: s
 function leaderKnown(members: readonly EtcdMember[]): Condition {
   const type = 'EtcdLeaderKnown';
   if (members.some(({ leader }) => leader === true)) return condition(type, 'True', { reason: 'Known' });
-  return condition(type, 'Unknown', { reason: 'NoLeader', message: 'no member is known to lead' });
+  return condition(type, 'Unknown', { reason: 'NoLeader', message: "etcd's leader is unknown" });
 }
 
 function isHeldUp(checks: readonly Condition[]): boolean {

@@ -14,19 +14,19 @@ type Tier = { readonly reason: string; readonly holds: (machine: ControlPlaneMac
  * failure domains is permanent.
  */
 const tiers: readonly Tier[] = [
-  { reason: 'kubeadm has not touched it', holds: isUntouched },
+  { reason: 'kubeadm has not run on it', holds: isUntouched },
   { reason: 'its join has not finished and it does not vote', holds: (machine, view) => !hasJoined(machine) && !isVoter(machine, view) },
-  { reason: 'its etcd member is lost, and nothing else is safe before it has gone', holds: isLost },
+  { reason: 'its etcd member is lost, and must be removed before any other change', holds: isLost },
   { reason: 'its join has not finished', holds: (machine) => !hasJoined(machine) },
-  { reason: 'it is outdated and marked to go first', holds: (machine) => isOutdated(machine) && isMarked(machine) },
-  { reason: 'it is marked to go first', holds: isMarked },
+  { reason: 'it is outdated and marked to be removed first', holds: (machine) => isOutdated(machine) && isMarked(machine) },
+  { reason: 'it is marked to be removed first', holds: isMarked },
   { reason: 'it is outdated and not all its components are healthy', holds: (machine) => isOutdated(machine) && !isOperational(machine) },
   { reason: 'not all its components are healthy', holds: (machine) => !isOperational(machine) },
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
-  { reason: 'the change that made it was taken back', holds: ({ madeInVain }) => madeInVain === true },
+  { reason: 'the operation that created it was aborted', holds: ({ madeInVain }) => madeInVain === true },
   { reason: 'it is outdated', holds: isOutdated },
   { reason: 'all Machines are equal', holds: ({ takenBack }) => takenBack !== true },
-  { reason: 'its removal was taken back, and no other is left', holds: () => true },
+  { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 
 /** Selects the Machine to remove from `candidates`. Undefined: there is none. */

@@ -26,15 +26,15 @@ type Tier = { readonly reason: string; readonly holds: (machine: WorkerMachine) 
  * (rollout_ondelete.go).
  */
 const tiers: readonly Tier[] = [
-  { reason: 'it is on its way out already', holds: ({ phase, deletion }) => phase === 'Deleting' || deletion !== undefined },
-  { reason: 'it is marked to go first', holds: ({ deleteFirst }) => deleteFirst === true },
+  { reason: 'it is already being removed', holds: ({ phase, deletion }) => phase === 'Deleting' || deletion !== undefined },
+  { reason: 'it is marked to be removed first', holds: ({ deleteFirst }) => deleteFirst === true },
   { reason: 'it has no Node yet', holds: ({ phase }) => phase !== 'Joined' && phase !== 'Running' },
   { reason: 'its Node is not Ready', holds: ({ nodeHealthy }) => nodeHealthy === 'False' },
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
-  { reason: 'the change that made it was taken back', holds: ({ madeInVain }) => madeInVain === true },
+  { reason: 'the operation that created it was aborted', holds: ({ madeInVain }) => madeInVain === true },
   { reason: 'it is outdated', holds: ({ outdated }) => outdated === true },
   { reason: '', holds: ({ takenBack }) => takenBack !== true },
-  { reason: 'its removal was taken back, and no other is left', holds: () => true },
+  { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 
 /** Index in `tiers` from which deletePolicy decides which of several equal Machines goes first. */

@@ -76,7 +76,11 @@ export type ClusterState = {
    * Set while a person has paused the cluster. Slipway then starts nothing new, except for deletes and for recoveries
    * requested after the pause.
    */
-  readonly paused?: { readonly actor: string; /** Time of the command in epoch milliseconds, by the workflow's clock. */ readonly at: number; readonly reason?: string };
+  readonly paused?: {
+    readonly actor: string;
+    /** Time of the command in epoch milliseconds, by the workflow's clock. */ readonly at: number;
+    readonly reason?: string;
+  };
   /** Phases of steps that a person chose to skip in the current operation. */
   readonly skipped?: readonly SkippedPhase[];
   readonly phase: ClusterPhase;

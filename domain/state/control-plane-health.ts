@@ -73,7 +73,7 @@ export type ControlPlaneHealth = {
 export const kubeletsReturnMs = 75_000;
 
 /** Value of `unseen` (why Nodes cannot be checked) while the API server answers again, but kubelets have not had time to report. */
-export const kubeletsReport = 'kubelets have time to report after the API server was away';
+export const kubeletsReport = 'kubelets get time to report after an outage of the API server';
 
 /** True if `unseen` says that the API server does not answer requests for Nodes. */
 export function isApiSilent({ unseen }: Pick<HealthReport, 'unseen'>): boolean {

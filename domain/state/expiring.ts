@@ -40,6 +40,6 @@ export function findExpiring(
 export function describeEnd({ kind, name, endsAt }: CertificateEnd): string {
   const until = describeDate(endsAt);
   return kind === 'authority'
-    ? `the certificate authority "${name}" ends on ${until}, and with it all that it has signed`
-    : `the certificates of Machine ${name} end on ${until}: replace it, or set rollout.before.certificatesExpiryDays`;
+    ? `the certificate authority "${name}" expires on ${until}, and so do all certificates that it has signed`
+    : `the certificates of Machine ${name} expire on ${until}: replace it, or set rollout.before.certificatesExpiryDays`;
 }

@@ -14,5 +14,5 @@ export function lostMachines({ health, machines }: ClusterState): ControlPlaneHe
 export function describeLost({ machines }: Pick<ClusterState, 'machines'>, { name, state }: LostMachine): string {
   const isWorker = machines.some((machine) => machine.name === name && machine.role === 'worker');
   const machine = `${isWorker ? 'worker' : 'control-plane'} Machine ${name}`;
-  return state === 'absent' ? `${machine} is gone: what it ran on does not exist any more` : `${machine} is stopped`;
+  return state === 'absent' ? `${machine} is gone: its container or host no longer exists` : `${machine} is stopped`;
 }

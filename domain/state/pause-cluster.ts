@@ -15,7 +15,7 @@ export function describePause({ actor, reason }: Pick<Pause, 'actor' | 'reason'>
  */
 export function pausedConditions({ identity, paused }: ClusterState): readonly Condition[] {
   if (paused === undefined) return [];
-  const message = `${describePause(paused)}. slipway resume cluster ${identity.name} lets it go on`;
+  const message = `${describePause(paused)}. slipway resume cluster ${identity.name} resumes it`;
   return [condition('Paused', 'True', { reason: 'Paused', message, since: paused.at })];
 }
 

@@ -54,7 +54,7 @@ function toWaiting(
   return {
     kind: 'RepairHeld',
     subject: describeOwner(ownerOf(machine)),
-    what: `the repair of ${ofAll}`,
+    what: `the remediation of ${ofAll}`,
     why,
     since,
     ...defined({ waitsFor, person }),
@@ -96,7 +96,7 @@ function heldReturning(state: ClusterState): readonly Held[] {
   if (phase !== 'Provisioned' || paused !== undefined || returning === undefined) return [];
   const hold = {
     since: returning.since,
-    why: ['the API server was away, and kubelets have a while to report again'],
+    why: ['the API server was down, and kubelets get time to report again'],
     waitsFor: 'its kubelet to report',
     until: returning.since + kubeletsReturnMs,
   };
@@ -137,12 +137,12 @@ function withoutCommand(reason: string): string {
  */
 function nextForMachine(state: ClusterState, machine: Machine, now: number): readonly string[] {
   const { name } = machine;
-  if (state.paused !== undefined) return [`slipway resume cluster ${state.identity.name}   (lets the cluster go on, and repairs begin)`];
+  if (state.paused !== undefined) return [`slipway resume cluster ${state.identity.name}   (ends the pause, so that remediations begin)`];
   const request = { machine: name, actor: 'somebody' };
   const decision = remediate(state, request, now);
   const begun = decision.action === 'accept' ? runningRemediation(decision.state, name) : undefined;
-  if (begun !== undefined) return [`slipway remediate ${name}   (${lastAction(begun)} now, whatever holds it)`];
+  if (begun !== undefined) return [`slipway remediate ${name}   (${lastAction(begun)} now, in spite of the limit)`];
   const operation = operationOfOwner(state, ownerOf(machine));
   if (operation?.phase === 'Blocked') return waysOutOf(state, operation);
-  return resultOf(replace(state, request, now)) === 'started' ? [`slipway delete machine ${name}   (another one takes its place)`] : [];
+  return resultOf(replace(state, request, now)) === 'started' ? [`slipway delete machine ${name}   (a new Machine replaces it)`] : [];
 }

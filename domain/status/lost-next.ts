@@ -39,7 +39,7 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
     .filter(({ name, deletion }) => deletion === undefined && replace(state, { machine: name, actor: 'somebody' }, 0).action !== 'refuse')
-    .map(({ name }) => ({ subject: name, command: `slipway delete machine ${name}   (it does not run; another one takes its place)` }));
+    .map(({ name }) => ({ subject: name, command: `slipway delete machine ${name}   (it does not run; a new Machine replaces it)` }));
 }
 
 /** True if etcd has lost its majority, according to the running Machines or to etcd itself. */
@@ -83,16 +83,16 @@ function nextWithoutBackup({ state, infrastructure }: Seen): string {
   const stopped = controlPlanes.filter((machine) => stateOf(machine) === 'stopped').map(({ name }) => name);
   const { startCommand, hasShell } = abilitiesOf(desired.controlPlane.infrastructure);
   if (startCommand !== undefined && stopped.length > 0) {
-    return `${startCommand} ${stopped.join(' ')}   (there is no backup: the cluster comes back with the data of its machines alone)`;
+    return `${startCommand} ${stopped.join(' ')}   (there is no backup: the cluster restarts with the data on its machines)`;
   }
   const running = controlPlanes.find((machine) => stateOf(machine) === undefined);
   if (running !== undefined && hasShell) {
-    return `slipway ssh ${running.name}   (there is no backup: what is in its /var/lib/etcd is all that is left)`;
+    return `slipway ssh ${running.name}   (there is no backup: its /var/lib/etcd is the only copy of the data)`;
   }
   if (running !== undefined && stopped.length === 0) {
     return `slipway describe machine ${running.name}   (there is no backup: it still runs, and has the cluster's data)`;
   }
   return stopped.length > 0
     ? `slipway get machines --cluster ${identity.name}   (there is no backup: switch on ${stopped.join(', ')} again)`
-    : `slipway delete cluster ${identity.name}   (there is no backup, and no machine that has its data: it cannot come back)`;
+    : `slipway delete cluster ${identity.name}   (there is no backup, and no machine has its data, so it cannot be recovered)`;
 }

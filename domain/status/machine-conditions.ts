@@ -21,7 +21,7 @@ export function machineConditions(machine: Machine, observation: ClusterObservat
   if (machine.role === 'control-plane' && mayHaveJoined(machine)) parts.push(apiServerReady(machine, observation));
   const deleting = condition('Deleting', 'True', {
     reason: 'Deleting',
-    message: 'the Machine is on its way out',
+    message: 'the Machine is being removed',
     since: machine.phaseSince,
   });
   if (machine.phase === 'Deleting') return { machine, conditions: [summarizeDeleting(machine), deleting, ...parts] };
@@ -29,13 +29,13 @@ export function machineConditions(machine: Machine, observation: ClusterObservat
 }
 
 function summarizeDeleting(machine: Machine): Condition {
-  return condition('Ready', 'False', { reason: 'Deleting', message: 'the Machine is on its way out', since: machine.phaseSince });
+  return condition('Ready', 'False', { reason: 'Deleting', message: 'the Machine is being removed', since: machine.phaseSince });
 }
 
 function infrastructureReady(machine: Machine, { machines }: ClusterObservation): Condition {
   const type = 'InfrastructureReady';
   if (!isMade(machine)) {
-    return condition(type, 'False', { reason: machine.phase, message: 'its infrastructure is being made', since: machine.phaseSince });
+    return condition(type, 'False', { reason: machine.phase, message: 'its infrastructure is being created', since: machine.phaseSince });
   }
   if (!machines.known) return condition(type, 'Unknown', { reason: 'NotObserved', message: machines.reason });
   const { state = 'absent', unknown } = machines.value.find(({ name }) => name === machine.name) ?? {};
@@ -44,7 +44,7 @@ function infrastructureReady(machine: Machine, { machines }: ClusterObservation)
     case 'running':
       return condition(type, 'True', { reason: 'Running' });
     case 'stopped':
-      return condition(type, 'False', { reason: 'Stopped', message: 'the machine is there, but does not run' });
+      return condition(type, 'False', { reason: 'Stopped', message: 'the machine exists, but is not running' });
     case 'absent':
       return condition(type, 'False', { reason: 'Absent', message: 'the machine is gone' });
   }
@@ -80,8 +80,11 @@ function apiServerReady(machine: Machine, { backends }: ClusterObservation): Con
     case 'down':
       return condition(type, 'False', { reason: 'BackendDown', message: 'its /readyz does not answer' });
     case 'maintenance':
-      return condition(type, 'False', { reason: 'BackendInMaintenance', message: 'the load balancer sends it no connections' });
+      return condition(type, 'False', {
+        reason: 'BackendInMaintenance',
+        message: 'the load balancer sends no connections to its API server',
+      });
     case undefined:
-      return condition(type, 'False', { reason: 'NoBackend', message: 'the load balancer does not know it' });
+      return condition(type, 'False', { reason: 'NoBackend', message: 'it is not a backend of the load balancer' });
   }
 }

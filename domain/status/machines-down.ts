@@ -3,7 +3,10 @@ import { hasJoined } from '../state/machine.ts';
 import type { ClusterObservation } from '../state/observation.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
-export type Down = { readonly state: 'stopped' | 'absent'; /** Since when the Machine has been down, in epoch milliseconds. Undefined: not known. */ readonly since?: number };
+export type Down = {
+  readonly state: 'stopped' | 'absent';
+  /** Since when the Machine has been down, in epoch milliseconds. Undefined: not known. */ readonly since?: number;
+};
 
 /**
  * Returns Machines that have joined but do not run, by name. Uses the current state of all Machines if it is given,
@@ -22,5 +25,5 @@ export function machinesDown(state: ClusterState, infrastructure?: ClusterObserv
 }
 
 export function describeDown({ state }: Down): string {
-  return state === 'stopped' ? 'the machine is there, but does not run' : 'the machine is gone';
+  return state === 'stopped' ? 'the machine exists, but is not running' : 'the machine is gone';
 }

@@ -32,7 +32,7 @@ export function endFailure(state: ClusterState, chore: Chore): ClusterState {
 
 const hinders: Readonly<Record<Chore, string>> = {
   plan: 'the next steps cannot be decided, and nothing new is started',
-  'find steps': 'how its steps ended cannot be found out, and nothing new is started',
+  'find steps': "the results of the cluster's steps cannot be read, and nothing new is started",
   'keep the backup schedule': 'its backups may not be scheduled as the manifest says',
 };
 

@@ -89,8 +89,8 @@ function lookAtApiServer({ machines, health }: ClusterState): readonly string[] 
   const running = joinedControlPlanes(machines).find(({ name }) => !health?.lost.some((lost) => lost.name === name));
   if (running === undefined) return [];
   return abilitiesOf(running.infrastructure).hasShell
-    ? [`slipway logs ${running.name}   (what its kubelet says, which runs the API server)`]
-    : [`slipway describe machine ${running.name}   (what is seen of it and its API server)`];
+    ? [`slipway logs ${running.name}   (the log of the kubelet that runs the API server)`]
+    : [`slipway describe machine ${running.name}   (shows the state of the Machine and its API server)`];
 }
 
 /** True if so many control planes need a person that etcd cannot get its majority back without one. */
@@ -132,12 +132,12 @@ function waitsForPerson({ steps }: ClusterState, { verb, onFailure }: Operation)
 /** Returns the pause of the cluster. It sends no notice, because a person chose it. */
 function pauseWaits({ identity, paused }: ClusterState): readonly Waiting[] {
   if (paused === undefined) return [];
-  const next = [`slipway resume cluster ${identity.name}   (lets it go on)`];
+  const next = [`slipway resume cluster ${identity.name}   (resumes it)`];
   return [
     {
       kind: 'Paused',
       subject: identity.name,
-      what: 'everything new of the cluster',
+      what: 'all new steps of the cluster',
       why: [describePause(paused)],
       person: true,
       since: paused.at,
@@ -157,7 +157,7 @@ function failureWaits(state: ClusterState): readonly Waiting[] {
       what: "the cluster's own workflow",
       why: describeFailures(failures),
       since,
-      next: ["slipway status   (whether the worker and what it needs are well, and where the worker's log is)"],
+      next: ['slipway status   (shows the health of the worker and its dependencies, and the path of its log)'],
       tellAt: since + patienceMs,
     },
   ];
@@ -173,7 +173,7 @@ function driftWaits(state: ClusterState): readonly Waiting[] {
   if (drift.length === 0 || operation === undefined || operation.phase === 'Running') return [];
   const why = [...drift.map(({ reason }) => reason), `operation ${operation.id} is ${operation.phase}, and comes first`];
   const next = operation.phase === 'Blocked' ? waysOutOf(state, operation) : nextForCancelled(state, operation);
-  return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the repair of what was changed by hand', why, person: true, next }];
+  return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the correction of drift', why, person: true, next }];
 }
 
 function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
@@ -190,15 +190,15 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
     return [{ ...wait, why: [`it needs a person's approval: ${gate}`], person: true, next, tellAt: since }];
   }
   if (pauseOf(state, owner) !== undefined) {
-    return [{ ...wait, why: reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (lets it go on)`] }];
+    return [{ ...wait, why: reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] }];
   }
   const lost = isControlPlane ? nextForLost(seen).map(({ command }) => command) : [];
   const named = state.machines.find(({ name }) => reasons.some((reason) => reason.includes(name)));
   const general =
     state.health?.apiSilentSince === undefined
-      ? [`slipway get machines --cluster ${state.identity.name}   (how far each Machine is)`]
+      ? [`slipway get machines --cluster ${state.identity.name}   (shows each Machine's phase)`]
       : lookAtApiServer(state);
-  const look = named === undefined ? general : [`slipway describe machine ${named.name}   (what is seen of it)`];
+  const look = named === undefined ? general : [`slipway describe machine ${named.name}   (shows its conditions)`];
   return [{ ...wait, why: reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
 }
 
@@ -226,9 +226,9 @@ function breakfixWaits(state: ClusterState): readonly Waiting[] {
 }
 
 const endings = {
-  resolve: 'it was mended: its machine is free for a new one',
-  return: 'it is well: it goes on where it was',
-  retire: 'it is not worth mending: all of it is removed',
+  resolve: 'you have fixed it: its machine becomes free for a new one',
+  return: 'it is healthy: it returns to service',
+  retire: 'it is not worth fixing: it is removed completely',
 } as const;
 
 /**
@@ -241,7 +241,9 @@ function cancelledWaits(state: ClusterState): readonly Waiting[] {
     .map((operation) => {
       const { id, cancelled, endedAt } = operation;
       const { actor = automatic, reason, at = endedAt } = cancelled ?? {};
-      const why = [`${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; what it had not done is still wanted`];
+      const why = [
+        `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; the specification still asks for the rest of the change`,
+      ];
       const since = at === undefined ? {} : { since: at };
       return {
         kind: 'Cancelled',

@@ -45,12 +45,12 @@ export function waysOutOf(state: ClusterState, operation: Operation): readonly s
 function nextForMachineDown(state: ClusterState, { evidence }: Operation): readonly string[] {
   const machine = evidence?.error === machineDownError ? state.steps.find(({ id }) => id === evidence.step)?.machine : undefined;
   if (machine === undefined || resultOf(replace(state, { machine, actor }, 0)) !== 'started') return [];
-  return [`slipway delete machine ${machine}   (another one takes its place)`];
+  return [`slipway delete machine ${machine}   (a new Machine replaces it)`];
 }
 
 /** Returns the command that ends the wait of a running removal. */
 export function nextForRemoval(cluster: string, machine: string, phase: string): string {
-  return `slipway resume cluster ${cluster} --skip --machine ${machine}   (goes on without: ${phase})`;
+  return `slipway resume cluster ${cluster} --skip --machine ${machine}   (continues without: ${phase})`;
 }
 
 type Known = {
@@ -72,9 +72,9 @@ export function nextForBlocked(
   const resume = `slipway resume ${operation === undefined ? `cluster ${cluster}` : `operation ${operation}`}`;
   const { step, phase } = evidence ?? {};
   const goOn = [
-    ...(lacksHost(evidence) ? ['slipway host list   (it goes on by itself once there is a host for it)'] : []),
+    ...(lacksHost(evidence) ? ['slipway host list   (the operation continues by itself once a host is free)'] : []),
     `${resume} --retry   (tries again from where it stopped)`,
-    ...(step !== undefined && phase !== undefined && isSkippable(phase) ? [`${resume} --skip   (goes on without: ${phase})`] : []),
+    ...(step !== undefined && phase !== undefined && isSkippable(phase) ? [`${resume} --skip   (continues without: ${phase})`] : []),
   ];
   switch (verb) {
     case 'delete':
@@ -85,7 +85,7 @@ export function nextForBlocked(
     case 'patch':
       return [
         ...goOn,
-        ...(host === undefined ? [] : [`${resume} --skip   (goes on without Machine ${host})`]),
+        ...(host === undefined ? [] : [`${resume} --skip   (continues without Machine ${host})`]),
         `${resume} --abort   (patches no more hosts)`,
       ];
     case 'create':
@@ -95,7 +95,7 @@ export function nextForBlocked(
     case 'replace':
     case 'restart':
     case 'undo':
-      return mayAbort ? [...goOn, `${resume} --abort   (${['goes back to what it was', ...outlook(removals)].join('; ')})`] : goOn;
+      return mayAbort ? [...goOn, `${resume} --abort   (${['restores the earlier specification', ...outlook(removals)].join('; ')})`] : goOn;
   }
 }
 
@@ -103,10 +103,10 @@ export function nextForBlocked(
 export function nextForCancelled(state: ClusterState, operation: Operation): readonly string[] {
   const cluster = state.identity.name;
   const goOn = commandsToGoOn(state, operation);
-  const apply = 'slipway apply -f FILE   (the same manifest again: goes on)';
+  const apply = 'slipway apply -f FILE   (the same manifest again: continues the operation)';
   if (operation.verb === 'create') return [apply, `slipway delete cluster ${cluster}   (removes everything)`];
   const isMeant = chooseOperation(state, { how: 'abort', actor }) === operation;
-  const abort = `slipway resume ${isMeant ? `cluster ${cluster}` : `operation ${operation.id}`} --abort   (goes back to what it was)`;
+  const abort = `slipway resume ${isMeant ? `cluster ${cluster}` : `operation ${operation.id}`} --abort   (restores the earlier specification)`;
   return [...(goOn.length > 0 ? goOn : [apply]), ...(isAbortAccepted(state, operation) ? [abort] : [])];
 }
 
@@ -120,19 +120,19 @@ function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): r
       return scope.flatMap((owner) => {
         const replicas = findDesired(state.desired, owner)?.replicas;
         if (replicas === undefined || resultOf(scale(state, { owner, replicas, actor }, 0)) !== 'resumed') return [];
-        return [`slipway scale ${describeOwner(owner)} --replicas ${replicas}   (goes on)`];
+        return [`slipway scale ${describeOwner(owner)} --replicas ${replicas}   (continues the operation)`];
       });
     case 'replace':
       return state.machines
         .filter((machine) => machine.deletion !== undefined && touchesOwner(scope, ownerOf(machine)))
         .filter(({ name }) => resultOf(replace(state, { machine: name, actor }, 0)) === 'started')
-        .map(({ name }) => `slipway delete machine ${name}   (goes on)`);
+        .map(({ name }) => `slipway delete machine ${name}   (continues the operation)`);
     case 'recover':
       return [`slipway recover cluster/${cluster}   (begins again)`];
     case 'patch':
       return [`slipway host patch cluster/${cluster}   (begins again; hosts without updates are not drained)`];
     case 'delete':
-      return [`slipway delete cluster ${cluster}   (goes on)`];
+      return [`slipway delete cluster ${cluster}   (continues the operation)`];
     case 'create':
     case 'apply':
     case 'restart':

@@ -51,7 +51,7 @@ function decideControlPlane({ desired, machines, undo = false, ...request }: Par
   const isBack = compareVersions(readVersion(wanted), readVersion(newest)) < 0;
   const change = decideVersionChange({ current: isBack ? newest : oldest, wanted, known, undo });
   if (change.action !== 'chain' || infrastructure.customImage === undefined) return change;
-  const reason = `${oldest} → ${wanted} is more than one minor version, and customImage ${infrastructure.customImage} is an image of one: apply each minor version with its own image`;
+  const reason = `${oldest} → ${wanted} is more than one minor version, but customImage ${infrastructure.customImage} has only one version: apply each minor version with its own image`;
   return { action: 'refuse', hops: [], reasons: [reason] };
 }
 

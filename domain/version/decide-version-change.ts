@@ -37,7 +37,7 @@ export function decideVersionChange({ current, wanted, known, undo = false }: Ve
   const unknown = unknownReason(wanted, known);
   if (unknown !== undefined) return refuse(unknown);
   const [from, to] = [readVersion(current), readVersion(wanted)];
-  if (from.major !== to.major) return refuse(`${current} → ${wanted} is another major version, to which no upgrade leads`);
+  if (from.major !== to.major) return refuse(`${current} → ${wanted} is another major version, which cannot be reached by an upgrade`);
   if (compareVersions(to, from) < 0) return decideDowngrade({ current, wanted, undo, minors: -minorsBetween(from, to) });
   const minors = minorsBetween(from, to);
   if (minors === 0) return { action: 'upgrade', hops: [wanted], reasons: [`${current} → ${wanted} is a patch upgrade`] };
@@ -60,7 +60,7 @@ function decideDowngrade({
 }): VersionChange {
   if (!undo) {
     return refuse(
-      `${wanted} is older than ${current}: a control plane goes back by slipway rollout undo, which takes an earlier revision, and by nothing else`,
+      `${wanted} is older than ${current}: a control plane can be downgraded only with slipway rollout undo, to an earlier revision`,
     );
   }
   if (minors > 1) return refuse(`${current} → ${wanted} is more than one minor version back: undo the last one first`);
@@ -87,7 +87,7 @@ function decideChain({
   const missing = between.filter((minor) => newestOf(minor, known) === undefined);
   if (missing.length > 0) {
     return refuse(
-      `${current} → ${wanted} leads over ${missing.map(describeMinor).join(' and ')}, of which no release is known here: a control plane skips no minor version`,
+      `${current} → ${wanted} passes through ${missing.map(describeMinor).join(' and ')}, for which Slipway knows no release: a control plane cannot skip a minor version`,
     );
   }
   const hops = [...between.flatMap((minor) => newestOf(minor, known) ?? []), wanted];

@@ -52,7 +52,7 @@ export function effectiveVersions(facts: VersionFacts): EffectiveVersions {
   const oldest = oldestVersion(machines.filter(({ role }) => role === 'control-plane')) ?? controlPlane.version;
   const workers = desired.machineDeployments.map(({ name, version: wanted }): readonly [string, EffectiveVersion] => {
     const version = older(wanted, oldest);
-    const reasons = version === wanted ? [] : [`a control plane is at ${oldest}: workers are never newer`];
+    const reasons = version === wanted ? [] : [`a control plane is at ${oldest}, and workers must not be newer`];
     return [name, { version, reasons, held: version !== wanted }];
   });
   return { controlPlane, workers: new Map(workers) };
@@ -85,9 +85,9 @@ function kubeletReasons(machines: VersionFacts['machines'], next: string): reado
       const ahead = minorsBetween(readVersion(version), to);
       if (ahead > mostMinorsBehind) {
         return [
-          `${name} is at ${version}: with a control plane of ${next} it would be ${ahead} minor versions behind, and ${mostMinorsBehind} is the most`,
+          `${name} is at ${version}: with a control plane of ${next} it would be ${ahead} minor versions behind, and at most ${mostMinorsBehind} are allowed`,
         ];
       }
-      return ahead < 0 ? [`${name} is at ${version}: workers go back before a control plane to ${next}`] : [];
+      return ahead < 0 ? [`${name} is at ${version}: workers must be downgraded before the control plane goes back to ${next}`] : [];
     });
 }

@@ -75,7 +75,7 @@ export function etcdUpgradeSafe(members: readonly MemberVersion[], target: Targe
   if (silent.length === 0 || !isAfterFirst(comes)) return condition(type, 'True', { reason: type });
   return condition(type, 'Unknown', {
     reason: 'NotObserved',
-    message: `the etcd version of ${describe(silent)} is not known: none of 3.${comes} joins before`,
+    message: `the etcd version of ${describe(silent)} is unknown, so no member of 3.${comes} may join yet`,
   });
 }
 

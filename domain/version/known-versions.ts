@@ -45,5 +45,5 @@ function releaseIn({ major, minor }: Pick<KubernetesVersion, 'major' | 'minor'>,
 export function unknownReason(version: string, known: KnownVersions): string | undefined {
   if (isKnown(version, known)) return undefined;
   if (known === 'any') return `${JSON.stringify(version)} is not a Kubernetes version`;
-  return `Kubernetes ${version} is not known here; known are ${known.join(', ')} and other patch releases of these minor versions`;
+  return `Slipway does not know Kubernetes ${version}; it knows ${known.join(', ')} and other patch releases of these minor versions`;
 }

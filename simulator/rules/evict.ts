@@ -11,7 +11,11 @@ export type EvictionAnswer = {
   readonly cause?: string;
 };
 
-type EndOfPod = { readonly namespace: string; readonly name: string; /** Grace period of the eviction. Undefined: the Pod's own. */ readonly graceSeconds?: number };
+type EndOfPod = {
+  readonly namespace: string;
+  readonly name: string;
+  /** Grace period of the eviction. Undefined: the Pod's own. */ readonly graceSeconds?: number;
+};
 
 export function evictPod(
   cluster: SimulatedCluster,

@@ -56,7 +56,7 @@ describe.each(releases)('an installation of release %s', (release, clusters, sch
 
   test('a cluster at rest keeps its replicas, backups and schedule, and can be scaled', async () => {
     expect(await machines('rested')).toHaveLength(7);
-    expect(await succeed('backup', 'verify', 'cluster/rested')).toContain('every seal and checksum right');
+    expect(await succeed('backup', 'verify', 'cluster/rested')).toContain('all checksums correct');
     expect(await succeed('backup', 'schedule', 'cluster/rested')).toContain(schedule);
     await (await installation.temporal()).schedule.getHandle('cluster/rested/backup-schedule').trigger();
     await expect
@@ -68,10 +68,10 @@ describe.each(releases)('an installation of release %s', (release, clusters, sch
 
   test('pauses are still there with their actor and reason, and can be ended', async () => {
     const described = await succeed('describe', 'cluster', 'held');
-    expect(described).toMatch(/everything new of the cluster.*\n +paused by root@vm: audit week/);
+    expect(described).toMatch(/all new steps of the cluster.*\n +paused by root@vm: audit week/);
     expect(described).toMatch(/its rollout is paused by root@vm: (shop opens at nine|audit week)/);
     await succeed('resume', 'cluster/held');
-    expect(await succeed('describe', 'cluster', 'held')).not.toMatch(/everything new of the cluster/);
+    expect(await succeed('describe', 'cluster', 'held')).not.toMatch(/all new steps of the cluster/);
   });
 
   test('a Blocked operation can be aborted', async () => {

@@ -70,7 +70,7 @@ test('a cluster that has lost its control plane is recovered from its backup, an
 
   const startedAt = performance.now();
   const recovered = await installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'its machine is gone']);
-  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is whole`)]);
+  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
   note(`recovered 1 + 1 in ${Math.round((performance.now() - startedAt) / 1000)} s`);
   const sound = await expectSound(installation, cluster);
   expect(sound.machines.map(({ name }) => name)).not.toContain(lost);

@@ -78,7 +78,7 @@ test('the backup key is exported to a file that only its owner can read, and ope
   expect(await health()).toMatchObject({ status: 'False', reason: 'KeyNotExported' });
   const second = (await installation.succeed(['backup', 'create', cluster])).trim();
   const wrongKey = await installation.run(['backup', 'verify', cluster, second, '--key', keyFile()]);
-  expect([wrongKey.code, wrongKey.stderr]).toEqual([60, expect.stringContaining('sealed to backup key')]);
+  expect([wrongKey.code, wrongKey.stderr]).toEqual([60, expect.stringContaining('encrypted with backup key')]);
   await installation.succeed(['backup', 'verify', cluster, second]);
   await installation.succeed(['backup', 'delete', cluster, second, '--yes']);
   const file = join(installation.home.root, 'download');
@@ -102,7 +102,7 @@ test('a backup that is corrupted, incomplete or of another cluster is refused wi
   };
   const cut = await copyAs('20260101-000000-aaaaaa');
   await truncate(cut, size - 100_000);
-  expect(await verify('20260101-000000-aaaaaa')).toMatch(/^60 .*(is of backup|cut off)/s);
+  expect(await verify('20260101-000000-aaaaaa')).toMatch(/^60 .*(belongs to backup|truncated|cut off)/s);
 
   const bytes = await readFile(good);
   bytes[Math.floor(size / 2)] = (bytes[Math.floor(size / 2)] ?? 0) ^ 1;
@@ -110,7 +110,7 @@ test('a backup that is corrupted, incomplete or of another cluster is refused wi
   expect(await verify(newest)).toMatch(/^60 .*chunk \d+ was altered/s);
   bytes[Math.floor(size / 2)] = (bytes[Math.floor(size / 2)] ?? 0) ^ 1;
   await writeFile(good, bytes.subarray(0, size - 70_000));
-  expect(await verify(newest)).toMatch(/^60 .*(cut off)/s);
+  expect(await verify(newest)).toMatch(/^60 .*(truncated|cut off)/s);
   await writeFile(good, bytes);
   expect(await verify('20260101-000000-bbbbbb')).toMatch(/^11 /);
   expect(await verify('../../etc/passwd')).toMatch(/^2 /);

@@ -84,7 +84,7 @@ test('block: the operation waits with its error, and another apply continues whe
   await openGate(name);
   note(`${name} is mended: apply again`);
   const again = await installation.run(['apply', '--yes', '-f', manifest, '--on-failure', 'block']);
-  expect([again.code, again.stderr]).toEqual([0, expect.stringContaining('goes on from where it stopped')]);
+  expect([again.code, again.stderr]).toEqual([0, expect.stringContaining('continues where it stopped')]);
   const mended = await getCluster(installation, cluster);
   expect([mended.uid, mended.phase, mended.operation?.evidence]).toEqual([uid, 'Provisioned', null]);
   expect((await getMachines(installation, cluster)).map((one) => [one.name, one.phase])).toEqual([[name, 'Running']]);
@@ -172,7 +172,7 @@ test('cancel stops the steps but not the kubeadm on the machine, which another a
   expect([late.code, late.stderr]).toEqual([12, expect.stringContaining('has ended')]);
 
   const again = installation.start(['apply', '--yes', '-f', manifest, '--on-failure', 'block']);
-  await untilTrue('the create to go on', () => again.story().includes('goes on from where it stopped'));
+  await untilTrue('the create to go on', () => again.story().includes('continues where it stopped'));
   await openGate(machine);
   const { code, stderr } = await again.ended;
   expect([code, code === 0 ? '' : stderr]).toEqual([0, '']);

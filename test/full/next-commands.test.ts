@@ -126,6 +126,7 @@ test.each(['--retry', '--abort'])('a Blocked operation suggests %s, which ends i
   await client.call('control/addFault', fault, anyAnswer());
   const commands = await suggestedBy(`scale ${pool} --replicas ${flag === '--retry' ? 3 : 4} --yes`);
   expect(await suggestedBy('rollout status cluster/in-memory')).toEqual(commands);
+  for (const view of ['describe', 'history']) expect(await succeed(`${view} cluster in-memory`)).toMatch(/^Waiting: [^]*Next: .*--retry/m);
   await client.call('control/clearFaults', { cluster }, anyAnswer());
   client.close();
   expect(commands).toEqual(['describe cluster in-memory', 'resume cluster in-memory --retry', 'resume cluster in-memory --abort']);

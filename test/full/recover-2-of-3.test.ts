@@ -74,7 +74,7 @@ test('after two of three control planes are lost for good, the cluster is recove
   const recovered = await timeRecovery({ what: 'in place, 3 + 2', installation, cluster, kubectl, lost, members: 3 }, () =>
     installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'two machines burnt']),
   );
-  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is whole`)]);
+  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
   expect(recovered.stderr).toContain(`everything written to the API after ${createdAt.slice(0, 'YYYY-MM-DDTHH:MM:SS'.length)}`);
   for (const name of lost) expect(recovered.stderr).toMatch(new RegExp(`control-plane Machines .*${name}.* are put out of service`));
   const { requests, failed, longestGapMs } = await client.stop();

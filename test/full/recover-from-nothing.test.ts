@@ -52,7 +52,7 @@ test('a cluster is recovered in a new installation from a backup, the exported k
   await writeFile(wrong, JSON.stringify({ ...JSON.parse(await readFile(key, 'utf8')), keys: [createBackupKey(Date.now())] }));
   for (const refused of [await recover(), await recover('--key', wrong)]) {
     note(refused.stderr.trim());
-    expect([refused.code, refused.stderr]).toEqual([60, expect.stringMatching(/sealed to backup key.*not touched/s)]);
+    expect([refused.code, refused.stderr]).toEqual([60, expect.stringMatching(/encrypted with backup key.*not touched/s)]);
   }
   expect((await after.run(['describe', 'cluster', cluster])).code).toBe(11);
   expect(await identifyContainers(left.containers)).toEqual(untouched);
@@ -61,8 +61,8 @@ test('a cluster is recovered in a new installation from a backup, the exported k
   const recovered = await timeRecovery({ what: 'from nothing, 3 + 1', installation: after, cluster, kubectl, lost, members: 3 }, () =>
     recover('--key', key),
   );
-  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is whole`)]);
-  expect(recovered.stderr).toMatch(/nobody manages cluster .* here: it is taken over from the backup/);
+  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
+  expect(recovered.stderr).toMatch(/does not manage cluster .*: it takes it over from the backup/);
   const sound = await expectSound(after, cluster);
   expect(sound.uid).toBe(uid);
   expect(sound.machines.map(({ name }) => name)).toContain(worker);

@@ -156,7 +156,7 @@ test("while the old cluster answers, its backup can only become a clone, and nei
 
   const clone = installation.clusterName('cpy');
   const refused = await installation.run(['recover', `cluster/${clone}`, '--from', `cluster/${old}`, '--yes']);
-  expect([refused.code, refused.stderr]).toEqual([12, expect.stringMatching(/still answers.*nothing was made/s)]);
+  expect([refused.code, refused.stderr]).toEqual([12, expect.stringMatching(/still answers.*nothing was created/s)]);
   for (const [args, code] of [
     [['--from', `cluster/${clone}`], 2],
     [['--from', '20200101-000000-abcdef'], 11],
@@ -211,7 +211,7 @@ test('a new cluster replaces the lost one although workers are killed meanwhile,
   const startedAt = performance.now();
   const reached = await walkKills(installation, kills, async () => {
     const { stderr } = await installation.run(['recover', `cluster/${name}`, '--from', `cluster/${old}`, '--yes', '--detach']);
-    expect(stderr).toMatch(new RegExp(`does not answer at .*${old} stays under management here.*operation ${name}-recover-1 started`, 's'));
+    expect(stderr).toMatch(new RegExp(`does not answer at .*${old} is still managed here.*operation ${name}-recover-1 started`, 's'));
     const isDone = async (): Promise<boolean> => {
       const { operation } = await getCluster(installation, name);
       if (operation?.phase === 'Blocked') throw new Error(`Blocked: ${JSON.stringify(operation.evidence)}`);

@@ -72,9 +72,9 @@ test('refuses a backup that cannot be restored, and leaves the cluster unchanged
   await writeFile(own, flipped);
   await expectRefused('corrupt', /was altered|damaged/, ['--backup', good]);
   await truncate(own, whole.length - 70_000);
-  await expectRefused('cut off', /cut off/, ['--backup', good]);
+  await expectRefused('cut off', /truncated|cut off/, ['--backup', good]);
   await writeFile(own, whole.subarray(0, 20));
-  await expectRefused('cut off in its header', /cut off|no backup|header/, ['--backup', good]);
+  await expectRefused('cut off in its header', /truncated|cut off|not a Slipway backup|header/, ['--backup', good]);
   await writeFile(own, whole);
 
   await lay(foreign, join(foreignFolder, `${foreign}${ending}`));
@@ -86,7 +86,7 @@ test('refuses a backup that cannot be restored, and leaves the cluster unchanged
 
   // No installation has this key. recover-from-nothing.test.ts uses a real key of another installation.
   await writeFile(own, sealedToAnother(whole));
-  await expectRefused('sealed to another key', /sealed to backup key/, ['--backup', good]);
+  await expectRefused('sealed to another key', /encrypted with backup key/, ['--backup', good]);
   await writeFile(own, whole);
   expect((await readdir(folder)).filter((name) => name.endsWith(ending))).toEqual([`${good}${ending}`]);
 });

@@ -109,7 +109,7 @@ test('each failed machine of a 3 + 2 cluster is repaired by the least expensive 
   );
   note(`removed → three control planes Running in ${((Date.now() - removed) / 1000).toFixed(0)} s`);
 
-  await installation.succeed(['remediate', worker, '--rung', 'breakfix', '--reason', 'its disk sounds wrong']);
+  await installation.succeed(['remediate', worker, '--action', 'breakfix', '--reason', 'its disk sounds wrong']);
   const tickets = z
     .object({ items: z.array(z.object({ name: z.string(), reason: z.string(), journal: z.array(z.string()) })) })
     .parse(JSON.parse(await installation.succeed(['get', 'breakfix', '-o', 'json'])));

@@ -84,7 +84,7 @@ test('a backup is taken, listed, verified and reported as healthy, and only its 
   const key = seal(sealingKey, file, 'backup-key');
   const verify = (id: string) => ask('verifyBackup', { cluster: 'kept', id, restore: false, key });
   expect((await verify(backup.id)).id).toBe(backup.id);
-  expect(await causeOf(verify(second.backup.id))).toMatch(/^BackupKeyError: .*was sealed to backup key/);
+  expect(await causeOf(verify(second.backup.id))).toMatch(/^BackupKeyError: .*is encrypted with backup key/);
 
   expect(await causeOf(ask('verifyBackup', { cluster: 'kept', id: '../kept', restore: false }))).toContain('BackupNotFoundError');
   expect(await causeOf(ask('deleteBackup', { cluster: 'other', id: backup.id }))).toContain('BackupNotFoundError');

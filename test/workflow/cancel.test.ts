@@ -43,6 +43,6 @@ describe('cancel is refused', () => {
     await expect(cancel('sure', operationId)).rejects.toMatchObject(refusedAs('Conflict', 'Succeeded'));
     world.hanging.add('deleteInfrastructure');
     const removal = await send('sure', 'delete', {});
-    await expect(cancel('sure', removal.operationId)).rejects.toMatchObject(refusedAs('Conflict', 'removing the cluster'));
+    await expect(cancel('sure', removal.operationId)).rejects.toMatchObject(refusedAs('Conflict', 'deleting the cluster'));
   });
 });

@@ -171,7 +171,7 @@ test("a repair restores the network add-on and kubeadm's configuration, and a No
   expect((await untilEnded(name)).operations[1]).toMatchObject({
     actor: 'slipway',
     verb: 'repair',
-    reason: 'somebody has deleted the kubeadm configuration; somebody has deleted the network add-on',
+    reason: 'the kubeadm configuration was deleted outside Slipway; the network add-on was deleted outside Slipway',
   });
   expect(await world.client.call('hasKubeadmConfig', { cluster }, { ...anyAnswer(), answer: z.boolean() })).toBe(true);
 

@@ -141,7 +141,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
   );
   expect((await send(name, 'undo', { ...changeRequest })).result).toBe('unchanged');
   // The manifest must not bring back the undone change unnoticed.
-  await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force takes it back'));
+  await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides that'));
   expect((await ask('readRevisions', { name })).revisions.at(-1)).toMatchObject({ revision: 3, actor, reason: 'it was worse' });
   expect((await journal(name)).filter(({ action }) => action === 'approve after-canary')).toHaveLength(2);
   expect(z.string().array().parse(operationOf(back).changes)[0]).toBe('back to revision 1');

@@ -83,7 +83,7 @@ test('refuses a scale that is not allowed, names an unknown owner, or is based o
   }
   await expect(scale(name, poolOf(name), 2000)).rejects.toMatchObject(refusedAs('Invalid', '1000 are the most'));
   await expect(scale(name, { role: 'worker', name: 'nobody' }, 1)).rejects.toMatchObject(refusedAs('NotFound', 'refused-md-0'));
-  await expect(scale(name, poolOf(name), 2, revision + 7)).rejects.toMatchObject(refusedAs('Conflict', 'somebody changed it meanwhile'));
+  await expect(scale(name, poolOf(name), 2, revision + 7)).rejects.toMatchObject(refusedAs('Conflict', 'it was changed meanwhile'));
   await expect(resume(name, 'retry')).rejects.toMatchObject(refusedAs('Conflict', 'is not Blocked'));
   expect((await scale(name, poolOf(name), 1)).result).toBe('unchanged');
   expect(effects()).toBe(calls);
@@ -245,7 +245,7 @@ test('running drains can be skipped, all at once or a single one', async () => {
     .map((machine) => `cluster/${name}/machine/${machine.name}/remove`);
   const cut = (...steps: readonly string[]) =>
     send(name, 'resume', { how: 'skip', running: steps.map((step) => ({ step, phase: 'drain' })), reason: 'it may go' });
-  await expect(resume(name, 'skip')).rejects.toMatchObject(refusedAs('Conflict', 'waits for nothing'));
+  await expect(resume(name, 'skip')).rejects.toMatchObject(refusedAs('Conflict', 'is not waiting in a phase'));
   await cut(first);
   const one = await until(name, (state) => namesOf(state, 'worker').length === 2);
   expect(operationOf(one)).toMatchObject({ phase: 'Running', decisions: [{ how: 'skip', reason: 'it may go' }] });
@@ -362,7 +362,7 @@ describe('a removal that is Blocked', () => {
     await resume(name, 'abort');
     const state = await until(name, (seen) => operationEnded(seen) && currentOperation(seen)?.phase === 'Succeeded');
     expect(operationOf(state).changes).toContain(
-      `the removal of Machine ${leaving?.name} is finished: it has come too far to be taken back`,
+      `the removal of Machine ${leaving?.name} is completed: it has gone too far to be cancelled`,
     );
     expect(namesOf(state, 'worker')).toHaveLength(2);
     expect(namesOf(state, 'worker')).not.toContain(leaving?.name);

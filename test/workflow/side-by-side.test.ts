@@ -61,7 +61,7 @@ test('a Machine that was removed by hand is replaced while a rollout continues',
   );
   expect(repaired.operations.find(({ verb }) => verb === 'replace')).toMatchObject({
     actor: 'slipway',
-    reason: `worker Machine ${lost.name} is gone: what it ran on does not exist any more`,
+    reason: `worker Machine ${lost.name} is gone: its container or host no longer exists`,
     scope: [{ role: 'worker', name: 'other', machine: lost.name }],
   });
   expect(of(repaired, 'other')).toMatchObject([{ phase: 'Running' }]);
@@ -97,8 +97,8 @@ test('load balancer backends, Nodes and their labels are restored after changes 
     ({ operations }) => operations.length >= 4 && operations.every(({ endedAt }) => endedAt !== undefined),
   );
   expect(repaired.operations.slice(1).map(({ actor: by, verb, changes = [] }) => `${by} ${verb}: ${changes.join()}`)).toEqual([
-    expect.stringMatching(/^slipway repair: the load balancer does not lead to/),
-    `slipway replace: somebody has deleted the Node of Machine ${deleted}`,
+    expect.stringMatching(/^slipway repair: the load balancer does not forward to/),
+    `slipway replace: the Node of Machine ${deleted}`,
     expect.stringContaining(`${label}=one`),
   ]);
   expect(repaired.machines.map((machine) => machine.name)).not.toContain(deleted);

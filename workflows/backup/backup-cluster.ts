@@ -90,7 +90,7 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
       const { keep } = input;
       if (keep === undefined) return { backup, removed: [] };
       try {
-        const removed = await phase('remove what is kept no longer', (summary) =>
+        const removed = await phase('remove expired backups', (summary) =>
           proxyActivities<Requests>({ ...quick, taskQueue: controlTaskQueue, summary }).pruneBackups({ cluster, keep }),
         );
         return { backup, removed };
@@ -116,13 +116,17 @@ async function discard(taskQueue: string, task: Parameters<HostActivities['disca
     const summary = `${task.cluster.name}: clear away the snapshot on ${task.machine.name}`;
     await proxyActivities<HostActivities>({ ...quick, retry: { maximumAttempts: 2 }, taskQueue, summary }).discardSnapshot(task);
   } catch (error) {
-    log.warn('the snapshot was left on its Machine', { machine: task.machine.name, id: task.id, error: String(error) });
+    log.warn('the temporary snapshot could not be removed from its Machine', {
+      machine: task.machine.name,
+      id: task.id,
+      error: String(error),
+    });
   }
 }
 
 const { observeBackups } = proxyActivities<ReturnType<typeof createBackupRequestActivities>>({
   ...once,
-  summary: 'how old the newest backup is',
+  summary: 'check the age of the newest backup',
 });
 
 /**
@@ -136,6 +140,6 @@ async function tellBackupHealth({ name: cluster, uid }: Pick<ClusterIdentity, 'n
     await getExternalWorkflowHandle(clusterWorkflowId(cluster)).signal(backupStaleSignal, stale);
   } catch (error) {
     if (isCancellation(error)) throw error;
-    log.warn('the cluster was not told how old its backups are', { cluster, error: String(error) });
+    log.warn('the age of the newest backup could not be reported to the cluster', { cluster, error: String(error) });
   }
 }

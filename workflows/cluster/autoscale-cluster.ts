@@ -14,7 +14,7 @@ export async function autoscaleCluster({ cluster, host, decision, decided: known
   const { changes: decided } = await activities('decide').decideAutoscaling({ cluster, decision, ...defined({ decided: known }) });
   const shrinks = decided.some(({ machines = [] }) => machines.length > 0);
   const { changes } = shrinks
-    ? await activities('ask again before Machines go').confirmRemovals({ cluster, decision, changes: decided })
+    ? await activities('check again before Machines are removed').confirmRemovals({ cluster, decision, changes: decided })
     : { changes: decided };
   if (changes.length > 0) await tellCluster(cluster.name, { uid: cluster.uid, changes });
   return { changes };

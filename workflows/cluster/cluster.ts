@@ -166,7 +166,10 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, turns }: Unti
   const now = Date.now();
   if (isChanged()) {
     if (inbox.signals.isWaiting() || !turns.isEndless(now)) return;
-    log.error('a cluster changes without end, and is given a rest', { cluster: inbox.current().identity.name, version: seen });
+    log.error("a cluster's reconcile loop does not settle, so it is paused briefly", {
+      cluster: inbox.current().identity.name,
+      version: seen,
+    });
     await condition(() => inbox.signals.isWaiting(), restMs);
     return;
   }
@@ -191,7 +194,7 @@ class RemediationCounter {
   readonly #counter = metricMeter.createCounter(
     'slipway_remediations',
     'repairs',
-    'repairs of Machines that have ended, by rung and outcome',
+    'ended remediations of Machines, by action (label rung) and outcome',
   );
   /** Names of the ended remediations that are counted already. As many as the state keeps. */
   #counted: ReadonlySet<string>;

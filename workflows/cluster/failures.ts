@@ -27,7 +27,7 @@ export class Failures {
       if (!(error instanceof ActivityFailure) || isCancellation(error)) throw error;
       this.#failures.set(chore, (this.#failures.get(chore) ?? 0) + 1);
       const evidence = toEvidence(error, `cluster/${this.#inbox.current().identity.name}: ${chore}`);
-      log.warn('the cluster cannot be looked after as it should', { chore, ...evidence });
+      log.warn("the cluster's workflow failed at a task, and retries it", { chore, ...evidence });
       this.#inbox.update((state) => recordFailure(state, { chore, evidence, now: Date.now() }));
       return false;
     }

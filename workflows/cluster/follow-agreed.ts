@@ -14,7 +14,7 @@ import { factsRequest } from '../contracts/facts-request.ts';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({
   ...chore,
-  summary: 'what was agreed to, looked at',
+  summary: 'compare the plan with the approved one',
 });
 
 const lookAgainMs = 5_000;

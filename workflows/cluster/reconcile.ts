@@ -77,7 +77,7 @@ function concludeTurn(state: ClusterState, plan: ClusterStepPlan | undefined): C
   return concludeOperations(state, joinPlans(new Map(plannedOperations(state).map(({ id }) => [id, undecided])), state), Date.now());
 }
 
-const undecided: StepPlan = { action: 'wait', start: [], waiting: [], reasons: ['what is there could not be looked at'] };
+const undecided: StepPlan = { action: 'wait', start: [], waiting: [], reasons: ["the cluster's current state could not be read"] };
 
 function forgetWhatIsOver(state: ClusterState, facts: PlanFacts | undefined): ClusterState {
   return facts?.etcd.known === true && !hasLostQuorum(facts.etcd.value) ? forgetQuorumLost(state) : state;

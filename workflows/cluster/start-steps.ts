@@ -20,7 +20,7 @@ import { skipSignal } from '../contracts/messages.ts';
 
 const { lookUpSteps } = proxyActivities<ReturnType<typeof createRecordActivities>>({
   ...chore,
-  summary: 'steps that may have ended meanwhile',
+  summary: 'look up steps that may have ended',
 });
 
 /**
@@ -93,7 +93,7 @@ async function watchForItsEnd(inbox: ClusterInbox, step: Step, child: StepHandle
   try {
     inbox.signals.report(await child.result());
   } catch {
-    const what = 'its workflow was ended from outside, without a report; what it was doing may be half done.';
+    const what = "the step's workflow was terminated without a report, so its work may be half done.";
     reportFor(inbox, step, blockedFromOutside(step.id, 'StepTerminatedError', what));
   }
 }
@@ -103,7 +103,7 @@ function reportFor(inbox: ClusterInbox, step: Step, outcome: StepOutcome): void 
 }
 
 function blockedFromOutside(at: string, error: string, what: string): StepOutcome {
-  const message = `${at}: ${what} Everything else is unchanged. Apply the same manifest again to go on, or delete the cluster.`;
+  const message = `${at}: ${what} Everything else is unchanged. Apply the same manifest again to continue, or delete the cluster.`;
   return { kind: 'blocked', evidence: { at, error, message, attempts: 1 } };
 }
 
@@ -164,7 +164,7 @@ export class SkipMessenger {
         await getExternalWorkflowHandle(step).signal(skipSignal, { phase });
       } catch (error) {
         if (isCancellation(error)) throw error;
-        log.info('the step has ended before it could be told', { step, phase });
+        log.info('the step ended before the signal reached it', { step, phase });
       }
     }
   }

@@ -17,7 +17,7 @@ import type { NoticeInput } from '../contracts/contracts.ts';
 import { clusterWorkflowId, deliverySignal } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
 
-const { sendNotice } = proxyActivities<ReturnType<typeof createNoticeActivities>>({ ...stubborn, summary: 'tell people' });
+const { sendNotice } = proxyActivities<ReturnType<typeof createNoticeActivities>>({ ...stubborn, summary: 'send the notice' });
 
 /**
  * Delivers one notice to people. It is a separate workflow, so that the cluster workflow does not wait for the delivery
@@ -42,7 +42,7 @@ async function tell(input: NoticeInput): Promise<Pick<DeliveryReport, 'delivery'
     if (isCancellation(error)) throw error;
     const cause = error instanceof ActivityFailure ? error.cause : error;
     const problem = cause instanceof Error ? cause.message : 'unknown';
-    log.warn('nobody could be told', { kind: input.notice.kind, problem });
+    log.warn('a notice could not be sent', { kind: input.notice.kind, problem });
     return { delivery: 'failed', problem };
   }
 }
@@ -66,7 +66,7 @@ async function startTelling(input: NoticeInput): Promise<void> {
     });
   } catch (error) {
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
-    log.info('people are being told of it already', { kind: notice.kind });
+    log.info('the notice is already being sent', { kind: notice.kind });
   }
 }
 

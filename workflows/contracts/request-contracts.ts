@@ -77,5 +77,8 @@ export type AdoptKubeadmResult = {
  */
 export type TakeOverResult = {
   readonly clusters: readonly string[];
-  readonly failed: readonly { /** ID of the workflow that could not be taken over. */ readonly workflow: string; readonly reason: string }[];
+  readonly failed: readonly {
+    /** ID of the workflow that could not be taken over. */ readonly workflow: string;
+    readonly reason: string;
+  }[];
 };

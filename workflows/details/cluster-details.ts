@@ -80,7 +80,7 @@ function howToGoOn({ identity, operations }: ClusterState, operation: Operation)
   ];
   return paragraphs(
     waitsForHost(operation)
-      ? 'It goes on by itself once there is a host for it. Until then a person may decide:'
+      ? 'The operation continues by itself once a host is free. Until then a person may decide:'
       : 'Nothing more is started until a person decides:',
     verbatim(commands.join('\n')),
   );

@@ -21,7 +21,7 @@ export function renderStepDetails(step: { readonly phases: readonly PhaseRecord[
     outcome === undefined ? undefined : `## ${describeOutcome(outcome)}`,
     phases.length === 0 ? undefined : table(['phase', 'began', 'took', ''], rows),
     outcome?.kind === 'blocked' ? verbatim(`${outcome.evidence.error}: ${outcome.evidence.message}`) : undefined,
-    open.length === 0 ? undefined : '*What a phase waits for stands in the heartbeat details of its pending activity.*',
+    open.length === 0 ? undefined : "*The heartbeat details of a phase's pending activity show what it waits for.*",
   );
 }
 
@@ -32,7 +32,7 @@ function describeOutcome(outcome: StepOutcome): string {
     case 'waiting':
       return 'Under way';
     case 'joined':
-      return 'Joined: others may go on; waiting for its Node';
+      return 'Joined: other steps may continue; waiting for its Node';
     case 'done':
       return 'Done';
     case 'blocked':

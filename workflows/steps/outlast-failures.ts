@@ -56,7 +56,7 @@ export function isMachineDown(error: unknown): boolean {
 }
 
 function downError(machine: string, found: 'stopped' | 'absent'): ApplicationFailure {
-  const what = found === 'absent' ? 'does not exist any more' : 'is switched off';
-  const message = `Machine ${machine}: what it runs on ${what}, so no more commands were tried there.`;
+  const what = found === 'absent' ? 'no longer exists' : 'is switched off';
+  const message = `Machine ${machine}: its container or host ${what}, so no more commands were tried there.`;
   return ApplicationFailure.create({ type: machineDownError, message, nonRetryable: true });
 }

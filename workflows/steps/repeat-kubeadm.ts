@@ -44,7 +44,7 @@ function withFirst(last: unknown, first: unknown): unknown {
     error instanceof ActivityFailure && error.cause instanceof ApplicationFailure ? error.cause : undefined,
   );
   if (now === undefined || before === undefined || withoutNumbers(now.message) === withoutNumbers(before.message)) return last;
-  const message = `${now.message}\nThe first attempt had failed otherwise:\n${before.message}`;
+  const message = `${now.message}\nThe first attempt failed with another error:\n${before.message}`;
   return ApplicationFailure.create({ type: now.type ?? 'Error', message, nonRetryable: true, details: now.details ?? [] });
 }
 

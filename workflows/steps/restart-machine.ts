@@ -35,7 +35,7 @@ export async function restartMachine(input: StepInput): Promise<StepReport> {
 async function restart(input: StepInput, run: StepRun): Promise<StepResult> {
   const task = machineTask(input);
   const { state } = await run.phase('look', ({ quick }) => quick.lookAtMachine(task));
-  if (state === 'absent') return { notHelped: 'what it ran on does not exist any more' };
+  if (state === 'absent') return { notHelped: 'its container or host no longer exists' };
   if (state === 'running') {
     const tried = await restartServices(input, run);
     if (tried === undefined) return {};

@@ -14,7 +14,7 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
   return runBootstrap(input, async (run) => {
     const task = machineTask(input);
     const { recovery } = input;
-    if (recovery === undefined) throw malformed(input, 'has no recovery that it is for');
+    if (recovery === undefined) throw malformed(input, 'belongs to no recovery');
     if (task.machine.phase !== 'Joined') {
       const { backup, from } = recovery;
       await run.phase('snapshot delivered', ({ remote }) =>

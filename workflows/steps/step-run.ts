@@ -41,7 +41,7 @@ function signalReport({ identity, stepId }: StepInput, report: StepReport): Prom
     } catch (error) {
       // The cluster workflow may be lost with Temporal's database. It finds the results of its steps when it is adopted
       // again.
-      log.warn('the cluster did not take the report', { stepId, error: String(error) });
+      log.warn("the cluster's workflow did not accept the step's report", { stepId, error: String(error) });
     }
   });
 }

@@ -10,7 +10,7 @@ import { clusterScope, malformed } from './step-context.ts';
 export async function stopControlPlane(input: StepInput): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
     const { recovery, machines } = input;
-    if (recovery === undefined) throw malformed(input, 'has no recovery that it is for');
+    if (recovery === undefined) throw malformed(input, 'belongs to no recovery');
     await phase('load balancer without backends', ({ quick }) => quick.setBackends({ ...clusterScope(input), backends: [] }));
     const old = machines.filter(({ name }) => recovery.lost.includes(name));
     await Promise.all(

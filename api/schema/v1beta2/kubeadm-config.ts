@@ -33,17 +33,17 @@ export const controlPlaneConfigV1Beta2 = object({
     apiServer: object(apiServerFields(argumentList)).optional(),
     ...clusterConfigurationFields(argumentList),
     certificateValidityPeriodDays: days(1095).meta({
-      description: "Of a Machine's certificates, which kubeadm makes.",
+      description: 'Validity of the certificates that kubeadm creates for a Machine.',
       default: CERTIFICATE_DAYS,
     }),
     caCertificateValidityPeriodDays: days(36_500).meta({
-      description: 'Of the authorities that Slipway makes for the cluster.',
+      description: 'Validity of the certificate authorities that Slipway creates for the cluster.',
       default: AUTHORITY_DAYS,
     }),
-    encryptionAlgorithm: z
-      .enum(ENCRYPTION_ALGORITHMS)
-      .optional()
-      .meta({ description: 'Of the keys that kubeadm makes; those of authorities are ECDSA-P256.', default: 'ECDSA-P256' }),
+    encryptionAlgorithm: z.enum(ENCRYPTION_ALGORITHMS).optional().meta({
+      description: 'Algorithm of the keys that kubeadm creates. Certificate authorities always use ECDSA-P256.',
+      default: 'ECDSA-P256',
+    }),
   }).optional(),
   initConfiguration: object({ nodeRegistration, ...initFields, timeouts }).optional(),
   joinConfiguration: object({ nodeRegistration, ...joinFields, timeouts, controlPlane: joinControlPlane }).optional(),

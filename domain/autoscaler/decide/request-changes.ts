@@ -13,7 +13,7 @@ export function requestChanges(decision: AutoscalerDecision, nodeGroups: readonl
       from,
       to,
       machines,
-      reason: `Machines that do not come are not waited for: ${message}`,
+      reason: `no longer waiting for Machines that did not become Nodes: ${message}`,
     })),
     ...[...leaving].flatMap(([group, nodes]): readonly GroupChange[] => {
       const from = nodeGroups.find(({ name }) => name === group)?.target;
@@ -33,7 +33,7 @@ export function requestChanges(decision: AutoscalerDecision, nodeGroups: readonl
 
 function whyMore(scaleUp: ScaleUp | undefined, group: string): string {
   const chosen = scaleUp?.options.find((option) => option.group === scaleUp.chosen);
-  if (scaleUp === undefined || chosen === undefined) return 'it is below its smallest size';
+  if (scaleUp === undefined || chosen === undefined) return 'the node group is below its minimum size';
   const others = scaleUp.options.length - 1;
   return `${chosen.pods === 1 ? '1 Pod has' : `${chosen.pods} Pods have`} no Node${others === 0 ? '' : `; ${group} was chosen before ${others} other${others === 1 ? '' : 's'}`}`;
 }

@@ -22,29 +22,29 @@ export function explainRefusal(refusal: Refusal | Skip, now: number): string {
       if (refusal.pods === undefined) return `topology spread needs the label ${refusal.topologyKey}`;
       return `topology spread: ${refusal.topologyKey}${namedDomain(refusal.domain)} has ${refusal.pods} Pods, the emptiest has ${refusal.lowest ?? 0}, maxSkew is ${refusal.maxSkew}`;
     case 'HostPort':
-      return `port ${refusal.port}/${refusal.protocol} of the host is taken`;
+      return `host port ${refusal.port}/${refusal.protocol} is in use`;
     case 'VolumeZone':
-      return `the volume of claim ${refusal.claim} cannot be reached from there`;
+      return `the volume of claim ${refusal.claim} is not reachable from that Node`;
     case 'VolumeInUse':
-      return `the volume of claim ${refusal.claim} is for one Pod at a time, and another has it`;
+      return `the volume of claim ${refusal.claim} allows only one Pod, and another Pod uses it`;
     case 'VolumeUnbound':
       return `claim ${refusal.claim} has no volume`;
     case 'DynamicResources':
       return 'it uses ResourceClaims, which are not supported';
     case 'MaxSize':
-      return `the group has its largest size, ${refusal.max}`;
+      return `the node group is at its maximum size, ${refusal.max}`;
     case 'NoHost':
       return refusal.spare === 0
         ? 'no host of the inventory is free for it'
-        : `the inventory has hosts for ${refusal.spare} more, and no others`;
+        : `the inventory has free hosts for only ${refusal.spare} more`;
     case 'BackedOff':
-      return `the group has failed and is tried again ${describeTimeLeft(refusal.until, now)}: ${refusal.message}`;
+      return `the node group failed to deliver a Node, and is retried ${describeTimeLeft(refusal.until, now)}: ${refusal.message}`;
     case 'RollingOut':
       return 'Machines of the group are being replaced';
     case 'Busy':
       return `the group waits: ${refusal.message}`;
     case 'NoTemplate':
-      return 'what a Node of the group has is not known: it has none, and no capacity annotations for cpu and memory';
+      return "the size of the group's Nodes is unknown: it has no Node, and no capacity annotations for cpu and memory";
     case 'Limit':
       return `${refusal.limit} is ${writeLimit(refusal.limit, refusal.max)}`;
     case 'NotChosen':
@@ -62,13 +62,13 @@ export function explainNoScaleUp(reason: NoScaleUp, now: number): string {
     case 'Expendable':
       return `its priority ${reason.priority} is below ${reason.cutoff}: no Node is added for it`;
     case 'TooYoung':
-      return `it is new: unless the scheduler places it, a Node is looked for ${describeTimeLeft(reason.until, now)}`;
+      return `the Pod is new: unless the scheduler places it, the autoscaler considers it ${describeTimeLeft(reason.until, now)}`;
     case 'DaemonSet':
-      return 'it belongs to a DaemonSet: it is for one Node alone';
+      return 'the Pod belongs to a DaemonSet, so it is bound to one Node';
     case 'FitsNow':
-      return 'a Node has room for it';
+      return 'an existing Node has room for the Pod';
     case 'FitsUpcoming':
-      return 'a Node that is on its way has room for it';
+      return 'a Node that is being created has room for the Pod';
   }
 }
 
@@ -92,11 +92,11 @@ export function explainStay(stay: Stay, now: number): string {
     case 'ScaleDownOff':
       return 'scale-down is turned off';
     case 'Deleting':
-      return 'it is on its way out';
+      return 'it is being removed';
     case 'NotStarted':
-      return 'it has just been made, and is not ready yet';
+      return 'the Node is new, and not Ready yet';
     case 'MinSize':
-      return `its group has its smallest size, ${stay.min}`;
+      return `its node group is at its minimum size, ${stay.min}`;
     case 'Limit':
       return `${stay.limit} may not fall below ${writeLimit(stay.limit, stay.min)}`;
     case 'Utilized':
@@ -106,11 +106,11 @@ export function explainStay(stay: Stay, now: number): string {
     case 'NoPlace':
       return `no other Node has room for its Pod ${stay.pod}`;
     case 'Unneeded':
-      return `nobody needs it; it goes ${describeTimeLeft(stay.until, now)}`;
+      return `it is unneeded, and is removed ${describeTimeLeft(stay.until, now)}`;
     case 'Delay':
-      return `nobody needs it; after a ${stay.after} Nodes go again ${describeTimeLeft(stay.until, now)}`;
+      return `it is unneeded; after a ${stay.after}, scale-down resumes ${describeTimeLeft(stay.until, now)}`;
     case 'NextTurn':
-      return `nobody needs it; at most ${stay.atOnce} go at once`;
+      return `it is unneeded; at most ${stay.atOnce} Nodes are removed at once`;
   }
 }
 
@@ -119,7 +119,7 @@ function explainDrainRule(rule: DrainRule, now: number): string {
     case 'ControllerGone':
       return 'its controller is gone';
     case 'NoController':
-      return 'nobody would make it again elsewhere';
+      return 'no controller would recreate it on another Node';
     case 'NotSafeToEvict':
       return 'its annotation safe-to-evict is "false"';
     case 'OnCompletion':
@@ -135,7 +135,7 @@ function explainDrainRule(rule: DrainRule, now: number): string {
     case 'SeveralBudgets':
       return `PodDisruptionBudgets ${rule.budgets.join(' and ')} select it, and Kubernetes evicts no Pod that has more than one`;
     case 'CustomController':
-      return `its controller is a ${rule.kind}, which Kubernetes does not bring; skipNodesWithCustomControllerPods: false lets it go`;
+      return `its controller is a ${rule.kind}, which is not built into Kubernetes; skipNodesWithCustomControllerPods: false allows its eviction`;
     case 'UnreadableAnnotation':
       return `its annotation safe-to-evict is ${JSON.stringify(rule.value)}, and can only be "true", "false" or "on-completion"`;
   }

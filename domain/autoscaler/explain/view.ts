@@ -57,7 +57,7 @@ const mostNames = 100;
 
 export function viewDecision(input: AutoscalerInput, decision: AutoscalerDecision, warnings: readonly string[]): AutoscalerView {
   const { scaleUp, scaleDown, waiting, staying, differences, memory } = decision;
-  const leaving = new Map((scaleDown?.nodes ?? []).map(({ node }) => [node, 'nobody needs it: it goes now']));
+  const leaving = new Map((scaleDown?.nodes ?? []).map(({ node }) => [node, 'it is unneeded, and is removed now']));
   const groupOf = new Map(input.nodes.map(({ name, group }) => [name, group]));
   return {
     at: input.now,

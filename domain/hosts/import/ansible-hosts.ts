@@ -37,7 +37,7 @@ export function readAnsibleHosts({ statements, problems: before }: AnsibleText):
       problems.push({
         line: connection.line,
         message: `${name} is reached by ${showValue([], connection.text)}, not by SSH`,
-        expected: 'leave it out: Slipway reaches hosts by SSH alone',
+        expected: 'leave it out: Slipway reaches hosts only by SSH',
       });
     }
     const labels = above.flatMap(({ name: group }) => (group === everybody || group === 'ungrouped' ? [] : [`group.${group}=true`]));
@@ -100,7 +100,7 @@ function findJumpHosts(variables: Variables): readonly ListProblem[] {
       : [
           {
             line,
-            message: `hosts are reached by way of a jump host here (${option}), which Slipway does not use`,
+            message: `the inventory uses a jump host (${option}), which Slipway does not support`,
             expected:
               'run Slipway where SSH reaches the hosts directly, on the jump host or in a VPN for example; then leave the option and the jump host out',
           },
@@ -112,7 +112,7 @@ function findTemplates(variables: Variables): readonly ListProblem[] {
   return Object.keys(fields).flatMap((name) => {
     const { text, line }: Written = variables[name] ?? { text: '', line: 0 };
     return text.includes('{{')
-      ? [{ line, message: `${name} is a template, which Ansible alone can fill in`, expected: 'write the value itself' }]
+      ? [{ line, message: `${name} is a template, which only Ansible can expand`, expected: 'write the value itself' }]
       : [];
   });
 }

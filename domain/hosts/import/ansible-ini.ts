@@ -48,8 +48,8 @@ function readLine({ group, kind }: Section, content: string, line: number): Ansi
   const wrong = rest.find((word) => !/^[^=]+=/.test(word));
   if (wrong !== undefined) {
     return {
-      message: `${showValue([], wrong)} stands behind a host, and is no variable`,
-      expected: 'write NAME=VALUE without blanks around "=", and one host a line',
+      message: `${showValue([], wrong)} follows a host, but is not a variable`,
+      expected: 'write NAME=VALUE without spaces around "=", and one host per line',
     };
   }
   return { kind: 'host', group, pattern: first, variables: toVariables(rest, line), line };

@@ -38,7 +38,7 @@ export function readAnsibleYaml(text: string): AnsibleText {
   const problems: ListProblem[] = document.errors.slice(0, 1).map(({ pos, message }) => ({
     line: lines.linePos(pos[0]).line,
     message: `is no YAML: ${message}`,
-    expected: 'mend the line, or the one before it',
+    expected: 'fix this line, or the one before it',
   }));
   if (problems.length > 0) return { statements: [], problems };
   const reader = createReader(document, lines, problems);
@@ -83,7 +83,7 @@ function readGroup(reader: Reader, { key: group, value, line }: Entry, depth: nu
     if (part.key !== 'children') {
       reader.problems.push({
         line: part.line,
-        message: `${showValue([], part.key)} is nothing that a group has`,
+        message: `${showValue([], part.key)} is not a valid key of a group`,
         expected: 'use hosts, vars and children',
       });
       return [];
@@ -125,7 +125,7 @@ function createReader(document: Document.Parsed, lines: LineCounter, problems: L
       const text = textOf(node);
       if (text !== '') return [{ key: text, value: undefined, line: lineOf(node, line) }];
       if (node !== undefined && node !== null && !isScalar(node)) {
-        problems.push({ line, message: `${what} is a list`, expected: 'write a map: each name with a colon behind it' });
+        problems.push({ line, message: `${what} is a list`, expected: 'write a map, with a colon after each name' });
       }
       return [];
     },

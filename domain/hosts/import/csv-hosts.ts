@@ -45,7 +45,7 @@ export function readCsvHosts({ header, rows, unclosed }: Table): HostList {
   if (unclosed !== undefined) {
     return {
       problems: [
-        { line: unclosed, message: 'a quote begins here that does not end', expected: 'close it, or double a quote that is meant' },
+        { line: unclosed, message: 'a quote opens here and is never closed', expected: 'close the quote, or write "" for a literal quote' },
       ],
     };
   }
@@ -67,7 +67,7 @@ export function readCsvHosts({ header, rows, unclosed }: Table): HostList {
   problems.push(
     ...repeated.map((cell) => ({
       line: header.line,
-      message: `the column ${showValue([], cell)} says what another one says`,
+      message: `the column ${showValue([], cell)} duplicates another column`,
       expected: 'keep one of them',
     })),
   );

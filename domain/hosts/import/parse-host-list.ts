@@ -27,7 +27,7 @@ function findForeign(text: string): ListProblem | undefined {
   const expected = 'decrypt it first: sops -d FILE | slipway host import -f -';
   if (sops !== -1) return { line: sops + 1, message: 'the file is encrypted with SOPS', expected };
   const fence = lines.findIndex((line) => line.startsWith('```'));
-  return fence === -1 ? undefined : { line: fence + 1, message: 'a Markdown fence stands here', expected: 'remove the line' };
+  return fence === -1 ? undefined : { line: fence + 1, message: 'this line is a Markdown fence', expected: 'remove the line' };
 }
 
 /** Returns whether the text is YAML or JSON: its first line with content is a map key or starts a document. */

@@ -79,11 +79,13 @@ function readPort(text: string): number | { readonly wrong: Wrong } {
   const port = /^\d{1,5}([.,]0+)?$/.test(text) ? Number.parseInt(text, 10) : 0;
   return port > 0 && port < 65_536
     ? port
-    : { wrong: { message: 'is no port', expected: 'use a number from 1 to 65535; SSH has 22 unless its owner has changed that' } };
+    : { wrong: { message: 'is not a port', expected: 'use a number from 1 to 65535; the default for SSH is 22' } };
 }
 
 const checkKeyFile: Check<string> = (text) =>
-  looksSecret(text) ? { message: 'is a key itself', expected: 'give the path of its file: a list is no place for a secret' } : undefined;
+  looksSecret(text)
+    ? { message: 'is a key itself', expected: 'give the path of the key file: a host list must not contain secrets' }
+    : undefined;
 
 const hostKeyAdvice = 'run on the host: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub, and take what it prints';
 
@@ -94,7 +96,7 @@ const hostKeyAdvice = 'run on the host: ssh-keygen -lf /etc/ssh/ssh_host_ed25519
 function readHostKeyText(text: string): string | { readonly wrong: Wrong } {
   const [, other] = /\((RSA|ECDSA|DSA)\)\s*$/.exec(text) ?? [];
   if (other !== undefined) {
-    return { wrong: { message: `is of type ${other}: Slipway knows hosts by their Ed25519 key`, expected: hostKeyAdvice } };
+    return { wrong: { message: `is of type ${other}: Slipway supports only Ed25519 host keys`, expected: hostKeyAdvice } };
   }
   if (/(^|\s)(ssh|ecdsa)-\S+\s+AAAA/.test(text)) {
     const wrong = checkHostKey(text);
@@ -118,7 +120,7 @@ function readLabels(text: string): Readonly<Record<string, string>> | { readonly
     const at = part.indexOf('=');
     const [key, value] = [part.slice(0, at), part.slice(at + 1)];
     if (at < 1 || !isQualifiedName(key) || !isLabelValue(value)) {
-      return { wrong: { message: `has ${showValue([], part)}, which is no label`, expected: labelsAdvice } };
+      return { wrong: { message: `has ${showValue([], part)}, which is not a label`, expected: labelsAdvice } };
     }
     if (labels.has(key)) return { wrong: { message: `has ${key} twice`, expected: 'keep one of them' } };
     labels.set(key, value);

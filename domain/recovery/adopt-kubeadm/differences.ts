@@ -34,20 +34,20 @@ export function findDifferences({
       ? [
           {
             message:
-              "it is reached at its only control plane's own address: that one can then never be replaced, and so neither upgraded nor joined by others",
-            next: 'Give it an endpoint of its own before it is taken over, if that matters: controlPlaneEndpoint of kubeadm.',
+              'its endpoint is the address of its only control plane, which therefore can never be replaced, upgraded or joined by others',
+            next: "To avoid this, set kubeadm's controlPlaneEndpoint before you take the cluster over.",
           },
         ]
       : []),
     ...unsaid.map(({ path, value, message, expected }) => ({
-      message: `${path.replace(/^.*?kubeadmConfigSpec\./, '')}${value === undefined ? '' : ` (${value})`} cannot be said in a manifest: ${message}`,
-      next: `It holds until the control plane is upgraded. Instead: ${expected}`,
+      message: `${path.replace(/^.*?kubeadmConfigSpec\./, '')}${value === undefined ? '' : ` (${value})`} cannot be expressed in a manifest: ${message}`,
+      next: `The setting stays until the control plane is upgraded. Instead: ${expected}`,
     })),
     ...(byHand.length === 0
       ? []
       : [
           {
-            message: `flags that kubeadm does not know of, which a new control plane lacks: ${byHand.join('; ')}`,
+            message: `flags that are not in kubeadm's configuration, so a new control plane would lack them: ${byHand.join('; ')}`,
             next: 'Add them to extraArgs of the KubeadmControlPlane.',
           },
         ]),
@@ -55,16 +55,16 @@ export function findDifferences({
       ? []
       : [
           {
-            message: `files of the control planes that a new one lacks: ${files.join(', ')}`,
-            next: 'Add them to files of the KubeadmControlPlane before it grows or is upgraded: its API server would not start.',
+            message: `files on the control planes that a new control plane would lack: ${files.join(', ')}`,
+            next: 'Add them to files of the KubeadmControlPlane before you scale or upgrade it; otherwise a new API server cannot start.',
           },
         ]),
     ...(settings.length === 0
       ? []
       : [
           {
-            message: `settings of all kubelets that hold until the control plane is upgraded: ${settings.join(', ')}`,
-            next: 'Nothing, where new Machines may do without; else a file and postKubeadmCommands of the manifest can set them.',
+            message: `kubelet settings that last only until the control plane is upgraded: ${settings.join(', ')}`,
+            next: 'If new Machines need these settings, set them with files and postKubeadmCommands in the manifest.',
           },
         ]),
     ...[...owners].flatMap(([name, { single }]) =>
@@ -73,7 +73,7 @@ export function findDifferences({
         : [
             {
               message: `not all Machines of ${name} have these, and new ones will not: ${single.join(', ')}`,
-              next: 'Nothing, unless Pods ask for them.',
+              next: 'No action is needed, unless Pods select Nodes by these labels.',
             },
           ],
     ),
@@ -82,7 +82,7 @@ export function findDifferences({
       : [
           {
             message: `${runtimes.map(({ name, runtime }) => `${name} runs ${runtime}`).join(', ')}: new Machines have containerd`,
-            next: 'Nothing, unless Pods need the other runtime.',
+            next: 'No action is needed, unless Pods depend on the other container runtime.',
           },
         ]),
   ];

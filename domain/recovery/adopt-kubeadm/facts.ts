@@ -47,7 +47,10 @@ export type Flags = Readonly<Record<string, string>>;
 export type SeenControlPlane = {
   /** True if an etcd member runs on the same host. */
   readonly hasEtcd: boolean;
-  readonly certificates: readonly { readonly name: string; /** When the certificate expires, in epoch milliseconds. */ readonly expiresAt: number }[];
+  readonly certificates: readonly {
+    readonly name: string;
+    /** When the certificate expires, in epoch milliseconds. */ readonly expiresAt: number;
+  }[];
   /** Missing key files of the cluster's authorities and service accounts, relative to kubeadm's certificate folder. */
   readonly missingKeys: readonly string[];
   /** Flags of the static Pods as they run, by the name of the Pod. */

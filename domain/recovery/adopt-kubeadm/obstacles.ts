@@ -58,14 +58,14 @@ function hostObstacles({ name, claim, seen }: KubeadmHost, { uid }: Installation
       : [
           {
             message: `host ${name} is managed by ${tools.join(' and ')}: two would change it`,
-            next: `Name hosts of a cluster that kubeadm alone has made, or remove ${tools.join(' and ')} there if it is only what was left of it.`,
+            next: `Name hosts of a plain kubeadm cluster, or uninstall ${tools.join(' and ')} there if it is only a leftover.`,
           },
         ]),
     ...(seen.node === undefined && tools.length === 0
       ? [
           {
             message: `host ${name} belongs to no cluster: there is no kubelet with a certificate`,
-            next: 'Leave it out: a new Machine can have it.',
+            next: 'Leave the host out; it stays free for a new Machine.',
           },
         ]
       : []),
@@ -81,8 +81,8 @@ function mixedClusters(hosts: readonly KubeadmHost[]): readonly Obstacle[] {
     ? []
     : [
         {
-          message: `the hosts belong to ${clusters.length} clusters, each with an authority of its own: ${clusters.join(' | ')}`,
-          next: 'Take over one after the other.',
+          message: `the hosts belong to ${clusters.length} clusters with different certificate authorities: ${clusters.join(' | ')}`,
+          next: 'Take the clusters over one after the other.',
         },
       ];
 }
@@ -101,8 +101,8 @@ function explainSilence({ hosts, unanswered }: KubeadmFacts, known: readonly Obs
     ? []
     : [
         {
-          message: 'none of the hosts is a control plane, which alone can tell of its cluster',
-          next: 'Name one of them as well: --host NAME',
+          message: "none of the hosts is a control plane, and only a control plane has the cluster's configuration",
+          next: 'Name a control plane as well: --host NAME',
         },
       ];
 }
@@ -118,16 +118,16 @@ function nodeObstacles({ nodes }: KubeadmCluster, hosts: readonly KubeadmHost[])
     })),
     ...nodes
       .filter(({ address }) => address === undefined)
-      .map(({ name }) => ({ message: `Node ${name} has no IPv4 address`, next: 'Clusters of IPv6 alone cannot be taken over.' })),
+      .map(({ name }) => ({ message: `Node ${name} has no IPv4 address`, next: 'IPv6-only clusters cannot be taken over.' })),
     ...nodes
       .filter(({ isReady }) => !isReady)
       .map(({ name }) => ({
-        message: `Node ${name} is not ready: it would be repaired as soon as the cluster is taken over`,
+        message: `Node ${name} is not ready: it would be remediated as soon as the cluster is taken over`,
         next: `Bring it back, or remove it: kubectl describe node ${name}`,
       })),
     ...managers.map((name) => ({
-      message: `Cluster API makes and keeps its Nodes, as cluster ${name}: two would change them`,
-      next: 'Manage it there, or detach it from there first.',
+      message: `Cluster API manages its Nodes, as cluster ${name}, and would conflict with Slipway`,
+      next: 'Keep managing the cluster with Cluster API, or detach it from there first.',
     })),
   ];
 }
@@ -157,14 +157,14 @@ function controlPlaneObstacles(
       ? []
       : [
           {
-            message: `keys of its authorities are not there, without which no Machine can join: ${missing.join('; ')}`,
-            next: 'Copy them to /etc/kubernetes/pki there from where they are kept.',
+            message: `keys of its certificate authorities are missing, and no Machine can join without them: ${missing.join('; ')}`,
+            next: 'Copy the keys to /etc/kubernetes/pki on that host.',
           },
         ]),
     ...(accounts.size > 1
       ? [
           {
-            message: 'its control planes know service accounts by different keys (sa.pub)',
+            message: 'its control planes have different service-account keys (sa.pub)',
             next: 'Give all of them the same sa.key and sa.pub.',
           },
         ]
@@ -172,7 +172,7 @@ function controlPlaneObstacles(
     ...(count > 0 && count % 2 === 0
       ? [
           {
-            message: `it has ${count} control planes: an even number survives no more failures than one less`,
+            message: `it has ${count} control planes: an even number tolerates no more failures than the odd number below it`,
             next: `Add one (kubeadm join --control-plane), or remove one.`,
           },
         ]
@@ -181,7 +181,7 @@ function controlPlaneObstacles(
       ? []
       : [
           {
-            message: 'the group kubeadm:cluster-admins has no rights, by which Slipway reaches it',
+            message: 'the group kubeadm:cluster-admins, which Slipway uses to access the cluster, has no permissions',
             next: 'kubectl create clusterrolebinding kubeadm:cluster-admins --clusterrole=cluster-admin --group=kubeadm:cluster-admins',
           },
         ]),
@@ -195,7 +195,7 @@ function etcdObstacles({ configuration, nodes, members }: KubeadmCluster, hosts:
   if ('external' in etcd || elsewhere.length > 0) {
     return [
       {
-        message: 'its etcd is not on its control planes: Slipway would neither back it up nor repair it',
+        message: 'its etcd is not on its control planes: Slipway would neither back it up nor remediate it',
         next: 'Only clusters whose control planes have an etcd member each can be taken over.',
       },
     ];
@@ -207,10 +207,10 @@ function etcdObstacles({ configuration, nodes, members }: KubeadmCluster, hosts:
       .filter((member) => !isSound(member) && !strangers.includes(member))
       .map((member) => ({
         message: `etcd's ${describeFault(member)}`,
-        next: 'Bring it back first: without it the next failure may cost the majority.',
+        next: 'Restore that member first: without it, the next failure may cost etcd its majority.',
       })),
     ...strangers.map(({ name, id }) => ({
-      message: `etcd has a member ${name || id} that is none of its control planes`,
+      message: `etcd has a member ${name || id} that belongs to none of the control planes`,
       next: `Remove it: etcdctl member remove ${id}`,
     })),
   ];
@@ -236,18 +236,18 @@ function versionObstacles({ nodes }: KubeadmCluster, { versions }: Installation)
     return [
       {
         message: `its control planes are at ${own.join(' and ')}: an upgrade has not been finished`,
-        next: 'Finish it with kubeadm first.',
+        next: 'Finish the upgrade with kubeadm first.',
       },
     ];
   }
   const unknown = [...new Set(nodes.map(({ version }) => version))].flatMap((version) => unknownReason(version, versions) ?? []);
   return [
-    ...unknown.map((message) => ({ message, next: 'Upgrade it with kubeadm to one of these first.' })),
+    ...unknown.map((message) => ({ message, next: 'First upgrade the cluster with kubeadm to one of these versions.' })),
     ...ofRole(false).flatMap(({ name, version }) => {
       const wrong = checkSkew({ controlPlane, workers: version });
       return wrong === undefined
         ? []
-        : [{ message: `Node ${name} is at ${version}: it ${wrong.message}`, next: 'Upgrade with kubeadm what is behind.' }];
+        : [{ message: `Node ${name} is at ${version}: it ${wrong.message}`, next: 'Upgrade the older Nodes with kubeadm.' }];
     }),
   ];
 }
@@ -259,7 +259,7 @@ function endpointObstacles({ hosts, isReached }: KubeadmFacts, cluster: KubeadmC
     return [
       {
         message: `it has ${controlPlanes.length} control planes and no endpoint (controlPlaneEndpoint)`,
-        next: 'Give it one that reaches all of them, and note it in ConfigMap kube-system/kubeadm-config.',
+        next: 'Give the cluster an endpoint that reaches all control planes, and set it in ConfigMap kube-system/kubeadm-config.',
       },
     ];
   }
@@ -269,16 +269,16 @@ function endpointObstacles({ hosts, isReached }: KubeadmFacts, cluster: KubeadmC
       ? []
       : [
           {
-            message: `its endpoint, ${describeAddress(endpoint)}, is the address of ${owner.name} alone: without that one nobody reaches the others`,
-            next: 'Put a load balancer before all of them, and have the cluster use it as controlPlaneEndpoint.',
+            message: `its endpoint, ${describeAddress(endpoint)}, is the address of ${owner.name} only: if that fails, clients cannot reach the other control planes`,
+            next: "Put a load balancer in front of all control planes, and use it as the cluster's controlPlaneEndpoint.",
           },
         ]),
     ...(isReached === true
       ? []
       : [
           {
-            message: `its endpoint, ${describeAddress(endpoint)}, is not reached from the machine that Slipway's worker runs on`,
-            next: 'Open the way to it: Slipway asks the API server by that address.',
+            message: `its endpoint, ${describeAddress(endpoint)}, cannot be reached from the machine that runs Slipway's worker`,
+            next: 'Allow that connection: Slipway reaches the API server at that address.',
           },
         ]),
   ];

@@ -133,7 +133,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       expect(await kubeProxy()).toEqual([{ name: 'kube-proxy', wanted: 2, updated: 2, available: 2, old: 0 }]);
     });
 
-    test("the new control plane's certificates are valid for a year", async () => {
+    test("the new control plane's certificates are valid for only a year", async () => {
       const left = (await world.bootstrapper.certificatesExpireAt(world.target(next), world.signal)) - Date.now();
       expect(left / 86_400_000).toBeGreaterThan(364);
       expect(left / 86_400_000).toBeLessThan(366);

@@ -65,7 +65,7 @@ test('two installations see and delete only their own clusters, even if the UIDs
   const other = createDockerInfrastructure({ docker, store, host: 'elsewhere', isDeleted: async () => false });
   const stranger = { ...cluster, installation: randomUUID() };
 
-  await expect(other.addresses.ensureNetwork({ cluster: stranger, allocation }, signal)).rejects.toThrow(/somebody else's/);
+  await expect(other.addresses.ensureNetwork({ cluster: stranger, allocation }, signal)).rejects.toThrow(/has another owner/);
   expect(await other.deleteCluster(stranger, signal)).toEqual({ removed: [] });
   expect(await docker.listNetworks({ filters: { name: [`slipway-${cluster.name}`] } })).toHaveLength(1);
 });
@@ -179,7 +179,7 @@ test('refuses a version without an image, with the available ones and the comman
   await expect(provider.images.check({ version: 'v1.99.0', infrastructure })).rejects.toThrow(
     expect.objectContaining({
       name: 'VersionNotAvailableError',
-      message: `Kubernetes v1.99.0 is not known here; known are ${knownReleases.join(', ')} and other patch releases of these minor versions. Nothing was started. Use one of these, or a customImage.`,
+      message: `Kubernetes v1.99.0; it knows ${knownReleases.join(', ')} and other patch releases of these minor versions. Nothing was started. Use one of these, or a customImage.`,
     }),
   );
   await expect(

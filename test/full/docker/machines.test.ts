@@ -120,7 +120,7 @@ test('refuses a container with the same name that has another UID or was created
 
   const other = await wantMachine('w-2');
   await provider.machines.ensure(other, signal);
-  await expect(provider.machines.ensure({ ...other, machineUid: randomUUID() }, signal)).rejects.toThrow(/somebody else's/);
+  await expect(provider.machines.ensure({ ...other, machineUid: randomUUID() }, signal)).rejects.toThrow(/has another owner/);
 });
 
 test('deleting a Machine removes its container, volume and port, and no others', async () => {

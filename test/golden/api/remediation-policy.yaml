@@ -1,7 +1,7 @@
-# What begins a repair: a signal that lasts for as long as "after" says, and the action that is tried first
-# (restart, reprovision, breakfix; ignore: none). Add it to the cluster's manifest, and change what is to be different:
-# a rule that is taken out is the built-in one again. "remediation: off" has nothing repaired.
-# "nodeProblemDetector: {}" has Nodes tell what only their machines know, such as KernelDeadlock.
+# Each rule starts a remediation when its signal has lasted for "after". "action" is tried first
+# (restart, reprovision, breakfix; ignore: none). Add this document to the cluster's manifest, and change the rules.
+# A rule that you remove falls back to the built-in one. "remediation: off" turns automatic remediation off.
+# "nodeProblemDetector: {}" makes Nodes report faults that only their machines can see, such as KernelDeadlock.
 
 apiVersion: slipway.dev/v1alpha1
 kind: RemediationPolicy

@@ -3,13 +3,12 @@ generation=2001
 timeout_seconds=600
 state='/var/lib/slipway/operations'
 script_text='kubeadm init --config '\''/etc/it'\'''\''s here.yaml'\'''
-cleanup_text='kubeadm reset --force'
 undoes=''
 # What is kept, under $state/$operation:
 #   generation         the latest one that asked; an older one is refused
 #   started            the one whose unit was started last
 #   running.lock       held by that unit's main process for as long as it lives
-#   GENERATION/        script, cleanup, runner, record, stdout, stderr of one start
+#   GENERATION/        script, runner, record, stdout, stderr of one start
 #   GENERATION/status  how it ended; written by systemd after the last process of the unit is gone
 # Until the decision is made nothing is written to the connection: where that has dropped, the
 # write would kill this shell half-way (SIGPIPE).
@@ -91,9 +90,6 @@ if [ "$start" = yes ]; then
   done
   mkdir -p "$run" && : >"$run/stdout" && : >"$run/stderr" || refuse "cannot write to $run"
   printf '%s\n' "$script_text" >"$run/script" && chmod 0700 "$run/script" || refuse "cannot write to $run"
-  if [ "$found" != nothing ] && [ -n "$cleanup_text" ]; then
-    printf '%s\n' "$cleanup_text" >"$run/cleanup" || refuse "cannot write to $run"
-  fi
 
   # The unit's main process.
   cat >"$run/runner" <<'RUNNER' || refuse "cannot write to $run"
@@ -104,9 +100,6 @@ exec </dev/null >>"$run/stdout" 2>>"$run/stderr"
 exec 8>"$dir/running.lock"
 flock -n 8 || { echo "slipway: another generation of this operation is still running" >&2; exit 75; }
 [ "$(cat "$dir/started")" = "$generation" ] || { echo "slipway: a later generation was started" >&2; exit 75; }
-if [ -e "$run/cleanup" ]; then
-  sh "$run/cleanup" 8>&- || { code=$?; echo "slipway: the clean-up of an earlier attempt failed with exit code $code" >&2; exit "$code"; }
-fi
 sh "$run/script" 8>&-
 RUNNER
 

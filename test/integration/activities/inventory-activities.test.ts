@@ -82,7 +82,7 @@ describe('adding a host to the inventory', () => {
     });
     const other = await lendHost();
     expect(await add(open, other, { name: 'web-1' })).toMatchObject({
-      refused: { kind: 'unfit', what: expect.stringMatching(/another host key than host web-1 had.*expected SHA256:\S+, got SHA256:/) },
+      refused: { kind: 'unfit', what: expect.stringMatching(/a different host key than host web-1 had.*expected SHA256:\S+, got SHA256:/) },
     });
     expect((await open.inventory.find('web-1')).host.port).toBe(host.port);
   });
@@ -209,10 +209,15 @@ describe('a host in quarantine', () => {
     await add(open, host, { name: 'web-1' });
     await open.inventory.update('web-1', (before) => ({
       ...before,
-      quarantined: { at: 1, actor: 'slipway', reason: 'it could not be cleaned: /var/lib/etcd', was: { cluster, machine: 'demo-md-0-x' } },
+      quarantined: {
+        at: 1,
+        actor: 'slipway',
+        reason: 'the host could not be cleaned: /var/lib/etcd',
+        was: { cluster, machine: 'demo-md-0-x' },
+      },
     }));
     await open.run((activities) => activities.checkHosts({ names: ['web-1'] }));
-    expect(await listed(open)).toEqual([{ name: 'web-1', state: 'quarantined', reason: 'it could not be cleaned: /var/lib/etcd' }]);
+    expect(await listed(open)).toEqual([{ name: 'web-1', state: 'quarantined', reason: 'the host could not be cleaned: /var/lib/etcd' }]);
     await open.run((activities) => activities.cleanHost({ name: 'web-1' }));
     expect(await host.cleaned()).toBe(1);
     // The host's kubelet may have created its Node again, so the Node is deleted too.

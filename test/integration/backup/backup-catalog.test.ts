@@ -53,9 +53,9 @@ describe('the catalog of backups', () => {
     expect(backups.map(({ id }) => id)).toEqual(['20261121-100000-aaaaaa']);
     expect(unreadable.map(({ key: at, reason }) => `${at.slice(-32, -22)} ${reason}`)).toEqual(
       expect.arrayContaining([
-        expect.stringContaining('is of backup 20261121-100000-aaaaaa of cluster demo'),
-        expect.stringContaining('this is no backup of Slipway'),
-        expect.stringContaining('cut off'),
+        expect.stringContaining('belongs to backup 20261121-100000-aaaaaa of cluster demo'),
+        expect.stringContaining('the file is not a Slipway backup'),
+        expect.stringContaining('truncated'),
       ]),
     );
     await expect(catalog.open('demo', '20261121-110000-aaaaaa', signal)).rejects.toMatchObject({ name: 'ForeignBackupError' });

@@ -138,8 +138,8 @@ describe('writing a backup', () => {
       /the connection was lost/,
     ],
     ['cut off', (bytes, onChunk) => onChunk(bytes.subarray(1)), /of its 300000 bytes came/],
-    ['too long', (bytes, onChunk) => onChunk(Buffer.concat([bytes, bytes])), /more than the 300000 bytes/],
-    ['another one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered on its way/],
+    ['too long', (bytes, onChunk) => onChunk(Buffer.concat([bytes, bytes])), /larger than its announced size of 300000 bytes/],
+    ['another one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
   ])('fails without a complete file if the snapshot is %s', async ([, source, message]) => {
     const parts = sampleParts();
     const [body, done] = await broken(parts, (onChunk) => source(parts['etcd-snapshot.db'], onChunk));

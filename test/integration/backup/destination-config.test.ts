@@ -16,9 +16,9 @@ test.for<readonly [string, string]>([
   ['s3://key:secret@backups', 'holds credentials'],
   ['s3://Backups_1', 'names no bucket'],
   ['s3://backups:9000', 'names no bucket'],
-  ['s3://backups/a b', 'has a prefix of other characters'],
+  ['s3://backups/a b', 'has a prefix with characters other than'],
   ['s3://backups?acl=public', 'has a parameter that is neither region nor endpoint'],
-  ['s3://backups?endpoint=http://a:b@host', 'has an endpoint that is no http or https URL'],
+  ['s3://backups?endpoint=http://a:b@host', 'has an endpoint that is not an http or https URL'],
 ])('refuses the backup destination %s without repeating it in the error', ([text, message]) => {
   expect(() => parseDestination(text)).toThrow(message);
   expect(() => parseDestination(text)).not.toThrow(text);

@@ -52,9 +52,9 @@ test('a key that does not open the backup is named in the error and not stored',
   const { keys, check } = await setUp();
   await expect(check(anothers)).rejects.toMatchObject({
     name: 'BackupKeyError',
-    message: expect.stringMatching(new RegExp(`sealed to backup key ${mine.keyId}; at hand: ${anothers.keyId}`)),
+    message: expect.stringMatching(new RegExp(`encrypted with backup key ${mine.keyId}; available keys: ${anothers.keyId}`)),
   });
-  await expect(check()).rejects.toMatchObject({ message: expect.stringContaining('at hand: none') });
+  await expect(check()).rejects.toMatchObject({ message: expect.stringContaining('available keys: none') });
   await check(mine);
   expect((await keys.ensureCurrent()).keyId).toBe(mine.keyId);
 });

@@ -82,7 +82,7 @@ describe('an S3 server with a certificate of a private authority', () => {
     await writeFile(empty, '');
     expect(await listTrusting(bundle)).toEqual([]);
     const refusals = [
-      [undefined, 'set AWS_CA_BUNDLE to the file of that authority'],
+      [undefined, 'set AWS_CA_BUNDLE to that authority'],
       [empty, `AWS_CA_BUNDLE names ${empty}, which holds no certificate in PEM`],
       [join(folder, 'none.pem'), 'which cannot be read: ENOENT'],
     ] as const;

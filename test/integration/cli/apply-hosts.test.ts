@@ -71,7 +71,7 @@ test('the hosts of a manifest are added to the inventory once, before their clus
   const host = await lendHost();
   const key = host.hostKey.publicKey.trim();
   const first = await apply([{ host, name: 'one', more: { hostKey: key } }], '--yes');
-  expect(first).toMatchObject({ code: 0, stderr: expect.stringContaining('Hosts that come into the inventory first: one\n') });
+  expect(first).toMatchObject({ code: 0, stderr: expect.stringContaining('Hosts that are added to the inventory first: one\n') });
   expect(first.stderr).toContain('✓ host one (127.0.0.1:');
   expect(told).toEqual(['apply one']);
   const { fingerprint } = parsePinnedHostKey(key);
@@ -109,7 +109,7 @@ test('a host without a known host key is refused with instructions, and nothing 
     ],
     '--yes',
   );
-  expect(stderr).toContain('all.yaml, host two  is not known yet, and nobody says which host key it has');
+  expect(stderr).toContain('all.yaml, host two  is a new host, and the manifest has no host key for it');
   expect(stderr).toMatch(/hostKeyFingerprint into the file, or .*slipway host import -f \S+all\.yaml --trust-on-first-use/);
   expect({ code, told, names: await names() }).toEqual({ code: 70, told: [], names: [] });
 });
@@ -117,8 +117,8 @@ test('a host without a known host key is refused with instructions, and nothing 
 test('a host with another key than in the manifest prevents any change of the cluster', async () => {
   const [one, other] = await Promise.all([lendHost(), lendHost()]);
   const { code, stderr } = await apply([{ host: one, name: 'one', more: { hostKey: other.hostKey.publicKey.trim() } }], '--yes');
-  expect(stderr).toContain('shows another host key than the one that you gave');
-  expect(stderr).toContain('the cluster is as it was');
+  expect(stderr).toContain('shows a different host key than the one that you gave');
+  expect(stderr).toContain('the cluster is unchanged');
   expect({ code, told, names: await names() }).toEqual({ code: 70, told: [], names: [] });
 });
 

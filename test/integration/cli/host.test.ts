@@ -97,8 +97,8 @@ describe('slipway host add', () => {
 
   test.each<readonly [string, readonly string[], string]>([
     ['an address', ['admin@192.0.2.1', '--user', 'a', '--key-file', 'k'], 'address "admin@192.0.2.1" must not have the user in it'],
-    ['a port', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--port', 'ssh'], 'port "ssh" is no port'],
-    ['a label', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--label', 'rack'], 'which is no label'],
+    ['a port', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--port', 'ssh'], 'port "ssh" is not a port'],
+    ['a label', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--label', 'rack'], 'which is not a label'],
     ['a fingerprint', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--fingerprint', 'aa:bb'], 'is neither a fingerprint nor'],
     ['a key file that is not there', ['192.0.2.1', '--user', 'a', '--key-file', '/nowhere/key'], '/nowhere/key cannot be read'],
     ['no user', ['192.0.2.1', '--key-file', 'k'], "required option '--user <user>'"],
@@ -118,7 +118,7 @@ describe('a private key file', () => {
   });
 
   test.each<readonly [string, string, string]>([
-    ['that is encrypted', encrypted.private, 'has a passphrase, which nobody is there to type'],
+    ['that is encrypted', encrypted.private, 'has a passphrase, which Slipway cannot enter'],
     ['of the public half', encrypted.public, 'is a public key'],
     ['in another form', pkcs8.privateKey, 'is not a private key of OpenSSH'],
     ['that is something else', 'canary4711\n', 'is not a private key of OpenSSH'],
@@ -174,7 +174,7 @@ describe('slipway host import', () => {
     expect(first.stderr).toContain(`✓ host one (127.0.0.1:${one.port}) is added\n`);
     expect(first.stderr).toContain('is added; 1 warning: slipway host describe two\n');
     expect(first.stderr).toMatch(/✗ .*hosts\.csv:4: 127\.0\.0\.1:\d+ is not known yet, and shows the host key SHA256:/);
-    expect(first.stderr).toContain('1 of 3 hosts was not taken');
+    expect(first.stderr).toContain('1 of 3 hosts was not added');
     expect(first.code).toBe(50);
     expect(await importing(text, '--user', 'admin', '--trust-on-first-use')).toMatchObject({ code: 0 });
     expect((await inventory.inventory.list()).map(({ host }) => [host.name, host.pool])).toEqual([
@@ -218,7 +218,7 @@ describe('slipway host import', () => {
       'wrong lines',
       'address,port\n192.0.2.1,22\n192.0.2.2,x\n192.0.2.300,22\n',
       [],
-      ['hosts.csv:3  port "x" is no port', 'hosts.csv:4  address "192.0.2.300"', 'has 2 errors'],
+      ['hosts.csv:3  port "x" is not a port', 'hosts.csv:4  address "192.0.2.300"', 'has 2 errors'],
     ],
     [
       'hosts without user and key',
@@ -269,7 +269,7 @@ describe('slipway host check', () => {
     await host.become({ 'cluster-file': '/etc/kubernetes/admin.conf' });
     expect(await slipway('check', 'one', '--clean')).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('removes what a cluster has there that is not Slipway'),
+      stderr: expect.stringContaining('removes the files of a cluster that Slipway does not manage'),
     });
     expect(await host.cleaned()).toBe(1);
     await slipway('check', 'one', '--clean', '--yes');
@@ -313,14 +313,14 @@ describe('taking a host out of use', () => {
     await inventory.inventory.claim('one', { cluster: use.cluster });
     expect(await slipway('drain', 'one', '--yes')).toMatchObject({
       code: 12,
-      stderr: expect.stringContaining('carries the endpoint of cluster demo'),
+      stderr: expect.stringContaining('runs the load balancer of cluster demo'),
     });
     expect((await inventory.inventory.find('one')).host.cordoned).toBeUndefined();
   });
 
   test('can cordon, uncordon and remove a free host', async () => {
     await add(await lendHost(), 'one', '--trust-on-first-use');
-    expect(await slipway('drain', 'one')).toMatchObject({ code: 0, stderr: 'host one is cordoned: no other Machine gets it\n' });
+    expect(await slipway('drain', 'one')).toMatchObject({ code: 0, stderr: 'host one is cordoned: it gets no new Machine\n' });
     expect((await slipway('list')).stdout).toMatch(/^one .* cordoned /m);
     await slipway('uncordon', 'one');
     expect((await slipway('list')).stdout).toMatch(/^one .* free /m);

@@ -171,7 +171,7 @@ describe("ports of Temporal's server", () => {
         expect(await refusal()).toContain(`process ${child.pid} (node)`);
         expect(await refusal()).not.toContain(`kill ${child.pid}`);
         rmSync(folder, { recursive: true });
-        expect(await refusal()).toContain(`kill ${child.pid}   (the folder that it was started in is gone), then slipway up`);
+        expect(await refusal()).toContain(`kill ${child.pid}   (its working folder no longer exists), then slipway up`);
       } finally {
         child.kill();
         rmSync(folder, { recursive: true, force: true });

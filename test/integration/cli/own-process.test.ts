@@ -18,7 +18,7 @@ const environment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => {
 it('the command line ends with the right exit code, and writes errors to standard error', () => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [bin, 'get', 'pods'], { env: environment(), encoding: 'utf8' });
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-  expect(stderr).toContain('"pods" is no kind');
+  expect(stderr).toContain('does not take the kind "pods"');
 });
 
 it('other users cannot read what the command line writes', () => {

@@ -58,5 +58,5 @@ test('a host is listed once while any cluster has a subnet on it', async () => {
 test('an invalid claim is named in the error and not changed', async () => {
   const scope = await ports();
   await scope.store.put('claims/ports/local/22000', Buffer.from('not JSON'));
-  await expect(listClaims(scope)).rejects.toThrow(/claims\/ports\/local\/22000: not a claim/);
+  await expect(listClaims(scope)).rejects.toThrow(/claims\/ports\/local\/22000 does not contain a valid claim/);
 });

@@ -51,7 +51,7 @@ describe('ownership of containers', () => {
   });
 
   test('the error lists the labels, and says that nothing was changed', () => {
-    expect(check({ maintainer: 'somebody' })).toThrow(/^container demo-x .*no label of Slipway.*not touched, and nothing was made/);
+    expect(check({ maintainer: 'somebody' })).toThrow(/^container demo-x .*no label of Slipway.*not touched, and nothing was created/);
     expect(check({ 'dev.slipway.cluster-uid': 'theirs' })).toThrow(/dev\.slipway\.cluster-uid=theirs.*wanted .*cluster-uid=cluster-1/);
   });
 });

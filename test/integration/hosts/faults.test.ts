@@ -57,7 +57,7 @@ test('a host whose cleaning was interrupted is given to no Machine until another
   await host.cutClean(() => infrastructure.machines.delete(machine, signal));
   expect(await state()).toEqual({
     state: 'quarantined',
-    reason: expect.stringMatching(/^it could not be cleaned, and may still run what it ran: /),
+    reason: expect.stringMatching(/^the host could not be cleaned, so its old Pods may still run: /),
   });
   await expect(claim()).rejects.toThrow('of 1 host 1 is in quarantine');
   const tending = new AbortController();

@@ -92,7 +92,7 @@ test('refuses images that do not exist before any Machine is created', async () 
     packed: createPackedFiles('/nonexistent'),
   });
   await expect(nobody.checkImages(['web:1'])).rejects.toThrow(
-    "they are taken from the Docker engine of the worker's host, which cannot be asked",
+    "the images come from the Docker engine of the worker's host, which does not answer",
   );
   await expect(check()).resolves.toBeUndefined();
 });

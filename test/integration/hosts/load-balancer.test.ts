@@ -116,7 +116,7 @@ test('refuses a virtual address that is in use or in another network before anyt
   );
   const elsewhere = { ...allocation, apiServerHost: '192.0.2.1', loadBalancerAddress: '192.0.2.1' };
   await expect(endpoint.ensure({ ...request, allocation: elsewhere }, signal)).rejects.toThrow(
-    /^host lb-1 cannot carry the endpoint: 192\.0\.2\.1 is in none of its networks \(10\.0\.0\.11\/24 on eth0\)/,
+    /^host lb-1 cannot run the load balancer: 192\.0\.2\.1 is in none of its networks \(10\.0\.0\.11\/24 on eth0\)/,
   );
   expect([hosts.get('lb-1').isRunning, hosts.get('lb-2').isRunning]).toEqual([false, false]);
 });
@@ -163,7 +163,9 @@ test('after the cluster was deleted the hosts are free, and one that could not b
   expect(await deleteCluster(cluster, signal)).toEqual({ removed: ['host lb-1 (endpoint)', 'host lb-2 (endpoint)'] });
   expect([await claims(), hosts.get('lb-1').log.at(-1)]).toEqual([{}, 'remove']);
   expect((await inventory.find('lb-1')).host.quarantined).toBeUndefined();
-  expect((await inventory.find('lb-2')).host.quarantined?.reason).toBe('it could not be cleaned: there are still the address 10.0.0.100');
+  expect((await inventory.find('lb-2')).host.quarantined?.reason).toBe(
+    'the host could not be cleaned: there are still the address 10.0.0.100',
+  );
 });
 
 test('an external endpoint is not changed, and nothing is reported about its backends', async () => {
@@ -171,6 +173,8 @@ test('an external endpoint is not changed, and nothing is reported about its bac
   const { loadBalancer: _none, ...owners } = allocation;
   await endpoint.ensure({ ...request, allocation: owners }, signal);
   await endpoint.setBackends({ cluster, allocation: owners }, [backend(21)], signal);
-  await expect(endpoint.listBackends({ cluster, allocation: owners }, signal)).rejects.toThrow(/^the endpoint is its owner's/);
+  await expect(endpoint.listBackends({ cluster, allocation: owners }, signal)).rejects.toThrow(
+    /^the endpoint is an external load balancer/,
+  );
   expect(await claims()).toEqual({});
 });

@@ -99,13 +99,13 @@ test.each([
     'a Mac, which lacks a command',
     { sudo: 'echo "sudo: timeout: command not found" >&2; exit 1' },
     'system',
-    'it does not run commands as a Linux does: sudo: timeout: command not found',
+    'the host does not run Linux shell commands: sudo: timeout: command not found',
   ],
   [
     'a user who may not log in',
     { sudo: 'echo "This account is currently not available."; exit 1' },
     'system',
-    'it does not run commands as a Linux does: This account is currently not available.',
+    'the host does not run Linux shell commands: This account is currently not available.',
   ],
   [
     'a cloud image that wants another user',
@@ -123,7 +123,7 @@ test('the finding says why SSH does not work', async () => {
     failure: { check: 'ssh', message: expect.stringMatching(/^admin cannot log in at 127\.0\.0\.1:\d+ with the key that was given/) },
   });
   expect(await look({ change: { hostKey: createKeyPair().publicKey } })).toMatchObject({
-    failure: { check: 'host-key', message: expect.stringMatching(/another host key .*expected SHA256:\S+, got SHA256:\S+\)/) },
+    failure: { check: 'host-key', message: expect.stringMatching(/host key differs .*expected SHA256:\S+, got SHA256:\S+\)/) },
   });
   const gone = await startInProcessServer();
   await gone.close();

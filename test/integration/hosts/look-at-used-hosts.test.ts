@@ -39,7 +39,7 @@ test('a load balancer host that does not work is reported, and switched on if it
   expect(await look()).toEqual([{ state: 'in use' }, { state: 'in use' }]);
 });
 
-test("a Machine's host that does not answer is reported, and left to the repair of its Machine", async () => {
+test("a Machine's host that does not answer is reported, and left to the remediation of its Machine", async () => {
   const { inventory } = await openInventory();
   const hosts = createBalancerHosts(['a', 'b']);
   const log = join(await temporaryDirectory(), 'log');

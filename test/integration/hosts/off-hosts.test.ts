@@ -44,7 +44,7 @@ const check = async ({ run, inventory }: OpenInventory) => {
 test('a free host that is switched off stays available and off', async () => {
   const open = await openWithSwitch('off');
   expect(await check(open)).toEqual({
-    findings: [expect.stringMatching(/^warning: it is off, .*switched on when a Machine is made there$/)],
+    findings: [expect.stringMatching(/^warning: the host is switched off .*switches it on when a Machine needs it$/)],
     state: 'free',
   });
   expect(await open.readSwitch()).toBe('off');

@@ -23,7 +23,7 @@ test('the error for a host without an ed25519 key says how to create one', async
   const server = await startInProcessServer({ hostKey: createKeyPair('ecdsa') });
   try {
     await expect(readHostKey({ host, port: server.target.port, timeoutMs: 20_000 })).rejects.toThrow(
-      /it has none of type ed25519.*ssh-keygen -A/,
+      /the host has no ed25519 key.*ssh-keygen -A/,
     );
   } finally {
     await server.close();

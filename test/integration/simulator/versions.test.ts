@@ -83,7 +83,7 @@ describe('versions of simulated Machines', () => {
   });
 });
 
-test('certificates are valid for a year from the start of a control plane, and a reset removes them', () => {
+test('certificates are valid for only a year from the start of a control plane, and a reset removes them', () => {
   const drive = runningCluster(1);
   const year = 365 * 24 * 60 * 60_000;
   expect(drive.ask('readCertificates', { cluster, machine: 'cp-1' })).toEqual({ validForMs: expect.closeTo(year, -6) });

@@ -102,7 +102,7 @@ test.each(['', 'canary-4a', 'uid-1/canary-4a', `../x/${'0'.repeat(64)}`, `uid-1/
   'refuses %j as a reference to a secret, and does not repeat it in the error',
   async (ref) => {
     const { secrets } = await openSecrets();
-    const refusal = new SecretNotFoundError('that is no reference to a secret');
+    const refusal = new SecretNotFoundError('the value is not a reference to a secret');
     await expect(secrets.resolveSecret(ref)).rejects.toThrow(refusal);
   },
 );

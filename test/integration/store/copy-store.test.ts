@@ -56,11 +56,11 @@ test('never overwrites a store, not even a finished copy of the same one', async
 
 test.each([
   [['store', 'copy', '--to', 'postgres://me:canary@127.0.0.1/db'], {}, '--to contains a password'],
-  [['store', 'copy', '--from', 'mysql://me:canary@127.0.0.1/db'], {}, '--from is no address of a store'],
-  [['store', 'copy', '--to', ''], {}, '--to is no address of a store'],
+  [['store', 'copy', '--from', 'mysql://me:canary@127.0.0.1/db'], {}, '--from is not a store address'],
+  [['store', 'copy', '--to', ''], {}, '--to is not a store address'],
   [['store', 'copy'], {}, '--from and --to are both '],
   ...['postgres:/me:canary@db/x', 'postgres//db/x', 'host=db password=canary', 'me:canary@db/x', '~/store', 's3://bucket/x'].map(
-    (store) => [['up'], { SLIPWAY_STORE: store }, 'SLIPWAY_STORE is no address of a store'] satisfies [string[], object, string],
+    (store) => [['up'], { SLIPWAY_STORE: store }, 'SLIPWAY_STORE is not a store address'] satisfies [string[], object, string],
   ),
 ])('slipway %j with %j is refused before anything is created', async (args, env, message) => {
   const home = await temporaryDirectory();

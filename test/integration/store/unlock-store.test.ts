@@ -70,8 +70,8 @@ test.each<[KeySource, string]>([
     { kind: 'file', path: '/nowhere/key.json', create: false },
     'does not exist. Nothing was changed. For a new store, run: slipway store key',
   ],
-  [{ kind: 'environment', text: 'canary' }, 'SLIPWAY_STORE_KEY holds no key'],
-  [{ kind: 'command', command: 'echo canary' }, 'the output of SLIPWAY_STORE_KEY_COMMAND holds no key'],
+  [{ kind: 'environment', text: 'canary' }, 'SLIPWAY_STORE_KEY contains no valid store key'],
+  [{ kind: 'command', command: 'echo canary' }, 'the output of SLIPWAY_STORE_KEY_COMMAND contains no valid store key'],
   [{ kind: 'command', command: 'echo canary; echo canary >&2; exit 7' }, 'SLIPWAY_STORE_KEY_COMMAND failed (exit status 7)'],
 ])('refuses the source %j without quoting it, and records no key', async (source, message) => {
   const store = await openFileStore(await temporaryDirectory());

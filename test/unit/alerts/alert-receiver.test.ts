@@ -152,7 +152,7 @@ describe('messages from Alertmanager', () => {
     expect(logged).toEqual([
       expect.stringMatching(/no Machine.*: KubeNodeNotReady/),
       expect.stringMatching(/no Machine.*: Watchdog/),
-      expect.stringMatching(/no rule.*: KubeletTooManyPods/),
+      expect.stringMatching(/no remediation rule.*: KubeletTooManyPods/),
     ]);
   });
 

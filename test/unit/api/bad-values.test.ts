@@ -107,7 +107,7 @@ const IN_V1BETA1: Mistakes = {
       '- «key: example.com/dedicated\n              effect: NoSchedule',
     ],
     ['node label of the role domain', 'example.com/tier=gold,topology.kubernetes.io/zone=z1', '«node-role.kubernetes.io/worker='],
-    ['node labels that are no list', 'example.com/tier=gold,topology.kubernetes.io/zone=z1', '«a=b=c'],
+    ['node labels that are not a list', 'example.com/tier=gold,topology.kubernetes.io/zone=z1', '«a=b=c'],
     ['label value with a space', 'node.cluster.x-k8s.io/pool: cp', 'node.cluster.x-k8s.io/pool: «c p'],
     ['label key with two slashes', 'node.cluster.x-k8s.io/pool: cp', 'a/b/c: «cp'],
     ['selector that misses the template', 'matchLabels:\n      example.com/pool: general', 'matchLabels:\n      example.com/pool: «other'],

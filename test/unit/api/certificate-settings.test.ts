@@ -62,7 +62,7 @@ describe('certificate settings in v1beta2', () => {
     ],
     [
       { encryptionAlgorithm: 'ED25519' },
-      'encryptionAlgorithm: is not one of the values; use "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256" or "ECDSA-P384"',
+      'encryptionAlgorithm: is not an allowed value; use "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256" or "ECDSA-P384"',
     ],
   ] as const)('refuses the certificate settings %j', ([settings, problem]) => {
     expect(adviceOf(withSettings(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
@@ -75,7 +75,7 @@ describe('certificate settings in v1beta2', () => {
       value: { before: { certificatesExpiryDays: 30 } },
     });
     expect(adviceOf(text)).toEqual([
-      'spec.rollout.before.certificatesExpiryDays: certificates are valid for 30 days: each Machine would be replaced as soon as it is there; use fewer than 30',
+      'spec.rollout.before.certificatesExpiryDays: certificates are valid for only 30 days, so each new Machine would be replaced at once; use fewer than 30',
     ]);
   });
 });
@@ -85,7 +85,7 @@ describe('image tag of CoreDNS', () => {
     'refuses the tag %s, because kubeadm cannot read a CoreDNS version from it',
     (imageTag) => {
       expect(adviceOf(withSettings({ dns: { imageTag } }))).toEqual([
-        `${CONFIGURATION}.dns.imageTag: is not a release of CoreDNS: kubeadm reads from the tag which version it upgrades from; write a tag such as "v1.12.1"`,
+        `${CONFIGURATION}.dns.imageTag: is not a CoreDNS release; kubeadm needs the version in the tag for upgrades; write a tag such as "v1.12.1"`,
       ]);
     },
   );

@@ -124,7 +124,7 @@ describe('an SSHHostPool in the manifest of a cluster', () => {
 
   test('is refused if its hosts have addresses of the Pod network', () => {
     expect(problemsOf(text.replace('address: a', 'address: 192.168.1.11'))).toEqual([
-      expect.stringContaining('192.168.1.11, where machines are, is in the network of Pods 192.168.0.0/16'),
+      expect.stringContaining('192.168.1.11, which machines use, is inside the network of Pods 192.168.0.0/16'),
     ]);
   });
 
@@ -153,18 +153,18 @@ test.for<readonly [string, string, RegExp]>([
   [
     'an RSA host key',
     host({ hostKey: ssh2.utils.generateKeyPairSync('rsa', { bits: 2048 }).public }),
-    /hostKey: Unsupported value: .*is a key of another type/,
+    /hostKey: Unsupported value: .*is not an Ed25519 key/,
   ],
   ['half a host key', host({ hostKey: HOST_KEY.slice(0, 40) }), /hostKey: .*is not a complete SSH public key/],
   [
     'a fingerprint of MD5',
     host({ hostKeyFingerprint: 'MD5:16:27:ac:a5:76:28:2d:36:63:1b:56:4d:eb:df:a6:48' }),
-    /is not a fingerprint of SHA-256; write "SHA256:…"/,
+    /is not a SHA-256 fingerprint; write "SHA256:…"/,
   ],
   [
     'a host key twice',
     host({ hostKey: HOST_KEY, hostKeyFingerprint: FINGERPRINT }),
-    /hostKeyFingerprint: Forbidden: .*there is a hostKey already/,
+    /hostKeyFingerprint: Forbidden: .*hostKey is set as well/,
   ],
   [
     'an address twice, in two pools',
@@ -179,7 +179,7 @@ test.for<readonly [string, string, RegExp]>([
         { name: 'x', address: 'b' },
       ]),
     ),
-    /hosts\[1\]\.name: Duplicate value: "x": another host of the file is called so/,
+    /hosts\[1\]\.name: Duplicate value: "x": another host of the file has this name/,
   ],
   ['a Secret that is not there', withKey([]), /sshKeySecretRef\.name: Not found: "all"/],
   [
@@ -204,7 +204,7 @@ test.for<readonly [string, string, RegExp]>([
     ]),
     /has a passphrase/,
   ],
-  ['a public key', withKey([keySecret('all', `${HOST_KEY} canary`)]), /is a public key; write the private one/],
+  ['a public key', withKey([keySecret('all', `${HOST_KEY} canary`)]), /is a public key; use the private key/],
   ['half a key', withKey([keySecret('all', KEY.slice(0, 200))]), /is not a private key of OpenSSH/],
   [
     'two namespaces',

@@ -52,7 +52,7 @@ test.for([
     'a Markdown fence',
     'kind: DockerCluster\nmeta',
     'kind: DockerCluster\n«```\nmeta',
-    'a Markdown fence stands here, which is not part of the manifest',
+    'this line is a Markdown fence, which is not part of the manifest',
     'remove the line',
   ],
 ] as const)('names a character that only looks like the right one: %s', ([, find, replace, message, expected]) => {

@@ -65,7 +65,7 @@ describe('annotations about the Nodes of a group', () => {
   });
 
   test.each([
-    ['memory without cpu', capacity({ memory: '1Gi' }), /count together alone/],
+    ['memory without cpu', capacity({ memory: '1Gi' }), /must both be set/],
     ['a device without its count', capacity({ cpu: '1', memory: '1Gi', 'gpu-type': 'nvidia.com/gpu' }), /gpu-count/],
   ])('%s causes a note, and the group is still used', (_what, annotations, note) => {
     const { group, notes, problems } = readNodeGroup({ ...sizes('0', '3'), ...annotations });

@@ -62,7 +62,7 @@ test.for<readonly [string, unknown, RegExp]>([
   [
     'a line of sources.list',
     { uri: `deb ${uri} bookworm main` },
-    /uri: .*must be an address alone; write suites and components into fields of their own/,
+    /uri: .*must contain only the address; write suites and components into fields of their own/,
   ],
   ['a path', { uri: '/srv/packages' }, /uri: .*is not an address that apt reads packages from/],
   ['a scheme that apt lacks', { uri: 's3://packages/debian' }, /uri: .*is not an address that apt reads packages from/],

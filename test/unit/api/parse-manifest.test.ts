@@ -128,7 +128,7 @@ describe('errors of a whole manifest', () => {
     const labels = Array.from({ length: 1000 }, (_, index) => `    -${index}: a`).join('\n');
     const problems = problemsIn(parseManifest(FULL.replace('    example.com/team: a', labels)));
     expect(problems).toHaveLength(200);
-    expect(problems.at(-1)).toMatchObject({ message: '801 more problems follow, which are not listed', path: '' });
+    expect(problems.at(-1)).toMatchObject({ message: '801 more problems are not listed', path: '' });
   });
 
   test('removes control characters from messages', () => {

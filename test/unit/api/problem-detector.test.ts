@@ -56,19 +56,19 @@ describe('node-problem-detector in a RemediationPolicy', () => {
       'lines that nobody can read',
       { ...log, pluginConfig: { timestamp: '^.{15}', message: '(.*)' } },
       'pluginConfig.timestampFormat',
-      'add it: without it no line can be read',
+      'add it: the monitor needs it to parse log lines',
     ],
     [
       'a condition that is not told otherwise',
       { ...log, conditions: [] },
       'rules[1].condition',
-      'add it there, with what is said while nothing is wrong',
+      'add it there, with reason and message for a healthy Node',
     ],
     [
       'a pattern that Go does not have',
       { ...log, rules: [{ type: 'temporary', reason: 'Odd', pattern: '(?!well)' }] },
       'rules[0].pattern',
-      'write it without looking ahead or behind, and without references back',
+      'write the pattern without lookahead, lookbehind and backreferences',
     ],
     [
       'a pattern that is none',

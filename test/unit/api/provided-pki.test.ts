@@ -68,7 +68,7 @@ describe('certificates that the user provides', () => {
     const { warnings } = parseGood(writeWith([certificates('ca', pairOf(ending))]));
     expect(warnings).toEqual([
       expect.stringMatching(
-        /Secret\/demo-ca: stringData\[tls\.crt\]: Ends soon: \(hidden\): the certificate authority ends in (99|100) days, on \d{4}-\d\d-\d\d UTC, and/,
+        /Secret\/demo-ca: stringData\[tls\.crt\]: Ends soon: \(hidden\): the certificate authority expires in (99|100) days, on \d{4}-\d\d-\d\d UTC, and/,
       ),
     ]);
   });
@@ -89,7 +89,7 @@ describe('certificates that the user provides', () => {
     [
       'without their key',
       () => [secret('demo-ca', { stringData: { 'tls.crt': ca.certificatePem } })],
-      /data\[tls\.key\]: Required value.*is missing: Slipway signs certificates of machines with it/,
+      /data\[tls\.key\]: Required value.*is missing: Slipway needs it to sign the machines' certificates/,
     ],
     [
       'without the certificate',

@@ -51,7 +51,7 @@ describe('references between documents', () => {
     const second = cluster.replace('name: full\n', 'name: other\n');
     expect(findingsOf(`${FULL}---\n${infrastructure}---\n${second}`)).toEqual([
       [9, 'metadata.name', 'Duplicate value', '"full-infra"', 'rename or remove one of them'],
-      [10, 'kind', 'Forbidden', '"Cluster"', 'apply the other cluster by itself, from a file of its own'],
+      [10, 'kind', 'Forbidden', '"Cluster"', 'put the other cluster into its own file, and apply that separately'],
     ]);
   });
 
@@ -61,7 +61,7 @@ describe('references between documents', () => {
       '---\n',
     );
     expect(findingsOf(`${FULL}---\n${other.replaceAll(/(cluster-?[nN]ame): full\n/g, '$1: other\n')}`)).toEqual([
-      [9, 'kind', 'Forbidden', '"Cluster"', 'apply the other cluster by itself, from a file of its own'],
+      [9, 'kind', 'Forbidden', '"Cluster"', 'put the other cluster into its own file, and apply that separately'],
     ]);
   });
 

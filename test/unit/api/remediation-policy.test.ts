@@ -159,7 +159,7 @@ describe('RemediationPolicy', () => {
       'write a duration such as "90s", "10m" or "1h30m"',
     ],
     [
-      "a taint of Kubernetes' own",
+      'a taint reserved by Kubernetes',
       { rules: [{ ...rule, taint: { key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' } }] },
       'spec.rules[0].taint.key',
       'use a domain of your own, such as "example.com/disk"',

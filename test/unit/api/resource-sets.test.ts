@@ -61,7 +61,7 @@ describe('a ClusterResourceSet that selects the Cluster', () => {
     ]);
     const { cluster, warnings } = parseGood(manifest);
     expect(cluster.resourceSets?.map(({ name }) => name)).toEqual(isSelected ? ['extras'] : undefined);
-    expect(warnings.map((warning) => warning.includes('Not used: the Cluster has not the labels that are selected'))).toEqual(
+    expect(warnings.map((warning) => warning.includes("Not used: the selector does not match the Cluster's labels"))).toEqual(
       isSelected ? [] : [true],
     );
   });

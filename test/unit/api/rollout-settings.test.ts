@@ -41,7 +41,7 @@ describe('rollout settings of a control plane', () => {
   ])('a control plane with maxSurge 0 and %s replicas is valid: %s', ([replicas, isGood]) => {
     const text = writeManifest(ofControlPlane('replicas', replicas), ofControlPlane(SURGE, 0));
     const advice =
-      'a control plane of 1 would lose its majority with the machine that goes first; use 1, or set spec.replicas to 3 or more';
+      'a control plane of 1 would lose its majority when the first machine is removed; use 1, or set spec.replicas to 3 or more';
     expect(adviceOf(text)).toEqual(isGood ? [] : [`spec.${SURGE}: ${advice}`]);
     expect(adviceOf(toV1Beta2(text))).toEqual(isGood ? [] : [`spec.rollout.strategy.rollingUpdate.maxSurge: ${advice}`]);
   });
@@ -56,7 +56,7 @@ describe('rollout settings of a control plane', () => {
 
   test.for([2, -1, 0.5, '50%', '2', true])('refuses maxSurge %j for a control plane', (value) => {
     expect(adviceOf(writeManifest(ofControlPlane('replicas', 3), ofControlPlane(SURGE, value)))).toEqual([
-      `spec.${SURGE}: is not one of the values; use 0 or 1`,
+      `spec.${SURGE}: is not an allowed value; use 0 or 1`,
     ]);
   });
 
@@ -86,7 +86,7 @@ describe('rollout settings of workers', () => {
 
   test('warns of maxSurge and maxUnavailable with OnDelete, and ignores them', () => {
     const text = writeManifest(ofWorkers('strategy', { type: 'OnDelete', rollingUpdate: { maxSurge: 0, maxUnavailable: '50%' } }));
-    const advice = 'with OnDelete a machine is replaced when somebody deletes it; leave it out';
+    const advice = 'with OnDelete a machine is replaced only when you delete it; leave it out';
     expect(warningsOf(text)).toEqual([`spec.${STRATEGY}.maxSurge: ${advice}`, `spec.${STRATEGY}.maxUnavailable: ${advice}`]);
     expect(warningsOf(toV1Beta2(text))).toHaveLength(2);
     const result = parseManifest(text);
@@ -132,7 +132,7 @@ describe('rollout settings of workers', () => {
   test('refuses a progressDeadlineSeconds that is not longer than minReadySeconds', () => {
     const text = writeManifest(ofWorkers('minReadySeconds', 60), ofWorkers('progressDeadlineSeconds', 60));
     expect(adviceOf(text)).toEqual([
-      'spec.progressDeadlineSeconds: a machine that must be ready for 60 s (minReadySeconds) would never be in time; use more than 60',
+      'spec.progressDeadlineSeconds: a machine must be ready for 60 s (minReadySeconds), so every rollout would miss this deadline; use more than 60',
     ]);
     expect(adviceOf(writeManifest(ofWorkers('minReadySeconds', 60), ofWorkers('progressDeadlineSeconds', 61)))).toEqual([]);
   });
@@ -181,13 +181,13 @@ describe('approval gates', () => {
 
   test('warns of an unknown slipway.dev annotation, and of one on the wrong kind', () => {
     expect(warningsOf(annotate('Cluster', 'slipway.dev/approve', 'x'))).toEqual([
-      `metadata.annotations[slipway.dev/approve]: Slipway has no annotation of this name here; use ${GATES} or slipway.dev/network-addon`,
+      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; use ${GATES} or slipway.dev/network-addon`,
     ]);
     expect(warningsOf(annotate('MachineDeployment', GATES, 'after-canary'))).toEqual([
-      `metadata.annotations[${GATES}]: Slipway reads this annotation of a Cluster; put it on the Cluster`,
+      `metadata.annotations[${GATES}]: Slipway reads this annotation only on a Cluster; put it on the Cluster`,
     ]);
     expect(warningsOf(annotate('KubeadmControlPlane', 'slipway.dev/approve', 'x'))).toEqual([
-      'metadata.annotations[slipway.dev/approve]: Slipway has no annotation of this name here; leave it out',
+      'metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out',
     ]);
   });
 });

@@ -37,8 +37,7 @@ test('accepts the output of "kubectl get -o json", with one warning for the whol
   const { cluster, warnings } = parseGood(list);
   expect(cluster).toEqual(parseGood(FULL).cluster);
   // The warning has no value, because the last applied configuration may be that of a Secret.
-  const message =
-    'fields that an API server writes have no effect, here and in the rest of the file; leave them out, or leave them as they are';
+  const message = 'fields that an API server writes have no effect, here and in the rest of the file; remove them, or ignore this warning';
   expect(warnings).toEqual([expect.stringMatching(`: Cluster/full: metadata.annotations: Not used: ${message}$`)]);
 });
 
@@ -65,7 +64,7 @@ test.each([
   const { cluster, warnings } = parseGood(listWith(made(apiVersion, kind, owner)));
   expect(cluster).toEqual(parseGood(FULL).cluster);
   expect(warnings).toEqual([
-    expect.stringMatching(new RegExp(`: ${kind}/full-x2f9k: kind: Not used: "${kind}": objects that a controller made`)),
+    expect.stringMatching(new RegExp(`: ${kind}/full-x2f9k: kind: Not used: "${kind}": objects that a controller created`)),
   ]);
 });
 

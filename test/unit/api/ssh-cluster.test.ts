@@ -45,7 +45,7 @@ describe('SSHCluster', () => {
     const { warnings } = parseGood(writeManifest(alone));
     expect(warnings).toEqual([
       expect.stringMatching(
-        /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Stays so: without it .* never be replaced.*; write one now/,
+        /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Stays so: without an endpoint.* never be replaced.*; set an endpoint now/,
       ),
     ]);
     expect(parseGood(writeManifest(cluster(shared))).warnings).toEqual([]);
@@ -85,7 +85,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
   [
     'three control planes at the address of one',
     [alone, replicas(3)],
-    /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Required value: is missing: of 3 control planes one machine's own address would be the endpoint, and fail with that machine/,
+    /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Required value: is missing: of 3 control planes the endpoint would be one machine's address, and fail with that machine/,
   ],
   [
     'a load balancer without an address',
@@ -116,7 +116,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
   [
     "an endpoint among the cluster's Pods",
     [cluster({ controlPlaneEndpoint: { host: '192.168.1.10' } })],
-    /Cluster\/demo: spec\.clusterNetwork\.pods\.cidrBlocks\[0\]: .*192\.168\.1\.10, where machines are, is in the network of Pods 192\.168\.0\.0\/16.*; use a network that no machine is in/,
+    /Cluster\/demo: spec\.clusterNetwork\.pods\.cidrBlocks\[0\]: .*192\.168\.1\.10, which machines use, is inside the network of Pods 192\.168\.0\.0\/16.*; use a network that no machine is in/,
   ],
   ['an IPv6 endpoint', [cluster({ controlPlaneEndpoint: { host: 'fd00::1' } })], /is neither an IPv4 address nor a DNS name/],
   [
@@ -137,7 +137,9 @@ describe('refuses containers and hosts in one cluster', () => {
     ['SSH', 'Docker', 'Docker containers, but SSHCluster demo-infra says hosts over SSH'],
     ['Docker', 'SSH', 'hosts over SSH, but DockerCluster demo-infra says Docker containers'],
   ] as const)('%s objects with a cluster of %s machines', ([from, to, said]) => {
-    expect(mix(from, to)).toEqual([expect.stringContaining(`its machines are ${said}; use an SSHCluster with SSHMachineTemplates`)]);
+    expect(mix(from, to)).toEqual([
+      expect.stringContaining(`its machines are ${said}; use an SSHCluster together with SSHMachineTemplates`),
+    ]);
   });
 });
 

@@ -4,7 +4,7 @@ import { FULL } from './support/edit-manifest.ts';
 import { problemsIn } from './support/parse-good.ts';
 
 const NO_PROVIDER =
-  'Slipway makes machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate; for machines that you own SSHCluster and SSHMachineTemplate';
+  'Slipway creates machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate, or SSHCluster and SSHMachineTemplate for your own machines';
 const WITH_KUBEADM = 'Slipway makes clusters with kubeadm';
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 
@@ -33,8 +33,8 @@ describe('refuses a known but unsupported kind, and says what to use instead', (
     ['controlplane.cluster.x-k8s.io/v1alpha3', 'TalosControlPlane', `use a KubeadmControlPlane: ${WITH_KUBEADM}`],
     ['bootstrap.cluster.x-k8s.io/v1beta1', 'RKE2ConfigTemplate', `use a KubeadmConfigTemplate: ${WITH_KUBEADM}`],
     ['addons.cluster.x-k8s.io/v1alpha1', 'HelmChartProxy', 'leave it out, and install the chart into the created cluster with helm'],
-    ['bitnami.com/v1alpha1', 'SealedSecret', 'write the Secret that it becomes: what opens it runs inside a cluster'],
-    ['v1', 'Config', 'leave it out: a kubeconfig tells kubectl how to reach a cluster that is there'],
+    ['bitnami.com/v1alpha1', 'SealedSecret', 'write a plain Secret: only a controller in a cluster can decrypt this one'],
+    ['v1', 'Config', 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster'],
     ['apps/v1', 'Deployment', 'leave it out, and apply it to the created cluster with kubectl'],
     ['v1', 'Clusterr', 'did you mean Cluster?'],
     ['ipam.cluster.x-k8s.io/v1beta1', 'IPAddress', `use one of ${KIND_NAMES.join(', ')}`],

@@ -16,25 +16,21 @@ describe('values that have no effect or are unwise cause a warning', () => {
       `${INFRA}  labels: {example.com/a: b}\n`,
       /metadata\.labels: Not used: labels of a DockerCluster have no effect; put them on the Cluster or on a Machine template/,
     ],
-    [
-      '  kubeadmConfigSpec:\n',
-      '  kubeadmConfigSpec:\n    ntp: {enabled: true}\n',
-      /ntp: Not used: .*the clock of the machines is their host's/,
-    ],
+    ['  kubeadmConfigSpec:\n', '  kubeadmConfigSpec:\n    ntp: {enabled: true}\n', /ntp: Not used: .*machines use the clock of their host/],
     [
       '      apiServer:\n',
       '      apiServer:\n        timeoutForControlPlane: 20m\n',
-      /timeoutForControlPlane: Not used: "20m": Slipway ends a kubeadm that takes longer than 8 minutes/,
+      /timeoutForControlPlane: Not used: "20m": Slipway stops kubeadm after 8 minutes/,
     ],
     [
       '  kubeadmConfigSpec:\n',
       '  kubeadmConfigSpec:\n    useExperimentalRetryJoin: true\n',
-      /useExperimentalRetryJoin: Not used: true: Slipway repeats a failed join itself/,
+      /useExperimentalRetryJoin: Not used: true: Slipway retries a failed join itself/,
     ],
     [
       '        lockPassword: false\n',
       '',
-      /users\[0\]\.passwd: Not used: \(hidden\): the password is locked, as by cloud-init; set lockPassword: false/,
+      /users\[0\]\.passwd: Not used: \(hidden\): the password is locked by default, as with cloud-init; set lockPassword: false/,
     ],
     ['example.com/note', 'cluster.x-k8s.io/paused', /metadata\.annotations\[cluster\.x-k8s\.io\/paused\]: Not used/],
     [

@@ -97,7 +97,8 @@ describe("limits of a manifest's size", () => {
 });
 
 /** Returns the MachineDeployment of a manifest that has an unquoted 1_0 at `path`. */
-const pool = (path: readonly string[]) => parseGood(writeManifest({ kind: 'MachineDeployment', path, value: '1_0' })).cluster.machineDeployments[0];
+const pool = (path: readonly string[]) =>
+  parseGood(writeManifest({ kind: 'MachineDeployment', path, value: '1_0' })).cluster.machineDeployments[0];
 
 describe('YAML as kubectl reads it', () => {
   test('reads leading zeros as octal, keys as text, and a List whose items are null', () => {
@@ -175,11 +176,11 @@ describe('YAML as kubectl reads it', () => {
 
 describe('invalid YAML', () => {
   test.for([
-    ['a: *nowhere', [[1, 1, 4, 'Syntax error', 'an alias refers to an anchor that is not there before it']]],
+    ['a: *nowhere', [[1, 1, 4, 'Syntax error', 'an alias refers to an anchor that is not defined before it']]],
     ['a: b\n<<: c', [[1, 2, 1, 'Syntax error', 'a merge key (<<) has no map to merge']]],
     ['a: b\n<<: [{c: d}, [{e: f}]]', [[1, 2, 1, 'Syntax error', 'a merge key (<<) has no map to merge']]],
-    ['name: {{ .Values.name }}', [[1, 1, 7, 'Syntax error', 'a template of Helm stands here, which is not filled in']]],
-    ['{{- if .Values.a }}\na: b\n{{- end }}', [[1, 1, 1, 'Syntax error', 'a template of Helm stands here, which is not filled in']]],
+    ['name: {{ .Values.name }}', [[1, 1, 7, 'Syntax error', 'this line is an unrendered Helm template']]],
+    ['{{- if .Values.a }}\na: b\n{{- end }}', [[1, 1, 1, 'Syntax error', 'this line is an unrendered Helm template']]],
     ['$ANSIBLE_VAULT;1.1;AES256\n6231', [[1, 1, 1, 'Syntax error', 'the file is encrypted with Ansible Vault']]],
     ['-----BEGIN AGE ENCRYPTED FILE-----\nYWdl', [[1, 1, 1, 'Syntax error', 'the file is encrypted with age']]],
     [

@@ -36,8 +36,8 @@ describe('slipway backup schedule', () => {
   });
 
   test.for<readonly [string, Parameters<typeof readChange>[0], string]>([
-    ['two change requests at once', { output: 'table', pause: true, trigger: true }, 'one at a time'],
-    ['a schedule that is paused at once', { output: 'table', cron: '* * * * *', pause: true }, 'one at a time'],
+    ['two change requests at once', { output: 'table', pause: true, trigger: true }, 'give only one of'],
+    ['a schedule that is paused at once', { output: 'table', cron: '* * * * *', pause: true }, 'give only one of'],
     ['every second', { output: 'table', cron: '* * * * * *' }, 'has 6 fields'],
     ['a time zone that is none', { output: 'table', timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
     ['two time zones', { output: 'table', cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],

@@ -38,13 +38,13 @@ const heldUp = {
     {
       subject: 'demo-control-plane',
       since: at(3500),
-      reasons: ['EtcdMemberHealthy: demo-control-plane-x2f9k: its member does not answer'],
+      reasons: ['EtcdMemberHealthy: demo-control-plane-x2f9k: its etcd member does not answer'],
       checks: [
         { ...condition('NoMachineDeleting', 'True', { reason: 'NoMachineDeleting' }), since: at(3000) },
         {
           ...condition('EtcdMemberHealthy', 'False', {
             reason: 'NotHealthy',
-            message: 'demo-control-plane-x2f9k: its member does not answer',
+            message: 'demo-control-plane-x2f9k: its etcd member does not answer',
           }),
           since: at(3500),
         },
@@ -64,7 +64,7 @@ describe('renderDescription', () => {
   it('warns of certificates that expire soon without a flag', () => {
     const certificates = [{ kind: 'authority', name: 'kubernetes', endsAt: Date.UTC(2027, 2, 30) }] as const;
     const text = describeText({ ...running, health: { lost: [], expiring: { certificates, since: at(3000) } } }, good, 'none');
-    expect(text).toMatch(/CertificatesCurrent +False +ExpireSoon +10m +the certificate authority "kubernetes" ends on 2027-03-30/);
+    expect(text).toMatch(/CertificatesCurrent +False +ExpireSoon +10m +the certificate authority "kubernetes" expires on 2027-03-30/);
   });
 
   it.each([
@@ -104,7 +104,7 @@ describe('renderWaits', () => {
 
 describe('a paused cluster', () => {
   const paused = { ...running, paused: { actor: 'ada@laptop', at: at(1800), reason: 'the shop opens at nine' } };
-  const message = 'paused by ada@laptop: the shop opens at nine. slipway resume cluster demo lets it go on';
+  const message = 'paused by ada@laptop: the shop opens at nine. slipway resume cluster demo resumes it';
 
   it('shows the pause while no operation is running', () => {
     expect(

@@ -82,7 +82,7 @@ describe('openSession', () => {
     const { address, stop } = await startSilentServer();
     const silent = { ...target, address, connection: { address } };
     await expect(openSession(silent, { patienceMs: 200 })).rejects.toMatchObject({
-      facts: { what: `Temporal at ${address} does not answer: it accepts connections, and has said nothing for 0.2 s` },
+      facts: { what: `Temporal at ${address} does not answer: it accepts connections, but has not answered for 0.2 s` },
     });
     stop();
   });

@@ -82,7 +82,7 @@ describe('a cluster whose workflow task keeps failing', () => {
   test('gets an error of its own that suggests slipway adopt', async () => {
     await expect(fetchCluster(sessionWith({ two: late }, 10), 'two')).rejects.toMatchObject({
       facts: {
-        what: expect.stringContaining('cannot go on'),
+        what: expect.stringContaining('is stuck'),
         next: expect.arrayContaining([expect.stringContaining('slipway adopt cluster/two')]),
       },
     });

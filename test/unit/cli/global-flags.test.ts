@@ -28,7 +28,7 @@ describe('-v and -q, before and after the command', () => {
   it.each([
     [['-q', 'get', 'clusters'], 20, 'does not answer'],
     [['-q', 'apply', '-f', '-'], 10, 'stdin:'],
-    [['-q', 'get', 'pods'], 2, 'no kind'],
+    [['-q', 'get', 'pods'], 2, 'does not take the kind'],
   ])('%j still prints the error', async (args, code, message) => {
     const ended = await slipway(args, { ...nobody, stdin: 'kind: Cluster\n' });
     expect(ended).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });

@@ -19,11 +19,11 @@ beforeAll(() => {
 });
 
 test('refuses a key file of more than 1 MiB', async () => {
-  await expect(readKeyFile(path)).rejects.toThrow('is no key file: it is larger than 1 MiB');
+  await expect(readKeyFile(path)).rejects.toThrow('is not a key file: it is larger than 1 MiB');
 });
 
 test('refuses a kubeconfig of more than 16 MiB', () => {
-  expect(() => readKubeconfig(path)).toThrow('is no kubeconfig that can be changed: it is larger than 16 MiB');
+  expect(() => readKubeconfig(path)).toThrow('cannot be changed: it is larger than 16 MiB');
 });
 
 test.each([
@@ -31,14 +31,12 @@ test.each([
   ['of nothing but documents', '---\n'.repeat(1_000_000)],
   ['with more fields than there are clusters', Array.from({ length: 150_000 }, (_, index) => `a${index}: 1\n`).join('')],
 ])('refuses a kubeconfig %s without reading all of it', (_what, text) => {
-  expect(() => parseKubeconfig('config', text)).toThrow(
-    /is no kubeconfig that can be changed: it holds more than any kubeconfig does \(line \d+\)/,
-  );
+  expect(() => parseKubeconfig('config', text)).toThrow(/cannot be changed: it is too large for a kubeconfig \(line \d+\)/);
 });
 
 test('refuses a token file that is too large before it sends a request', async () => {
   const webhook = { url: 'http://127.0.0.1:9/', tokenFile: path };
-  await expect(postToWebhook(webhook, { text: '' }, AbortSignal.timeout(5000))).rejects.toThrow('is longer than any token is');
+  await expect(postToWebhook(webhook, { text: '' }, AbortSignal.timeout(5000))).rejects.toThrow('is too long for a token');
 });
 
 test('reads only the end of a log file', () => {

@@ -151,7 +151,7 @@ describe('WaitLines', () => {
       ),
     ).toEqual([
       'demo-md-0-bbbbb remove: waits for Pod web-1: PodDisruptionBudget web',
-      'next for demo-md-0-bbbbb: npx slipway resume cluster demo --skip --machine demo-md-0-bbbbb   (goes on without: drain)',
+      'next for demo-md-0-bbbbb: npx slipway resume cluster demo --skip --machine demo-md-0-bbbbb   (continues without: drain)',
     ]);
   });
 
@@ -162,7 +162,7 @@ describe('WaitLines', () => {
     const waits = new WaitLines();
     expect(waits.next(held(1))).toEqual([]);
     expect(waits.next(held(5))).toEqual([
-      'demo-create-1: cluster paused by ada@laptop: lunch; slipway resume cluster demo lets it go on',
+      'demo-create-1: cluster paused by ada@laptop: lunch; slipway resume cluster demo resumes it',
       'demo-control-plane: held up: waits for approval: slipway approve …',
     ]);
     expect(waits.next(held(60))).toEqual([]);

@@ -43,7 +43,7 @@ const entries: readonly HostEntry[] = [
   { host: host('web-1', { failureDomain: 'north' }), claim: { cluster, machine: 'demo-md-0-x2f9k', at: now - 7_200_000 } },
   { host: host('web-2'), claim: { cluster, at: now } },
   { host: broken },
-  { host: host('web-4', { quarantined: { at: now - 60_000, actor: 'slipway', reason: 'it could not be cleaned: /var/lib/etcd' } }) },
+  { host: host('web-4', { quarantined: { at: now - 60_000, actor: 'slipway', reason: 'the host could not be cleaned: /var/lib/etcd' } }) },
   { host: host('web-5', { cordoned: { at: now - 60_000, actor: 'ada@laptop', reason: 'a new disk' } }) },
   { host: host('web-6') },
   { host: unseen },

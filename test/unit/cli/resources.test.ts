@@ -20,22 +20,22 @@ describe('parseResources', () => {
   });
 
   test.each([
-    [['pods'], 'is no kind'],
-    [['cluster/demo', 'machine/x'], 'one kind at a time'],
+    [['pods'], 'does not take the kind'],
+    [['cluster/demo', 'machine/x'], 'only one kind of resource'],
     [['cluster/demo', 'other'], 'all of them must be'],
     [['cluster/a/b'], 'all of them must be'],
-    [['cluster', 'Demo'], 'is no name'],
-    [['cluster', '../etc'], 'is no name'],
-    [['cluster', 'a b'], 'is no name'],
-    [['cluster/'], 'is no name'],
-    [['cluster', '-x'], 'is no name'],
+    [['cluster', 'Demo'], 'is not a valid name'],
+    [['cluster', '../etc'], 'is not a valid name'],
+    [['cluster', 'a b'], 'is not a valid name'],
+    [['cluster/'], 'is not a valid name'],
+    [['cluster', '-x'], 'is not a valid name'],
   ])('refuses %j', (args, message) => {
     expect(() => parseResources(args, all)).toThrow(message);
     expect(() => parseResources(args, all)).toThrow(UsageError);
   });
 
   it('names a kind that the command does not accept', () => {
-    expect(() => parseResources(['machine', 'x'], ['cluster'])).toThrow('"machine" is no kind that this command takes');
+    expect(() => parseResources(['machine', 'x'], ['cluster'])).toThrow('"machine"');
   });
 });
 
@@ -47,7 +47,7 @@ describe('arguments with one name', () => {
 
   it('accepts a name without a kind if the command takes only one kind', () => {
     expect(parseNameOf('cluster', ['demo'])).toBe('demo');
-    expect(() => parseOneResource(['demo'], ['cluster'])).toThrow('is no kind');
+    expect(() => parseOneResource(['demo'], ['cluster'])).toThrow('does not take the kind');
     expect(() => parseOneResource(['cluster'], ['cluster'])).toThrow('name one cluster');
     expect(() => parseOneResource(['cluster', 'a', 'b'], ['cluster'])).toThrow('name one cluster');
   });

@@ -71,7 +71,7 @@ describe('SilenceLines', () => {
     const lines = new SilenceLines();
     lines.next({ who: 'noWorker', forMs: 0 });
     const line = lines.next({ who: 'noWorker', forMs: 1000, fullDisk: '/var' });
-    expect(line).toContain('no worker has answered for 1s: no room is left on the disk at /var; make room there');
+    expect(line).toContain('no worker has answered for 1s: no room is left on the disk at /var; free space there');
     expect(line).not.toContain('slipway up');
     expect(describeSilence({ who: 'Temporal', forMs: 5_000, fullDisk: '/var' })).toContain(
       'Temporal has not answered for 5s: no room is left',

@@ -109,7 +109,7 @@ describe('collectRemote', () => {
   test('fails without a bundle if the cluster has never existed', async () => {
     const asking = collectRemote(
       new Bundle(),
-      async () => Promise.reject(new NotFoundError({ what: 'the store has never known cluster demo' })),
+      async () => Promise.reject(new NotFoundError({ what: 'the store has no record of cluster demo' })),
       options,
     );
     await expect(asking).rejects.toThrow(NotFoundError);

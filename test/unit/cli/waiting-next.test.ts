@@ -39,10 +39,10 @@ describe('suggested commands for a removal that waits', () => {
 
   it('suggest --skip if a PodDisruptionBudget or a volume delays the removal longer than usual', () => {
     expect(commands(removing(5, budget))).toEqual([]);
-    expect(commands(removing(15, budget))).toEqual([`${skip}   (goes on without: drain)`]);
+    expect(commands(removing(15, budget))).toEqual([`${skip}   (continues without: drain)`]);
     expect(commands(removing(15, 'Pod shop/web-1 to end'))).toEqual([]);
-    expect(commands(removing(40, 'Pod shop/web-1 to end'))).toEqual([`${skip}   (goes on without: drain)`]);
-    expect(commands(removing(40, 'pvc-1', { phase: 'volumes detached' }))).toEqual([`${skip}   (goes on without: volumes detached)`]);
+    expect(commands(removing(40, 'Pod shop/web-1 to end'))).toEqual([`${skip}   (continues without: drain)`]);
+    expect(commands(removing(40, 'pvc-1', { phase: 'volumes detached' }))).toEqual([`${skip}   (continues without: volumes detached)`]);
   });
 
   it.each([
@@ -79,7 +79,7 @@ describe('suggested commands when control-plane Machines are down', () => {
       {
         subject: 'demo-control-plane',
         role: 'control-plane' as const,
-        reasons: ['EtcdMemberHealthy: demo-control-plane-a: its member does not answer'],
+        reasons: ['EtcdMemberHealthy: demo-control-plane-a: its etcd member does not answer'],
         since: at(60),
       },
     ],
@@ -95,7 +95,7 @@ describe('suggested commands when control-plane Machines are down', () => {
       ...facts,
     }),
   });
-  const replace = 'slipway delete machine demo-control-plane-a   (it does not run; another one takes its place)';
+  const replace = 'slipway delete machine demo-control-plane-a   (it does not run; a new Machine replaces it)';
   const recover = 'slipway recover cluster/demo   (back from the newest backup, if its machines cannot be started again)';
 
   it('suggest a replacement if the Machine holds up an operation or none is running', () => {
@@ -126,7 +126,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     const lost = without(['demo-control-plane-a', 'demo-control-plane-b']);
     const backups = (reason: string): Progress => ({ ...lost, backups: condition('BackupsHealthy', 'False', { reason, message: '' }) });
     expect(commands(backups('NoBackup'))).toEqual([
-      'docker start demo-control-plane-a demo-control-plane-b   (there is no backup: the cluster comes back with the data of its machines alone)',
+      'docker start demo-control-plane-a demo-control-plane-b   (there is no backup: the cluster restarts with the data on its machines)',
     ]);
     expect(commands(backups('NoKey'))).toEqual([expect.stringMatching(/^slipway recover cluster\/demo --key FILE /)]);
     expect(commands(backups('TooOld'))).toEqual([recover]);

@@ -100,9 +100,9 @@ describe('readHistory', () => {
   });
 
   test.each([
-    [{ name: 'nobody' }, 'the store has never known cluster nobody'],
-    [{ name: 'reserved' }, 'the store has never known cluster reserved'],
-    [{ name: 'demo', uid: 'uid-of-another' }, 'the store has never known cluster demo with the UID uid-of-another'],
+    [{ name: 'nobody' }, 'the store has no record of cluster nobody'],
+    [{ name: 'reserved' }, 'the store has no record of cluster reserved'],
+    [{ name: 'demo', uid: 'uid-of-another' }, 'the store has no record of cluster demo with the UID uid-of-another'],
   ])('fails for the unknown cluster %j', async (wanted, message) => {
     const failure = read({ ...wanted, limit: 1 });
     await expect(failure).rejects.toThrow(ClusterNotFoundError);

@@ -73,14 +73,14 @@ describe('delivery of notices', () => {
       delivery: 'failed',
       problem: 'it answered 500',
     });
-    expect(describeNotices(failed.notices ?? [], now + 60_000)).toEqual(['', 'Blocked for 60s: nobody could be told: it answered 500']);
+    expect(describeNotices(failed.notices ?? [], now + 60_000)).toEqual(['', 'Blocked for 60s: could not be sent: it answered 500']);
     expect(failed.version).toBe(state.version + 1);
   });
 
   test.each([
-    ['underWay', 'the webhook is being told'],
-    ['delivered', 'the webhook was told'],
-    ['off', 'nobody was told: the worker has no SLIPWAY_WEBHOOK_URL'],
+    ['underWay', 'sending to the webhook'],
+    ['delivered', 'sent to the webhook'],
+    ['off', 'not sent: the worker has no SLIPWAY_WEBHOOK_URL'],
   ] as const)('%s', (delivery, text) => {
     expect(describeNotices([{ ...blocked, delivery }], now)).toEqual(['', `Blocked for 0s: ${text}`]);
   });

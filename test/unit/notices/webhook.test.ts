@@ -127,7 +127,7 @@ describe('the webhook', () => {
 
   test('that refuses a notice gives the reason in the error, without its address', async () => {
     const { url } = await startReceiver(refuseText, refuseText);
-    await expect(send({ url }).result).rejects.toThrow(/answered 400: no_text for …\. Nobody was told/);
+    await expect(send({ url }).result).rejects.toThrow(/answered 400: no_text for …\. The notice was not delivered/);
   });
 
   test('is not followed to another address, because that would receive the token', async () => {

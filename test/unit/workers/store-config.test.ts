@@ -15,17 +15,17 @@ test.each([
 });
 
 test.each([
-  ['store', 'is no address of a store'],
-  ['mysql://me:canary@db/x', 'is no address of a store'],
-  ['postgres:/me:canary@db/x', 'is no address of a store'],
+  ['store', 'is not a store address'],
+  ['mysql://me:canary@db/x', 'is not a store address'],
+  ['postgres:/me:canary@db/x', 'is not a store address'],
   ['postgres://me:canary@db', 'is not of the form'],
   ['postgres://me:canary/1@db/x', 'percent-encode'],
   ['postgres://me:1/canary@db/x', 'percent-encode'],
   ['postgres://me:1/x#canary@db/x', 'percent-encode'],
   ['postgres://me:canary%@db/x', 'percent-encode'],
-  ['postgres://me@db/x?password=canary', 'has a parameter that is none of'],
-  ['postgres://me:canary@db/x?sslmod=require', 'has a parameter that is none of'],
-  ['postgres://me:canary@db/x?sslmode=prefer', 'has an sslmode that is none of'],
+  ['postgres://me@db/x?password=canary', 'has a parameter that is not one of'],
+  ['postgres://me:canary@db/x?sslmod=require', 'has a parameter that is not one of'],
+  ['postgres://me:canary@db/x?sslmode=prefer', 'has an sslmode that is not one of'],
 ])('SLIPWAY_STORE=%s is refused without being quoted', (text, message) => {
   const attempt = () => read({ SLIPWAY_STORE: text });
   expect(attempt).toThrow(message);

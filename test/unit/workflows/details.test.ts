@@ -82,7 +82,7 @@ test('the fixed details of a step say what it does, why, and who asked for it', 
   const planned = {
     kind: 'JoinControlPlane',
     machine: 'demo-control-plane-x2f9k',
-    reasons: ['the quorum lane is free', 'r'.repeat(300)],
+    reasons: ["no other change of etcd's membership is running", 'r'.repeat(300)],
   } as const;
   const { staticSummary, staticDetails } = stepMetadata({
     cluster: 'demo',
@@ -90,7 +90,9 @@ test('the fixed details of a step say what it does, why, and who asked for it', 
     operation: sampleOperation({ reason: 'more\nvoters' }),
     namespace: 'default',
   });
-  expect(staticSummary).toMatch(/^demo-control-plane-x2f9k: join control plane, because the quorum lane is free; r+…$/);
+  expect(staticSummary).toMatch(
+    /^demo-control-plane-x2f9k: join control plane, because no other change of etcd's membership is running; r+…$/,
+  );
   expect(staticSummary).toHaveLength(200);
   expect(staticDetails).toBe(
     'join control plane of cluster [cluster/demo](/namespaces/default/workflows/cluster%2Fdemo)\n\n' +

@@ -145,9 +145,9 @@ describe('refuses an invalid kubeconfig and leaves it unchanged', () => {
     ['no YAML', 'users:\n- name: [canary-4711\n', 'line 3'],
     ['a key twice', 'token: canary-4711\ntoken: canary-4711\n', 'DUPLICATE_KEY, line 2'],
     ['two documents', `${grownKubeconfig}---\n${grownKubeconfig}`, 'more than one document'],
-    ['a list', '- canary-4711\n', 'no mapping'],
+    ['a list', '- canary-4711\n', 'not a mapping'],
     ['another kind', 'kind: Pod\nmetadata: {name: canary-4711}\n', 'kind is not Config'],
-    ['clusters that are no list', 'kind: Config\nclusters: {canary-4711: x}\n', 'clusters are no list'],
+    ['clusters that are not a list', 'kind: Config\nclusters: {canary-4711: x}\n', 'clusters are not a list'],
   ])('%s', async (_, text, why) => {
     const [good, bad] = [scratch.write('good', grownKubeconfig), scratch.write('bad', text)];
     const error = await merge([good, bad]).catch((reason: unknown) => reason);

@@ -172,7 +172,7 @@ export function sampleHistory(): ClusterHistory {
         ['tombstone', 95_000.5, 95_000.8],
         ['machines, network and volumes', 95_000.8, undefined],
       ],
-      item: { actor: 'grace@desk', reason: 'the cluster is to be removed' },
+      item: { actor: 'grace@desk', reason: 'deletion of the cluster was requested' },
     }),
   ];
   const clusters = [

@@ -174,6 +174,7 @@ describe('PodTable', () => {
       { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } } },
       false,
     ],
+    ['the annotation daemonset-pod', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/daemonset-pod': 'true' } } }, false],
     ['the name of its token', { spec: { volumes: [{ name: 'kube-api-access-x7f2p' }] } }, true],
     ['another annotation', { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } }, true],
   ])('groups or separates a Pod of the same owner that differs by %s', (_what, parts, isSame) => {

@@ -19,7 +19,7 @@ test.each([
   ],
   [
     explainRefusal({ code: 'BackedOff', until: 240_000, message: 'no such image' }, 0),
-    'the group has failed and is tried again in 4 min: no such image',
+    'the node group failed to deliver a Node, and is retried in 4 min: no such image',
   ],
   [explainRefusal({ code: 'Limit', limit: 'memory-total', max: gibibytes(1024) }, 0), 'memory-total is 1Ti'],
   [explainRefusal({ code: 'Limit', limit: 'cores-total', max: cores(8) }, 0), 'cores-total is 8'],

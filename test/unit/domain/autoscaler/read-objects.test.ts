@@ -152,7 +152,7 @@ test.each([
 
 test.each([
   [{ kind: 'Service' }, 'it makes no Pods'],
-  [{ kind: 'DaemonSet' }, 'its Pods come to Nodes that are there, and bring none'],
+  [{ kind: 'DaemonSet' }, 'its Pods run on existing Nodes and never cause a scale-up'],
   [{ kind: 'Pod', metadata: { annotations: { 'helm.sh/hook': 'test' } } }, 'only "helm test" makes it'],
   [{ kind: 'Job', metadata: { annotations: { 'helm.sh/hook': 'pre-install,pre-upgrade' } } }, undefined],
   [{ kind: 'Deployment' }, undefined],

@@ -30,7 +30,7 @@ describe('decideRetention', () => {
     expect(kept.slice(0, 4)).toEqual([0, 1, 2, 3]);
     // Two of the 24 hourly backups are among the newest four. The daily backups of today and yesterday are also hourly ones.
     expect(keep).toHaveLength(4 + 22 + 5);
-    expect(keep.at(-1)?.reasons).toEqual(['the newest of its day']);
+    expect(keep.at(-1)?.reasons).toEqual(['the newest backup of its day']);
   });
 
   test('keeps the old backups of a cluster that had no new ones for a month', () => {
@@ -45,7 +45,7 @@ describe('decideRetention', () => {
     expect(keep).toEqual([
       expect.objectContaining({ id: all[1]?.id }),
       expect.objectContaining({ id: all[2]?.id }),
-      { id: asked.id, reasons: ['somebody asked for it'] },
+      { id: asked.id, reasons: ['it was taken on request'] },
     ]);
   });
 

@@ -100,7 +100,7 @@ describe('fields that a command has changed since the last apply', () => {
     const decision = decide(scaled, desired(1, 2));
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     expect(decision.reasons).toEqual([
-      'MachineDeployment/demo-md-0.spec.replicas: 5 → 2: bob@desk set 5 since the last apply (demo-scale-2); --force takes it back',
+      'MachineDeployment/demo-md-0.spec.replicas: 5 → 2: bob@desk set 5 since the last apply (demo-scale-2); --force overrides that',
     ]);
     expect(accepted(decide(scaled, desired(1, 2), true))).not.toHaveProperty('overrides');
   });

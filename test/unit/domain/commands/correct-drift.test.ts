@@ -26,7 +26,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     ['a worker: another takes its place', gone('w-1'), 'replace', ['RemoveMachine w-1']],
     [
       'the Node of a worker: a kubelet does not make it again',
-      { lost: [], nodes: [{ machine: 'w-2', signal: 'NodeGone', message: 'somebody has deleted the Node of Machine w-2', since: now }] },
+      { lost: [], nodes: [{ machine: 'w-2', signal: 'NodeGone', message: 'the Node of Machine w-2', since: now }] },
       'replace',
       ['RemoveMachine w-2'],
     ],
@@ -45,7 +45,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
   test('begins a repair for a setting that no operation has carried out', () => {
     const desired = { ...atRest.desired, remediation: { problemDetector: { monitors: [] } } };
     const state = { ...atRest, published: publishedBefore(atRest), desired };
-    expect(begun(state)).toMatchObject([{ verb: 'repair', changes: ['node-problem-detector is not set up as the manifest has it'] }]);
+    expect(begun(state)).toMatchObject([{ verb: 'repair', changes: ["node-problem-detector's setup differs from the manifest"] }]);
     expect(steps(state)).toEqual(['ConfigureDetector']);
     expect(begun({ ...state, desired: atRest.desired })).toEqual([]);
   });

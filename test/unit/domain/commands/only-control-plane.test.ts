@@ -61,7 +61,7 @@ describe('the only control plane, while its own address is the endpoint', () => 
     const decision = decide(onHosts());
     expect(decision.action).toBe('refuse');
     expect(decision.reasons.join()).toMatch(
-      /its address is the cluster's endpoint, and another Machine has another address\. .*create the cluster anew with a controlPlaneEndpoint/,
+      /its address is the cluster's endpoint, and another Machine has another address\. .*create a new cluster with a controlPlaneEndpoint/,
     );
   });
 
@@ -100,7 +100,7 @@ describe('several control planes without a controlPlaneEndpoint', () => {
     const decision = toThree(onHosts());
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Invalid' });
     expect(decision.reasons.join()).toMatch(
-      /of 3 control planes one machine's own address would be the endpoint, and fail with that machine\. .*a new one, with a controlPlaneEndpoint/,
+      /with 3 control planes the endpoint would be one machine's address, and fail with that machine\. .*a new cluster with a controlPlaneEndpoint/,
     );
     expect(resultOf(toThree(onHosts({ host: '192.0.2.10', port: 6443 })))).toBe('started');
   });

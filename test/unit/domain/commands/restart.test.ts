@@ -59,7 +59,7 @@ describe('restart', () => {
       { ...state, desired: { ...state.desired, controlPlane: { ...state.desired.controlPlane, rollout: { after: later + 60_000 } } } },
       controlPlaneOwner,
       'Conflict',
-      ' is replaced in 60 s (2026-11-20 12:02:00 UTC), by its manifest: take spec.rollout.after out of it first',
+      'demo-control-plane in 60 s (2026-11-20 12:02:00 UTC): remove spec.rollout.after from it first',
     ],
   ])('refuses to restart %s', (_what, cluster, owner, refusal, reason) => {
     const decision = restart(cluster, { owner, actor: 'ada@laptop' }, later);

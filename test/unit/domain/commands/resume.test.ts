@@ -118,10 +118,10 @@ describe('--skip for a running removal', () => {
   });
 
   test.each([
-    [[], /waits for nothing that can be left out; what can: drain, volumes detached/],
-    [[{ step: removal.id, phase: 'etcd member' }], /etcd member cannot be left out/],
-    [[{ step: 'cluster/demo/machine/w-2/join', phase: 'drain' }], /w-2\/join is no removal that runs/],
-    [[{ step: 'cluster/demo/machine/w-9/remove', phase: 'drain' }], /w-9\/remove is no removal that runs/],
+    [[], /is not waiting in a phase that can be skipped; these can: drain, volumes detached/],
+    [[{ step: removal.id, phase: 'etcd member' }], /etcd member cannot be skipped/],
+    [[{ step: 'cluster/demo/machine/w-2/join', phase: 'drain' }], /w-2\/join is not a running removal/],
+    [[{ step: 'cluster/demo/machine/w-9/remove', phase: 'drain' }], /w-9\/remove is not a running removal/],
   ])('refuses to skip: %j', (running, reason) => {
     const decision = ask(removing, 'skip', running);
     expect(decision.action).toBe('refuse');

@@ -80,7 +80,7 @@ describe('a manifest with a backup schedule', () => {
       action: 'refuse',
       refusal: 'Conflict',
       reasons: [
-        'BackupSchedule often: ada@laptop set another schedule of backups since the last apply (5 * * * *; they differ in cron); --force takes it back',
+        'BackupSchedule often: ada@laptop set another schedule of backups since the last apply (5 * * * *; they differ in cron); --force overrides that',
       ],
     });
     expect(resultOf(apply(commanded, '7 * * * *', true))).toBe('started');

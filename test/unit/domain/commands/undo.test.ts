@@ -54,7 +54,7 @@ describe('undo and abort of a minor upgrade of the control plane', () => {
     ]) {
       expect(text).toContain(part);
     }
-    expect(decide(state, { target: before }).reasons.join('\n')).toContain('no snapshot of cluster demo from before is on record');
+    expect(decide(state, { target: before }).reasons.join('\n')).toContain('cluster demo has no snapshot from before');
   });
 
   test('workers can always go back alone, because kubelets may be older than the API server', () => {

@@ -40,8 +40,8 @@ describe('decidePod', () => {
 
   test('an eviction lists what is lost with the Pod', () => {
     expect(decidePod({ ...bare, emptyDir: true }, 'answers').reasons).toEqual([
-      'no controller makes it again',
-      'its emptyDir data ends with it',
+      'no controller recreates the Pod',
+      "the Pod's emptyDir data is lost",
     ]);
     expect(decidePod(web, 'answers').reasons).toEqual([]);
   });

@@ -6,16 +6,16 @@ const both = machines.map(({ name }) => ({ name }));
 
 test.each([
   ['leads to all API servers', both, undefined],
-  ['does not lead to one', both.slice(1), 'the load balancer does not lead to cp-1'],
+  ['does not lead to one', both.slice(1), 'the load balancer does not forward to cp-1'],
   [
     'leads to one from some of its hosts alone',
     [{ name: 'cp-1' }, { name: 'cp-2', missingOn: ['lb-2'] }],
-    'not all hosts of the load balancer lead to cp-2: lb-2 does not',
+    'not all hosts of the load balancer forward to cp-2: lb-2 does not',
   ],
   [
     'leads to one that has gone, from a host that was away',
     [...both, { name: 'cp-0', missingOn: ['lb-1'] }],
-    'not all hosts of the load balancer lead to cp-0: lb-1 does not',
+    'not all hosts of the load balancer forward to cp-0: lb-1 does not',
   ],
 ])('judges a load balancer that %s', (_, value, reason) => {
   expect(seeEndpoint({ machines }, { known: true, value, at: 0 })).toEqual([

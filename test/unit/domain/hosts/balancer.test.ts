@@ -98,7 +98,7 @@ describe('a host chosen for the load balancer', () => {
       'its own network, by an address that it has no more',
       '10.0.0.9',
       '10.0.0.100',
-      'it no longer has the address 10.0.0.9, by which the others reach it',
+      'it no longer has the address 10.0.0.9, at which the other hosts reach it',
     ],
   ])('chooses the interface for a virtual address in %s', (_, address, virtualAddress, expected) => {
     expect(chooseLinks(look, { address, virtualAddress })).toEqual(expected);
@@ -113,7 +113,7 @@ describe('whether a load balancer host serves', () => {
     [
       'both have it',
       [standing('lb-1', ...all), standing('lb-2', ...all)],
-      'lb-1 and lb-2 have the address 10.0.0.100 at the same time, because they do not hear each other. Let VRRP (IP protocol 112) pass between them, in both directions',
+      "lb-1 and lb-2 have the address 10.0.0.100 at the same time, because they do not receive each other's packets. Allow VRRP (IP protocol 112) between them, in both directions",
     ],
     [
       'nobody has it',
@@ -123,7 +123,7 @@ describe('whether a load balancer host serves', () => {
     [
       'a firewall is before the port',
       [standing('lb-1', 'running'), standing('lb-2', ...all)],
-      'no connection can be made from lb-1 to 10.0.0.100:443. Let TCP port 443 pass there',
+      'lb-1 cannot connect to 10.0.0.100:443. Open TCP port 443 there',
     ],
   ])('%s', (_, standings, expected) => {
     expect(explainStandings(standings, { address: '10.0.0.100', port: 443 })).toBe(expected);

@@ -24,7 +24,7 @@ function judge(
 test('reports a Pod network that a former cluster has left behind, unless the host is a Machine of Slipway', () => {
   const cluster = { files: [], networks: ['/etc/cni/net.d/10-calico.conflist'] };
   expect(judge({ cluster })).toEqual([
-    'failure cluster: another cluster has left its network of Pods there (/etc/cni/net.d/10-calico.conflist)',
+    'failure cluster: another cluster has left its Pod network configuration there (/etc/cni/net.d/10-calico.conflist)',
   ]);
   expect(judge({ cluster, forwarding: { on: true, fixed: false, offIn: [] } }, { claim })).toEqual([]);
 });
@@ -47,8 +47,8 @@ describe('a host with one fault', () => {
       'failure system: it runs Debian GNU/Linux 11 (bullseye), which is not supported',
       { system: { id: 'debian', version: '11', name: 'Debian GNU/Linux 11 (bullseye)' } },
     ],
-    ['failure system: its init is not systemd, which starts the kubelet', { systemd: false }],
-    ['failure architecture: it is aarch64, and the programs that it would get are for x86_64', { architecture: 'aarch64' }],
+    ['failure system: its init system is not systemd, which Slipway needs to start the kubelet', { systemd: false }],
+    ["failure architecture: the host is aarch64, but Slipway's programs are built for x86_64", { architecture: 'aarch64' }],
     ['failure tools: it lacks sysctl, pgrep', { missingTools: ['sysctl', 'pgrep'] }],
     ['failure tools: it lacks apt-get, which installs what a Machine needs', { missingTools: ['apt-get'] }],
     ['failure tools: it has containerd 1.5.9, and the kubelet needs 1.6 or newer', { containerd: { installed: '1.5.9', offered: '' } }],
@@ -67,13 +67,13 @@ describe('a host with one fault', () => {
     ['warning cpu: 1 CPU: too few for a control plane, which needs 2', { cpus: 1 }],
     ['warning memory: 1699 MiB of memory: too little for a control plane, which needs 1700', { memoryMiB: 1699 }],
     ['failure memory: 699 MiB of memory: a worker needs 700, a control plane 1700', { memoryMiB: 699 }],
-    ['warning disk: 9.9 GiB free below /var/lib: images of Pods fill that soon', { diskMiB: 10 * 1024 - 1 }],
+    ['warning disk: 9.9 GiB free below /var/lib: container images will fill that soon', { diskMiB: 10 * 1024 - 1 }],
     ['failure disk: 300 MiB free below /var/lib: Kubernetes and its images need 3 GiB', { diskMiB: 300 }],
-    ['failure disk: 15 MiB free in /run, where what a Machine is given lies at first: 16 are needed', { runMiB: 15 }],
+    ["failure disk: 15 MiB free in /run, where Slipway stages a Machine's files: 16 are needed", { runMiB: 15 }],
     ['failure cgroups: its kernel counts no memory for containers (cgroup v2)', { cgroups: { version: 2, controllers: ['cpu', 'pids'] } }],
     ['failure kernel: its kernel, 6.12.0-amd64, has no module br_netfilter', { modules: { overlay: 'loaded', br_netfilter: 'missing' } }],
     [
-      'warning kernel: whether its kernel, 6.12.0-amd64, has the module overlay cannot be seen: its modules are not there',
+      "warning kernel: cannot check whether its kernel, 6.12.0-amd64, has the module overlay: the kernel's modules are not installed",
       { modules: { overlay: 'unknown' } },
     ],
     [
@@ -89,14 +89,14 @@ describe('a host with one fault', () => {
       { ports: [{ port: 6443, process: 'nginx' }, { port: 10250 }] },
     ],
     [
-      'warning dns: its only name servers are on its loopback (127.0.0.1, ::1), where a Pod finds itself: CoreDNS would ask itself, and end',
+      'warning dns: its only name servers are on its loopback (127.0.0.1, ::1), so CoreDNS would forward queries to itself and crash',
       { nameServers: ['127.0.0.1', '::1'] },
     ],
     [
-      'warning host-name: its own name, b, leads to no address there: sudo and kubeadm wait for name servers in vain',
+      'warning host-name: its own host name, b, does not resolve there, so sudo and kubeadm wait for DNS timeouts',
       { hostName: { name: 'b', resolves: false } },
     ],
-    ['warning firewall: its firewall drops what no rule lets in', { firewall: true }],
+    ['warning firewall: its firewall drops incoming traffic by default', { firewall: true }],
     ['failure machine-id: it has no machine-id', { machineId: '' }],
     [
       "failure clock: its clock is 31 s ahead of this machine's: certificates and etcd need the same time everywhere",
@@ -121,10 +121,10 @@ describe('a host with one fault', () => {
 
   test('swap causes a warning that explains the risk for the kubelet', () => {
     expect(judge({ swapMiB: 2048 })).toEqual([
-      expect.stringMatching(/^warning swap: swap is on \(2 GiB\): Pods get none of it, but the kubelet .*the Node is then taken for lost$/),
+      expect.stringMatching(/^warning swap: swap is on \(2 GiB\): Pods use no swap, but the kubelet .*can appear lost$/),
     ]);
     expect(judge({ swapMiB: 2048, cgroups: { ...good.cgroups, version: 1 } })).toEqual([
-      expect.stringContaining('Pods are swapped out, too'),
+      expect.stringContaining('Pods can be swapped out'),
     ]);
   });
 });
@@ -204,14 +204,14 @@ describe('a host compared with other hosts', () => {
     expect(
       judge({}, { others: [other('c', { hostKey: host.hostKey }, { machineId: 'ida' }), other('b', {}, { machineId: 'ida' })] }),
     ).toEqual([
-      'failure host-key: it has the host key of host c, as copied images do: each can pose as the other',
+      'failure host-key: it has the same host key as host c, as happens with copied images, so each can impersonate the other',
       'failure machine-id: it has the machine-id of hosts b, c, as copied images do',
     ]);
   });
 
   test('reports an address that two hosts have in common, as behind NAT', () => {
     expect(judge({}, { others: [other('b', { facts: { ...known, machineId: 'idb' } })] })).toEqual([
-      'failure address: other hosts would reach it by 10.0.0.1, as they do host b',
+      'failure address: other hosts would reach it at 10.0.0.1, the same address as host b',
     ]);
   });
 

@@ -68,10 +68,10 @@ describe('a host list in CSV', () => {
     [
       'every line that is wrong',
       'address,port\n192.0.2.300,22\n192.0.2.1,0\n192.0.2.2,22\n,22\n',
-      ['2: address "192.0.2.300" is neither an IP address nor a host name', '3: port "0" is no port', '5: a host without an address'],
+      ['2: address "192.0.2.300" is neither an IP address nor a host name', '3: port "0" is not a port', '5: a host without an address'],
     ],
     ['a mistyped column', 'address,prot\n192.0.2.1,22\n', ['1: the column "prot" is not known']],
-    ['two columns of one meaning', 'address,ip\n192.0.2.1,192.0.2.2\n', ['1: the column "ip" says what another one says']],
+    ['two columns of one meaning', 'address,ip\n192.0.2.1,192.0.2.2\n', ['1: the column "ip" duplicates another column']],
     [
       'a host that is there twice',
       'address,name\n192.0.2.1,a\n192.0.2.1,b\n192.0.2.3,a\n',
@@ -81,17 +81,17 @@ describe('a host list in CSV', () => {
     [
       'labels that are none',
       'address,labels\n192.0.2.1,rack\n192.0.2.2,"a=b,a=c"\n',
-      ['2: labels "rack" has "rack", which is no label', '3: labels "a=b,a=c" has a twice'],
+      ['2: labels "rack" has "rack", which is not a label', '3: labels "a=b,a=c" has a twice'],
     ],
     [
       'a key of another type',
       `address,host key\n192.0.2.1,3072 ${fingerprint} root@a (RSA)\n192.0.2.2,MD5:00:11\n`,
       [
-        '2: host key "3072 SHA256:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA root@a (RSA)" is of type RSA: Slipway knows hosts by their Ed25519 key',
+        '2: host key "3072 SHA256:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA root@a (RSA)" is of type RSA: Slipway supports only Ed25519 host keys',
         '3: host key "MD5:00:11" is neither a fingerprint nor a public host key',
       ],
     ],
-    ['a quote without an end, where it begins', 'address,name\n192.0.2.1,"a\n192.0.2.2,b\n', ['2: a quote begins here that does not end']],
+    ['a quote without an end, where it begins', 'address,name\n192.0.2.1,"a\n192.0.2.2,b\n', ['2: a quote opens here and is never closed']],
     ['more values than columns', 'address,labels\n192.0.2.1,a=b,c=d\n', ['2: there are more values than columns']],
     [
       'a character that only looks right',
@@ -235,7 +235,7 @@ slipway_failure_domain=north
     ['10.0.0.1 ansible_ssh_args="-C -J ann@192.0.2.10"\n', 1, '-J'],
   ])('refuses a whole inventory whose hosts are behind a jump host: %j', (text, line, option) => {
     expect(problemsOf(`gate ansible_host=192.0.2.10\n${text}`)).toEqual([
-      `${line + 1}: hosts are reached by way of a jump host here (${option}), which Slipway does not use`,
+      `${line + 1}: the inventory uses a jump host (${option}), which Slipway does not support`,
     ]);
   });
 
@@ -251,28 +251,28 @@ slipway_failure_domain=north
   });
 
   test.each<readonly [string, string, readonly string[]]>([
-    ['a variable of a group once, at its line', '[web]\n192.0.2.[1:9]\n[web:vars]\nansible_port=ssh\n', ['4: port "ssh" is no port']],
+    ['a variable of a group once, at its line', '[web]\n192.0.2.[1:9]\n[web:vars]\nansible_port=ssh\n', ['4: port "ssh" is not a port']],
     [
       'a range that goes backwards',
       'node[9:1]\n',
       ['1: "node[9:1]" has the range [9:1], which does not go from a smaller to a larger one'],
     ],
     ['a range without end', 'node[1:99999999]\n', ['1: "node[1:99999999]" stands for more than 10000 hosts']],
-    ['words behind a host', 'web1 ansible_port = 22\n', ['1: "ansible_port" stands behind a host, and is no variable']],
+    ['words behind a host', 'web1 ansible_port = 22\n', ['1: "ansible_port" follows a host, but is not a variable']],
     ['a heading that is none', '[web:hots]\nweb1\n', ['1: "[web:hots]" begins no group']],
     ['a group that is not there', '[web:children]\nwbe\n[web]\nweb1\n', ['2: there is no group wbe']],
     ['what is no SSH', 'localhost ansible_connection=local\n', ['1: localhost is reached by "local", not by SSH']],
     [
       'a template',
       'web1 ansible_host="{{ ip }}"\n',
-      ['1: ansible_host is a template, which Ansible alone can fill in', '1: address "{{ ip }}" is neither an IP address nor a host name'],
+      ['1: ansible_host is a template, which only Ansible can expand', '1: address "{{ ip }}" is neither an IP address nor a host name'],
     ],
     [
       'YAML that is none',
       'all:\n  hosts:\n    web1: {\n',
       ['4: is no YAML: Flow map in block collection must be sufficiently indented and end with a }'],
     ],
-    ['a field that no group has', 'all:\n  host:\n    web1:\n', ['2: "host" is nothing that a group has']],
+    ['a field that no group has', 'all:\n  host:\n    web1:\n', ['2: "host" is not a valid key of a group']],
     [
       'a no-break space in YAML',
       'all:\n  vars:\n    ansible_user:\u00A0admin\n  hosts:\n    web1:\n',
@@ -286,7 +286,7 @@ slipway_failure_domain=north
       'all:\n  hosts:\n    web1: {ansible_host: "ENC[AES256_GCM,data:8QmB,type:str]"}\nsops: {version: 3.9.0}\n',
       ['3: the file is encrypted with SOPS'],
     ],
-    ['the fence of a Markdown page', '```ini\nweb1\n```\n', ['1: a Markdown fence stands here']],
+    ['the fence of a Markdown page', '```ini\nweb1\n```\n', ['1: this line is a Markdown fence']],
     ['a file that says nothing', '\n# nobody\n', ['1: the file names no host']],
     ['too many hosts', 'node[0001:1001]\n', ['1: there are 1001 hosts']],
   ])('refuses an inventory for %s', (_, text, problems) => {

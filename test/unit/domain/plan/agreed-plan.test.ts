@@ -138,8 +138,8 @@ describe('the order of a plan', () => {
 
     test.for<readonly [name: string, seen: (facts: PlanFacts) => PlanFacts, waiting: string]>([
       ['a majority that is lost', members({ healthy: false }, 'cp-1', 'cp-2'), 'etcd has lost its majority'],
-      ['a member that does not answer', members({ healthy: false }, 'cp-3'), 'EtcdMemberHealthy: cp-3: its member does not answer'],
-      ['a learner', members({ learner: true }, 'cp-3'), 'its member is still a learner'],
+      ['a member that does not answer', members({ healthy: false }, 'cp-3'), 'EtcdMemberHealthy: cp-3: its etcd member does not answer'],
+      ['a learner', members({ learner: true }, 'cp-3'), 'its etcd member is still a learner'],
       ['etcd that is not known', silent('etcd'), 'no answer'],
       ['static Pods that are not known', silent('components'), 'no answer'],
       ['a Machine that is off', off('cp-2'), 'cp-2: it starts'],
@@ -160,7 +160,7 @@ describe('the order of a plan', () => {
       const projected = projectNewest(rolling, nodes('w-9')(healthyFacts(rolling)));
       expect(projected).toMatchObject({
         waiting: [],
-        waits: [{ subject: 'demo-md-0', reasons: ['w-9, the first of the new template, is not available yet'] }],
+        waits: [{ subject: 'demo-md-0', reasons: ['w-9, the first Machine with the new template, is not available yet'] }],
       });
       expect(orderOf(rolling.desired, projected.steps).hash).toBe(hash(rolling));
     });

@@ -177,7 +177,7 @@ describe('repairs beside a Blocked operation', () => {
     expect(replacing(canary, 'cp-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing({ ...canary, paused: deletion }, 'b-1')).toMatchObject({
       answer: { result: 'started' },
-      reasons: [expect.stringContaining('stays Blocked'), expect.stringContaining('paused')],
+      reasons: [expect.stringContaining('stays Blocked'), expect.stringContaining('is resumed')],
     });
     expect(resultOf(replacing(ask(canary, 'b-1'), 'b-1'))).toBe('attached');
     expect(resultOf(replacing(canary, 'a-9'))).toBe('started');

@@ -14,7 +14,7 @@ function seen({ running = names, stopped = [] as readonly string[], nodes = name
   ];
   return { infrastructure: { known: true, value: found, at: now }, nodes: { known: true, value: nodes.map(node), at: now } };
 }
-const replace = (name: string) => `slipway delete machine ${name}   (another one takes its place)`;
+const replace = (name: string) => `slipway delete machine ${name}   (a new Machine replaces it)`;
 
 test.each([
   ['all is there', seen(), []],
@@ -26,7 +26,7 @@ test.each([
   [
     'a worker was removed',
     seen({ running: ['cp-1'] }),
-    [{ of: 'w-1', how: 'is gone: what it ran on does not exist any more', next: [replace('w-1')] }],
+    [{ of: 'w-1', how: 'is gone: its container or host no longer exists', next: [replace('w-1')] }],
   ],
   ['a worker is off', seen({ running: ['cp-1'], stopped: ['w-1'] }), [{ of: 'w-1', how: 'is switched off', next: [replace('w-1')] }]],
   ['a Node was deleted', seen({ nodes: ['cp-1'] }), [{ of: 'w-1', how: 'runs, and has no Node any more', next: [replace('w-1')] }]],
@@ -36,10 +36,10 @@ test.each([
     [
       {
         of: 'cp-1',
-        how: 'is gone: what it ran on does not exist any more',
+        how: 'is gone: its container or host no longer exists',
         next: [expect.stringContaining(`slipway recover cluster/${state.identity.name} `)],
       },
-      { of: 'w-1', how: 'is gone: what it ran on does not exist any more', next: [] },
+      { of: 'w-1', how: 'is gone: its container or host no longer exists', next: [] },
     ],
   ],
 ])('%s', (_what, facts, drift) => {

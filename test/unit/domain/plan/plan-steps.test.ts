@@ -24,7 +24,7 @@ function inPhase(state: ClusterState, phase: OperationPhase, verb: OperationVerb
 }
 
 const sideBySide = 'Machines are provisioned side by side';
-const noTurn = 'what changes no membership needs no turn';
+const noTurn = 'a step that changes no etcd membership need not wait';
 const prepared = (name: string) => step('PrepareControlPlane', { machine: name, state: 'Done' });
 const joinsFirst = (name: string) => `${name} goes first: one membership change at a time`;
 const noApi = 'the control plane is not initialized yet';
@@ -117,7 +117,7 @@ const rows: readonly Row[] = [
       steps: [step('PrepareControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
     }),
     action: 'start',
-    start: ['JoinControlPlane cp-3: the quorum lane is free'],
+    start: ["JoinControlPlane cp-3: no other change of etcd's membership is running"],
     waiting: [`cp-2: ${joinsFirst('cp-3')}`],
   },
   {
@@ -167,7 +167,7 @@ const rows: readonly Row[] = [
       steps: [step('JoinControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
     }),
     action: 'start',
-    start: ['JoinControlPlane cp-3: the quorum lane is free'],
+    start: ["JoinControlPlane cp-3: no other change of etcd's membership is running"],
   },
   {
     name: 'Nodes that never became Ready are waited for again, each by the step that it came with',
@@ -185,7 +185,7 @@ const rows: readonly Row[] = [
     name: 'the only control plane that has joined is the one that was initialized, also when that step is forgotten',
     state: clusterWith([machine('cp-1', 'Joined'), machine('cp-2', 'Provisioned')], { addonsReady: true, steps: [prepared('cp-2')] }),
     action: 'start',
-    start: [`InitControlPlane cp-1: ${unready}`, 'JoinControlPlane cp-2: the quorum lane is free'],
+    start: [`InitControlPlane cp-1: ${unready}`, "JoinControlPlane cp-2: no other change of etcd's membership is running"],
   },
   {
     name: 'add-ons that are still being applied hold up the end',
@@ -218,19 +218,19 @@ const rows: readonly Row[] = [
     name: 'a delete removes everything in one step',
     state: inPhase(clusterWith([machine('cp-1', 'Running')]), 'Running', 'delete'),
     action: 'start',
-    start: ['DeleteCluster: the cluster is to be removed'],
+    start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'a delete of a cluster that never got its infrastructure removes what there may be',
     state: inPhase(acceptedCluster(), 'Running', 'delete'),
     action: 'start',
-    start: ['DeleteCluster: the cluster is to be removed'],
+    start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'an undo removes as a delete does',
     state: inPhase(clusterWith([machine('cp-1', 'Bootstrapping')]), 'Undoing'),
     action: 'start',
-    start: ['DeleteCluster: the cluster is to be removed'],
+    start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'a removal that is done is finished',
@@ -307,7 +307,7 @@ describe('planSteps', () => {
     expect(planSteps(inPhase(lost, 'Running', 'scale'))).toMatchObject({
       action: 'wait',
       start: [],
-      waiting: [{ subject: 'demo-control-plane', reasons: [`${message}; nothing is begun until it is back`], recheck: true }],
+      waiting: [{ subject: 'demo-control-plane', reasons: [`${message}; no step starts until it is back`], recheck: true }],
       recheckMs: 5000,
     });
     expect(started(inPhase(lost, 'Running', 'recover'))).toEqual(['ProvisionMachine w-2', 'InstallAddons undefined']);

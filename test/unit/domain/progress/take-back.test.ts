@@ -59,7 +59,7 @@ describe('an abort that cancels a removal', () => {
     const stopped = ended(removing(name), blocked, 'cordon', 'drain');
     expect(aborting(stopped)).toMatchObject({
       answer: { result: 'started' },
-      reasons: expect.arrayContaining([expect.stringMatching(new RegExp(`removal of Machine ${name} is taken back`))]),
+      reasons: expect.arrayContaining([expect.stringMatching(new RegExp(`removal of Machine ${name} is cancelled`))]),
     });
     const aborted = abort(stopped);
     expect(aborted.machines.find((each) => each.name === name)).toMatchObject({ phase: 'Running', phaseSince: now + 1, takenBack: true });

@@ -33,7 +33,7 @@ test('reports a removed member that appears in the list of only one etcd member'
     { machine: 'cp-1', members: both },
     { machine: 'cp-2', members: [...both, member('cp-0')] },
   ];
-  expect(findMemberListDifferences(lists, asked)).toEqual(['etcd of cp-2 lists member cp-0 (id-cp-0), which no Machine stands behind']);
+  expect(findMemberListDifferences(lists, asked)).toEqual(['etcd of cp-2 lists member cp-0 (id-cp-0), which belongs to no Machine']);
 });
 
 test.each([

@@ -217,7 +217,7 @@ describe('messages of failed preflight checks', () => {
   test('a failed check names the Machines or members that cause it', () => {
     expect(preflight(view([cp1, broken, cp3], { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }), up).reasons).toEqual([
       'APIServerPodHealthy: cp-2: APIServerPodHealthy is False',
-      'EtcdMemberHealthy: cp-3: its member does not answer',
+      'EtcdMemberHealthy: cp-3: its etcd member does not answer',
       'EtcdTargetHealthy: etcd would have 4 voters, 2 of them unhealthy, quorum 3, no majority; member cp-3 is not healthy',
       'EtcdAcceptsMember: member cp-3 is not healthy',
     ]);

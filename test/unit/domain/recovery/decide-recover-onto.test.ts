@@ -20,7 +20,7 @@ const decide = (facts: Partial<Parameters<typeof decideRecoverOnto>[0]> = {}) =>
 
 describe('a new cluster from a backup is refused', () => {
   test.each<[string, Parameters<typeof decide>[0], 'Conflict' | 'Invalid', string]>([
-    ['of itself', { name: 'demo' }, 'Invalid', 'of cluster demo itself'],
+    ['of itself', { name: 'demo' }, 'Invalid', 'belongs to cluster demo itself'],
     ['of itself, whatever is allowed', { name: 'demo', allowClone: true }, 'Invalid', 'give another name'],
     ['under a name that no cluster may have', { name: 'new-' }, 'Invalid', 'cluster new-: must be a DNS-1123 label'],
     [
@@ -66,10 +66,10 @@ describe('a new cluster from a backup that is allowed', () => {
     expect(decide({ checked: checked('managed') }).reasons).toEqual([
       'cluster new is made from backup 20261120-130000-abcdef of cluster demo (UID uid-demo): 3 control-plane Machines and 2 workers, all new, with a network, an endpoint and SSH keys of its own',
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
-      'certificate authorities and service-account keys are those of cluster demo, which must never run again: what opened it opens new',
-      'cluster demo does not answer at https://172.30.4.2:6443 nor on 127.0.0.1:22000, as seen from here; what runs elsewhere cannot be seen',
-      'volumes are not in a backup; PersistentVolumes of new name those of cluster demo',
-      'cluster demo stays under management here, as it is: slipway delete cluster demo removes what is left of it',
+      'certificate authorities and service-account keys are those of cluster demo, which must never run again: its credentials also work for new',
+      'cluster demo does not answer at https://172.30.4.2:6443 nor on 127.0.0.1:22000; Slipway cannot see whether it runs elsewhere',
+      'a backup contains no volumes; the PersistentVolumes of new still point to those of cluster demo',
+      'cluster demo is still managed here, unchanged: slipway delete cluster demo removes its remains',
     ]);
   });
 
@@ -82,10 +82,10 @@ describe('a new cluster from a backup that is allowed', () => {
     expect(reasons).toEqual([
       expect.stringContaining('1 control-plane Machines and 0 workers'),
       expect.stringContaining('is lost'),
-      'certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of cluster demo do not open new, nor the other way round',
+      'certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of cluster demo do not work for new, nor the other way round',
       'cluster demo answers at https://172.30.4.2:6443, and is not touched',
       expect.stringContaining('volumes'),
-      'what workloads do outside of their cluster (DNS, load balancers, databases, mail) new does too',
+      'the workloads of new use the same external systems (DNS, load balancers, databases, mail)',
     ]);
   });
 

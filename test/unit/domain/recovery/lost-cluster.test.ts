@@ -54,7 +54,7 @@ describe('stateOfLostCluster', () => {
       .filter(({ deletion }) => deletion !== undefined)
       .map(({ name, deletion }) => `${name}: ${deletion?.reason}`);
     expect(left).toEqual([
-      'w-2: it was not done when the backup was taken',
+      'w-2: the Machine was not finished when the backup was taken',
       'w-9: it is not in the backup',
       'cp-9: it is not in the backup',
     ]);

@@ -188,7 +188,7 @@ describe('nothing is repaired', () => {
       'where more of a pool are not well than a repair of Machines could explain',
       { ...atRest, health: tells('Ready=Unknown', 'w-1', 'w-2', 'w-3') },
       'w-1',
-      /3 of 5 Machines .* not well/,
+      /3 of 5 Machines .* unhealthy/,
     ],
     [
       'where more are not well than the manifest allows',
@@ -239,7 +239,7 @@ describe('nothing is repaired', () => {
       'where the manifest turns it off',
       { ...atRest, desired: { ...atRest.desired, remediation: { off: true } }, health: stopped('w-1') },
       'w-1',
-      /turns repairs off/,
+      /turns remediation off/,
     ],
     [
       'for a Machine that is to be left alone',
@@ -249,7 +249,7 @@ describe('nothing is repaired', () => {
         health: stopped('w-1'),
       },
       'w-1',
-      /left alone/,
+      /skips remediation/,
     ],
     [
       'but a recovery, where the majority is lost and Machines are gone',
@@ -534,7 +534,7 @@ describe('a Machine that does not become a Node', () => {
     ['is waited for where there is no check', starting, 100 * minute, []],
     ['is not late while it waits for its turn to join', { ...checked(), steps: [] }, 100 * minute, []],
     [
-      'is not late while its infrastructure is being made',
+      'is not late while its infrastructure is being created',
       { ...checked(), steps: [step('ProvisionMachine', { machine: 'w-1' })] },
       100 * minute,
       [],

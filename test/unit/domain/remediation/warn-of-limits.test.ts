@@ -16,7 +16,7 @@ test.each<readonly [string, number, Partial<MachineHealthCheck>, RegExp]>([
     '40 % of one Machine are none',
     1,
     { maxUnhealthy: '40%' },
-    /unhealthyLessThanOrEqualTo 40% of the only Machine of machinedeployment\/demo-md-0 is none/,
+    /unhealthyLessThanOrEqualTo 40% of the only Machine of machinedeployment\/demo-md-0 rounds down to 0/,
   ],
   ['40 % of two are none', 2, { maxUnhealthy: '40%' }, /of the 2 Machines/],
   ['40 % of three are one', 3, { maxUnhealthy: '40%' }, /^$/],

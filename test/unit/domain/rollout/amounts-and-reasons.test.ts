@@ -55,7 +55,12 @@ describe('why a Machine is replaced', () => {
       { infrastructure: { extraMounts: [], customImage: 'b' } },
       ['its infrastructure template has changed'],
     ],
-    ['all from some moment on', made, { rollout: { after: now } }, ['made before 2026-11-20 12:00:00 UTC, from which on all are replaced']],
+    [
+      'all from some moment on',
+      made,
+      { rollout: { after: now } },
+      ['created before 2026-11-20 12:00:00 UTC, the time after which all older Machines are replaced'],
+    ],
     ['that moment is yet to come', made, { rollout: { after: now + 1 } }, []],
     ['it was made after it', { ...made, createdAt: now }, { rollout: { after: now } }, []],
     [

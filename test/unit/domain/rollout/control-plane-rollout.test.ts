@@ -166,7 +166,7 @@ describe('scaling a control plane whose rollout is paused', () => {
     ['others of it go by age', paused(oneNew), ['cp-2', 'cp-4']],
     ['waiting for approval', behindGate(twoNew), ['cp-4', 'cp-5']],
     [
-      'even where it is marked to go first',
+      'even where it is marked to be removed first',
       change(paused(twoNew), 'cp-3', { annotations: { 'cluster.x-k8s.io/delete-machine': '' } }),
       ['cp-4', 'cp-5'],
     ],
@@ -256,7 +256,7 @@ describe('before a control plane with a newer etcd joins', () => {
     expect(rollout).toMatchObject({
       outdated: new Map(),
       needsFacts: true,
-      heldUp: { reasons: expect.arrayContaining([expect.stringContaining('the etcd version of cp-1 is not known')]) },
+      heldUp: { reasons: expect.arrayContaining([expect.stringContaining('the etcd version of cp-1 is unknown')]) },
     });
     expect([planBackup(state, newestOperation(state), rollout), upload(state), planSurge(state, rollout)]).toEqual([
       undefined,
@@ -283,7 +283,7 @@ describe('before a control plane with a newer etcd joins', () => {
       action: 'stuck',
       reasons: [
         expect.stringContaining(
-          'cp-4 was made so that members of a newer etcd come first, and has 3.5.24: say which comes, by etcd.local.imageTag',
+          'cp-4 was created to bring a newer etcd first, but has 3.5.24: set the etcd version with etcd.local.imageTag',
         ),
       ],
     });

@@ -93,9 +93,11 @@ describe.each(Object.entries(tables))('%s', (_name, rows) => {
 });
 
 test('the reason for waiting names the first new Machine or others that are not available', () => {
-  expect(decideWorkerRollout(pool('oo n-'), goal(2, 1, 0)).reasons).toEqual(['n3, the first of the new template, is not available yet']);
+  expect(decideWorkerRollout(pool('oo n-'), goal(2, 1, 0)).reasons).toEqual([
+    'n3, the first Machine with the new template, is not available yet',
+  ]);
   expect(decideWorkerRollout(pool('o nn-'), goal(2, 1, 0)).reasons).toEqual(['n3 is not available']);
-  expect(decideWorkerRollout(pool('oo n'), goal(5, 0, 2)).reasons).toEqual(['Machines that are on their way out must go first']);
+  expect(decideWorkerRollout(pool('oo n'), goal(5, 0, 2)).reasons).toEqual(['Machines that are being removed must be gone first']);
 });
 
 test('the reasons of a removal say that the Machine is outdated, and why it was chosen', () => {

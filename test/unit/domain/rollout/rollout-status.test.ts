@@ -64,7 +64,7 @@ describe('rolloutStatus', () => {
   test.each([
     ['a Node is not Ready', older, ['w-2'], ['w-2: its Node is not available']],
     [
-      'a Machine is on its way out',
+      'a Machine is being removed',
       { ...older, machines: older.machines.map((each) => (each.name === 'w-2' ? { ...each, phase: 'Deleting' as const } : each)) },
       [],
       ['w-2 is Deleting'],
@@ -84,7 +84,7 @@ describe('rolloutStatus', () => {
     const { owners, complete } = rolloutStatus(older, { known: false, reason: 'no answer', at: now });
     expect(complete).toBe(false);
     expect(owners[0]).not.toHaveProperty('ready');
-    expect(owners[0]).toMatchObject({ complete: false, waitsFor: ['which Nodes are Ready could not be seen: no answer'] });
+    expect(owners[0]).toMatchObject({ complete: false, waitsFor: ['could not check which Nodes are Ready: no answer'] });
   });
 
   test('the status names the first new Machine until it is available, and the owner that is rolled out first', () => {

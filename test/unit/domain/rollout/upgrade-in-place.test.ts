@@ -130,7 +130,14 @@ describe('the way of each Machine', () => {
     ['a free host', {}, {}, 1, ['RemoveMachine', spare], ['RemoveMachine', spare]],
     ['a free host and no endpoint', { lone: true }, {}, 1, [inPlace, "the cluster's endpoint"], ['RemoveMachine', spare]],
     ['a free host that a scale-up takes', {}, { pool: { replicas: 2 } }, 1, [inPlace, noHost], [inPlace, noHost]],
-    ['another failure domain', {}, { pool: { failureDomain: 'north' } }, 0, [inPlace, noHost], ['RemoveMachine', 'more than its version']],
+    [
+      'another failure domain',
+      {},
+      { pool: { failureDomain: 'north' } },
+      0,
+      [inPlace, noHost],
+      ['RemoveMachine', 'more than the Kubernetes version'],
+    ],
     ['a restart of the pool', {}, { pool: { rollout: { after: now + day } } }, 0, [inPlace, noHost], ['RemoveMachine', 'rollout.after']],
     [
       'certificates that are due',
@@ -212,7 +219,7 @@ describe('the order of an upgrade in place', () => {
     const value = facts.etcd.known ? facts.etcd.value.map((member, index) => ({ ...member, healthy: index < 2 })) : [];
     const plan = planSteps(recordEtcdVersions(state, facts.etcd), { ...facts, etcd: { known: true, value, at: later } });
     expect(plan).toMatchObject({ action: 'wait', start: [] });
-    expect(plan.waiting[0]?.reasons.join()).toContain('ddddd: its member does not answer');
+    expect(plan.waiting[0]?.reasons.join()).toContain('ddddd: its etcd member does not answer');
   });
 
   test('upgrades no worker while another one is not Ready', () => {

@@ -222,7 +222,7 @@ describe('a change of size that is reverted seconds later (CAPI#11772)', () => {
 
   test('1 → 3 → 1: the scale is not done before the unused new Machines are gone', () => {
     const observed = view([cp1, controlPlane('cp-2', 'Provisioned')], { members: [leading] });
-    expect(next(observed, 1)).toMatchObject({ action: 'wait', reasons: ['cp-2 is to be taken away first'] });
+    expect(next(observed, 1)).toMatchObject({ action: 'wait', reasons: ['cp-2 must be removed first'] });
   });
 
   test('1 → 3: prepares all new control planes at once, also during a join, and the first prepared one joins next', () => {
@@ -281,7 +281,7 @@ describe('a voter that is removed while its replacement is a learner (k0smotron#
       { action: 'join', machine: 'cp-2' },
     ],
     [
-      'its member votes, its join has not finished',
+      'its etcd member votes, but its join has not finished',
       view([old, controlPlane('cp-2', 'Bootstrapping')], { members: [leading, member('cp-2')] }),
       1,
       { action: 'join', machine: 'cp-2' },
@@ -410,6 +410,6 @@ describe('faults of etcd and of machines', () => {
 
   test("removes no healthy voter while etcd's leader is unknown", () => {
     const observed = view(running(3));
-    expect(planRemoval(observed, cp1)).toMatchObject({ stage: 'wait', reasons: ['EtcdLeaderKnown: no member is known to lead'] });
+    expect(planRemoval(observed, cp1)).toMatchObject({ stage: 'wait', reasons: ["EtcdLeaderKnown: etcd's leader is unknown"] });
   });
 });

@@ -53,17 +53,17 @@ describe('which control-plane Machine is removed', () => {
     [
       'a marked one before these',
       view(trio({ 'cp-1': { ...broken, ...outdated }, 'cp-3': marked })),
-      ['cp-3', 'it is marked to go first', 'the oldest'],
+      ['cp-3', 'it is marked to be removed first', 'the oldest'],
     ],
     [
       'a marked and outdated one before a marked one',
       view(trio({ 'cp-1': marked, 'cp-3': { ...marked, ...outdated } })),
-      ['cp-3', 'it is outdated and marked to go first', 'the oldest'],
+      ['cp-3', 'it is outdated and marked to be removed first', 'the oldest'],
     ],
     [
       'one whose member is dead before a marked one',
       view(trio({ 'cp-1': marked }), { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
-      ['cp-3', 'its etcd member is lost, and nothing else is safe before it has gone', 'the oldest'],
+      ['cp-3', 'its etcd member is lost, and must be removed before any other change', 'the oldest'],
     ],
     [
       'one whose learner never started before that',
@@ -75,20 +75,30 @@ describe('which control-plane Machine is removed', () => {
     [
       'the newest of those that kubeadm has not touched before all',
       view([...trio({}), controlPlane('cp-4', 'Bootstrapping'), controlPlane('cp-5', 'Pending'), controlPlane('cp-6', 'Pending')]),
-      ['cp-6', 'kubeadm has not touched it', 'the newest'],
+      ['cp-6', 'kubeadm has not run on it', 'the newest'],
     ],
     [
       'where etcd is not seen, nobody’s member is lost',
       view(trio({ 'cp-2': marked }), { etcd: { known: false, reason: '', at: now } }),
-      ['cp-2', 'it is marked to go first', 'the oldest'],
+      ['cp-2', 'it is marked to be removed first', 'the oldest'],
     ],
   ])('%s', (_name, observed, expected) => {
     expect(choose(observed)).toEqual(expected);
   });
 
   test.each<readonly [string, readonly ControlPlaneMachine[], string, string]>([
-    ['the oldest of the fullest', placed('a', 'b', 'b', 'c', 'b'), 'cp-2', 'the oldest in failure domain b, the fullest'],
-    ['of equally full ones the first as listed', placed('c', 'b', 'a'), 'cp-3', 'the oldest in failure domain a, the fullest'],
+    [
+      'the oldest of the fullest',
+      placed('a', 'b', 'b', 'c', 'b'),
+      'cp-2',
+      'the oldest Machine in failure domain b, which has the most Machines',
+    ],
+    [
+      'of equally full ones the first as listed',
+      placed('c', 'b', 'a'),
+      'cp-3',
+      'the oldest Machine in failure domain a, which has the most Machines',
+    ],
     ['one in none', placed('a', 'a', undefined), 'cp-3', 'is in no failure domain; the oldest there'],
     [
       'one in a failure domain that is no more',
@@ -183,8 +193,8 @@ describe('selectWorkerVictims', () => {
       ];
       const victims = selectWorkerVictims(machines, { count: 5, deletePolicy });
       expect(victims.map((victim) => `${victim.machine.name}: ${victim.reasons.join('; ')}`)).toEqual([
-        'w-6: it is on its way out already',
-        'w-5: it is marked to go first',
+        'w-6: it is already being removed',
+        'w-5: it is marked to be removed first',
         'w-4: it has no Node yet',
         'w-3: its Node is not Ready',
         'w-7: it fails a health check',

@@ -19,10 +19,10 @@ describe('findIdentityProblem', () => {
     [' ada', [], 'no spaces at its ends'],
     ['ada\n', [], 'no control characters'],
     ['ada\u202e', [], 'no control characters'],
-    ['system:admin', [], "of Kubernetes' own"],
-    ['SYSTEM:node:x', [], "of Kubernetes' own"],
-    ['system:serviceaccount:kube-system:default', [], "of Kubernetes' own"],
-    ['ada', ['viewers', 'system:masters'], '"system:masters" is a group of Kubernetes\' own'],
+    ['system:admin', [], 'reserved by Kubernetes'],
+    ['SYSTEM:node:x', [], 'reserved by Kubernetes'],
+    ['system:serviceaccount:kube-system:default', [], 'reserved by Kubernetes'],
+    ['ada', ['viewers', 'system:masters'], '"system:masters" is a group reserved by Kubernetes'],
     ['ada', Array.from({ length: 21 }, (_, index) => `group-${index}`), 'too many'],
   ])('refuses the user %j with the groups %j', (user, groups, problem) => {
     expect(findIdentityProblem({ user, groups })).toContain(problem);

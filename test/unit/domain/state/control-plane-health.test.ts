@@ -196,7 +196,7 @@ test('after an outage of the API server, each report names a silent Machine unti
 });
 
 describe('drift that was observed before a repair ended', () => {
-  const drift = [{ part: 'nodes', reason: 'Node/a: labels are not as the manifest has them: team=one' }] as const;
+  const drift = [{ part: 'nodes', reason: 'Node/a: labels differ from the manifest: team=one' }] as const;
   const state = sampleState({ machines });
   const repaired = {
     ...state,
@@ -216,7 +216,7 @@ describe('drift that was observed before a repair ended', () => {
   });
 
   test('does not replace drift that was recorded since', () => {
-    const later = [{ part: 'endpoint', reason: 'the load balancer does not lead to a' }] as const;
+    const later = [{ part: 'endpoint', reason: 'the load balancer does not forward to a' }] as const;
     const told = recordHealth(repaired, { ...well, drift: later, lookedAt: 1500 }, 1600);
     expect(driftAfter({ lookedAt: 999 }, told)).toEqual(later);
   });

@@ -19,7 +19,7 @@ describe('findExpiring', () => {
     ['a Machine in 60 days', machine(60), {}, false],
     ['one that is replaced 30 days before', machine(29), { certificatesExpiryDays: 30 }, false],
     ['one that should have been replaced by then', machine(14), { certificatesExpiryDays: 30 }, true],
-    ['one whose certificates are valid for 30 days, new', machine(30), { certificateDays: 30 }, false],
+    ['one whose certificates are valid for only 30 days, new', machine(30), { certificateDays: 30 }, false],
     ['what has ended', authority(-1), {}, true],
   ])('%s', ([, end, facts, isNews]) => {
     expect(findExpiring([end], { now, ...facts })).toEqual(isNews ? [end] : []);
@@ -39,7 +39,7 @@ describe('a cluster whose certificates expire soon', () => {
   const told = recordHealth(state, report, now);
 
   test('shows the warning in describe and as one notice, and stays Available', () => {
-    const message = 'the certificate authority "kubernetes" ends on 2027-04-01 UTC, and with it all that it has signed';
+    const message = 'the certificate authority "kubernetes" expires on 2027-04-01 UTC, and so do all certificates that it has signed';
     expect(clusterConditions(told).controlPlane.conditions).toContainEqual(
       expect.objectContaining({ type: 'CertificatesCurrent', status: 'False', message }),
     );

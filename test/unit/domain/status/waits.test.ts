@@ -84,7 +84,7 @@ const pausedRollout = {
 const memberSilent = {
   subject: controlPlaneOwner.name,
   role: controlPlaneOwner.role,
-  reasons: ['EtcdMemberHealthy: cp-1: its member does not answer'],
+  reasons: ['EtcdMemberHealthy: cp-1: its etcd member does not answer'],
   since: now,
 };
 
@@ -93,7 +93,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   [
     'a paused cluster',
     { ...whole, paused: { actor: 'ada@laptop', at: now, reason: 'move' } },
-    /everything new/,
+    /all new steps/,
     /ada@laptop: move/,
     'resumed pause',
   ],
@@ -121,13 +121,13 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'resumed resume',
   ],
   ['a cancelled create', ended(acceptedCluster(), cancelled), /demo-create-1/, /bob@desk cancelled it \(it is Friday\)/, 'resumed apply'],
-  ['a cancelled scale', ended(scaled(whole, 6), cancelled), /demo-scale-2/, /still wanted/, 'resumed scale'],
-  ['a cancelled replacement', ended(replaced(whole, 'w-1'), cancelled), /demo-replace-2/, /still wanted/, 'started replace'],
+  ['a cancelled scale', ended(scaled(whole, 6), cancelled), /demo-scale-2/, /still asks for the rest/, 'resumed scale'],
+  ['a cancelled replacement', ended(replaced(whole, 'w-1'), cancelled), /demo-replace-2/, /still asks for the rest/, 'started replace'],
   [
     'a cancelled rollout',
     ended(rollTo(whole, withVersion(whole.desired, 'v1.34.5')), cancelled),
     /operation demo-undo-2/,
-    /still wanted/,
+    /still asks for the rest/,
     'resumed apply',
   ],
   ['a gate that a person opens', gated, /change of kubeadmcontrolplane/, /approval: control-plane/, 'resumed approve'],
@@ -161,18 +161,18 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   [
     'Machines whose kubelets are silent since an outage of the API server',
     { ...whole, health: { lost: [], unseen: kubeletsReport, returning: { machines: ['w-1', 'w-2'], since: later } } },
-    /repair of 2 Machines: w-1, w-2$/,
-    /the API server was away/,
+    /remediation of 2 Machines: w-1, w-2$/,
+    /the API server was down/,
     'started remediate',
   ],
   [
     'repairs of more Machines than may be sick at once',
     { ...whole, ...silent('w-1', 'w-2', 'w-3') },
-    /repair of 3 Machines: w-1, w-2, w-3$/,
-    /3 of 5 Machines of machinedeployment\/demo-md-0 are not well, and repairs begin up to 2 at once$/,
+    /remediation of 3 Machines: w-1, w-2, w-3$/,
+    /3 of 5 Machines of machinedeployment\/demo-md-0 are unhealthy, and remediations begin up to 2 at once$/,
     'started remediate',
   ],
-  ['the repair of what is left of a storm', storm, /repair of Machine w-1/, /not well a moment ago/, 'started remediate'],
+  ['the remediation of what is left of a storm', storm, /remediation of Machine w-1/, /unhealthy a moment ago/, 'started remediate'],
   [
     'a repair after four that failed',
     {
@@ -181,42 +181,42 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
       health: { lost: [{ name: 'w-1', state: 'absent', since: now }] },
       machines: whole.machines.map((each) => ({ ...each, createdAt: now - 5 * minute })),
     },
-    /repair of Machine w-1/,
+    /remediation of Machine w-1/,
     /4 Machines .* were replaced one after another/,
     'started remediate',
   ],
   [
     'a repair of a paused cluster',
     { ...whole, ...silent('w-1'), paused: { actor: 'ada@laptop', at: now } },
-    /repair of Machine w-1/,
+    /remediation of Machine w-1/,
     /the cluster is paused by ada/,
     'resumed pause',
   ],
   [
-    'the repair of a Machine that is annotated',
+    'the remediation of a Machine that is annotated',
     {
       ...whole,
       ...silent('w-1'),
       machines: whole.machines.map((each) => ({ ...each, annotations: { 'cluster.x-k8s.io/skip-remediation': '' } })),
     },
-    /repair of Machine w-1/,
-    /left alone/,
+    /remediation of Machine w-1/,
+    /skips remediation/,
     'started replace',
   ],
   [
     'repairs that the manifest turns off',
     { ...whole, ...silent('w-1'), desired: { ...whole.desired, remediation: { off: true } } },
-    /repair of Machine w-1/,
-    /turns repairs off/,
+    /remediation of Machine w-1/,
+    /turns remediation off/,
     'started replace',
   ],
   [
-    'the repair of what a person has changed, behind an operation that is Blocked',
+    'the remediation of what a person has changed, behind an operation that is Blocked',
     {
       ...blockNewest(rollTo(whole, withVersion(whole.desired, 'v1.34.5')), evidence),
       health: { lost: [], drift: [{ part: 'endpoint', reason: 'the load balancer is gone' }] },
     },
-    /changed by hand/,
+    /correction of drift/,
     /load balancer is gone/,
     'resumed resume',
   ],
@@ -264,8 +264,8 @@ describe('findWaits', () => {
 
   test.each([
     ['too many unhealthy Machines', { ...whole, ...silent('w-1', 'w-2', 'w-3') }, /^at most 2 of 5 Machines .* to be unhealthy$/, false],
-    ['what is left of a storm', storm, /^the others to come back by themselves$/, false],
-    ['repairs that the manifest turns off', { ...whole, ...silent('w-1'), desired: off }, /^a manifest that turns them on$/, true],
+    ['what is left of a storm', storm, /^the other Machines to recover by themselves$/, false],
+    ['repairs that the manifest turns off', { ...whole, ...silent('w-1'), desired: off }, /^a manifest that turns remediation on$/, true],
     ['a paused cluster', { ...whole, ...silent('w-1'), paused: { actor: 'ada@laptop', at: now } }, /^$/, true],
   ])('a held repair says what has to happen first, and whether a person is needed: %s', (_name, state, waitsFor, person) => {
     const wait = findWaits({ state }, later).find(({ kind }) => kind === 'RepairHeld');

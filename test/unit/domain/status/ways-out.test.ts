@@ -16,8 +16,8 @@ describe('suggested commands for a Blocked operation', () => {
   test('suggest --skip only if the phase that failed can be skipped', () => {
     expect(nextForBlocked('demo', { verb: 'replace', evidence: stoppedAt('drain') })).toEqual([
       'slipway resume cluster demo --retry   (tries again from where it stopped)',
-      'slipway resume cluster demo --skip   (goes on without: drain)',
-      'slipway resume cluster demo --abort   (goes back to what it was)',
+      'slipway resume cluster demo --skip   (continues without: drain)',
+      'slipway resume cluster demo --abort   (restores the earlier specification)',
     ]);
     expect(nextForBlocked('demo', { verb: 'apply', evidence: stoppedAt('add-ons rolled out') }).join('\n')).toContain('--skip');
     expect(nextForBlocked('demo', { verb: 'scale', evidence: stoppedAt('kubeadm join: etcd member') }).join('\n')).not.toContain('--skip');
@@ -27,7 +27,7 @@ describe('suggested commands for a Blocked operation', () => {
   test('say which removals an abort cancels and which ones it completes', () => {
     const [back, tooFar] = [machine('w-1', 'Deleting'), machine('w-2', 'Deleting')];
     expect(nextForBlocked('demo', { verb: 'scale' }, { removals: { back: [back], running: [], tooFar: [tooFar] } }).at(-1)).toBe(
-      'slipway resume cluster demo --abort   (goes back to what it was; the removal of w-1 is taken back; the removal of w-2 can only be finished)',
+      'slipway resume cluster demo --abort   (restores the earlier specification; the removal of w-1 is taken back; the removal of w-2 can only be finished)',
     );
   });
 
@@ -44,7 +44,7 @@ describe('suggested commands for a Blocked operation', () => {
       attempts: 1,
     };
     expect(nextForBlocked('demo', { verb: 'scale', evidence })[0]).toBe(
-      'slipway host list   (it goes on by itself once there is a host for it)',
+      'slipway host list   (the operation continues by itself once a host is free)',
     );
     expect(nextForBlocked('demo', { verb: 'scale', evidence: { ...evidence, step: 'cluster/demo/infrastructure' } }).join()).not.toContain(
       'by itself',

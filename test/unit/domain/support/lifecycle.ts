@@ -45,7 +45,7 @@ export function settle(before: ClusterState, now: number, { onPass, onChange }: 
     if (passed.state.version === state.version) return passed.state;
     ({ state } = passed);
   }
-  throw new Error(`the plan never comes to rest: ${JSON.stringify(planSteps(state))}`);
+  throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(state))}`);
 }
 
 /** Applies all events. The state is turned into JSON and back after each, as when the workflow continues as new. */
@@ -61,7 +61,7 @@ export function tell(cluster: ClusterState, happenings: readonly Happening[], wa
   return state;
 }
 
-/** Lets each step succeed, the oldest first. Throws an error if the cluster never comes to rest. */
+/** Lets each step succeed, the oldest first. Throws an error if the cluster never runs to rest. */
 export function finish(cluster: ClusterState): ClusterState {
   const now = cluster.createdAt + 3_600_000;
   let state = settle(cluster, now);

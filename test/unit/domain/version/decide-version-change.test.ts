@@ -46,19 +46,19 @@ describe('decideVersionChange', () => {
       'v1.34.4',
       'v1.35.0',
       REAL,
-      'Kubernetes v1.35.0 is not known here; known are v1.33.13, v1.34.4 and other patch releases of these minor versions',
+      'Slipway does not know Kubernetes v1.35.0; it knows v1.33.13, v1.34.4 and other patch releases of these minor versions',
     ],
     [
       'v1.31.0',
       'v1.34.4',
       REAL,
-      'v1.31.0 → v1.34.4 leads over v1.32, of which no release is known here: a control plane skips no minor version',
+      'v1.31.0 → v1.34.4 passes through v1.32, for which Slipway knows no release: a control plane cannot skip a minor version',
     ],
     [
       'v1.34.4',
       'v1.33.13',
       REAL,
-      'v1.33.13 is older than v1.34.4: a control plane goes back by slipway rollout undo, which takes an earlier revision, and by nothing else',
+      'v1.33.13 is older than v1.34.4: a control plane can be downgraded only with slipway rollout undo, to an earlier revision',
     ],
   ])('%s → %s with the known releases %j gives its reason', ([current, wanted, known, reason]) => {
     expect(decideVersionChange({ current, wanted, known }).reasons).toEqual([reason]);
@@ -120,7 +120,7 @@ describe('decideClusterVersions', () => {
       cluster('v1.40.0', 'v1.40.0'),
       {},
       'refuse',
-      [says(/^KubeadmControlPlane.*v1\.40\.0 is not known/), says(/^MachineDeployment.*v1\.40\.0 is not known/)],
+      [says(/^KubeadmControlPlane.*does not know Kubernetes v1\.40\.0/), says(/^MachineDeployment.*does not know Kubernetes v1\.40\.0/)],
     ],
     ['an image of its own', cluster('v1.40.0', 'v1.40.0', { customImage: 'mine/node:v1.40.0' }), {}, 'keep'],
     ['a simulated one', cluster('v1.40.0', 'v1.40.0', { inMemory: {} }), {}, 'keep'],
@@ -133,7 +133,7 @@ describe('decideClusterVersions', () => {
       cluster('v1.36.0', 'v1.36.0', { customImage: 'mine/node:1' }),
       { 'cp-1': 'v1.33.13' },
       'refuse',
-      [says(/customImage mine\/node:1 is an image of one: apply each minor version/)],
+      [says(/customImage mine\/node:1 has only one version: apply each minor version/)],
     ],
     [
       'workers newer than the control plane',

@@ -101,16 +101,16 @@ describe('the version of new Machines', () => {
     const { controlPlane, workers } = effectiveVersions(facts(cluster('v1.37.0', 'v1.37.0'), '1.36.0', '1.33.13 1.36.0'));
     expect(controlPlane).toEqual({
       version: 'v1.36.0',
-      reasons: ['w-1 is at v1.33.13: with a control plane of v1.37.0 it would be 4 minor versions behind, and 3 is the most'],
+      reasons: ['w-1 is at v1.33.13: with a control plane of v1.37.0 it would be 4 minor versions behind, and at most 3 are allowed'],
       held: true,
     });
     expect(workers.get('md-0')).toEqual({
       version: 'v1.36.0',
-      reasons: ['a control plane is at v1.36.0: workers are never newer'],
+      reasons: ['a control plane is at v1.36.0, and workers must not be newer'],
       held: true,
     });
     const back = effectiveVersions(facts(cluster('v1.33.13', 'v1.33.13'), '1.34.4', '1.34.4')).controlPlane;
-    expect(back.reasons).toEqual(['w-1 is at v1.34.4: workers go back before a control plane to v1.33.13']);
+    expect(back.reasons).toEqual(['w-1 is at v1.34.4: workers must be downgraded before the control plane goes back to v1.33.13']);
   });
 
   describe('the next version of a control plane whose etcd is too old', () => {

@@ -40,7 +40,7 @@ describe('EtcdUpgradeSafe', () => {
       'etcd of cp-1 (3.5.24), member 8e9e05c52164694d (3.5.20) is too old for a member of 3.6 to join: Machines with 3.5.26 or a later 3.5 come first',
     );
     expect(etcdUpgradeSafe([{ id: 'id', name: 'cp-1' }], { version: 'v1.34.4' }).message).toBe(
-      'the etcd version of cp-1 is not known: none of 3.6 joins before',
+      'the etcd version of cp-1 is unknown, so no member of 3.6 may join yet',
     );
     expect(membersTooOld([named, { id: 'x', name: 'cp-2', version: '3.5.26' }], 6)).toEqual([named]);
   });

@@ -118,8 +118,8 @@ describe('settings of the existing cluster', () => {
     const { desired, differences } = described(withCluster({ configuration: { ...configuration, apiServer: { extraArgs } } }));
     expect(desired.controlPlane.clusterConfiguration.apiServer.extraArgs).toEqual({ 'audit-log-path': '/var/log/a' });
     expect(differences).toEqual([
-      expect.stringMatching(/anonymous-auth.*cannot be said in a manifest/),
-      expect.stringMatching(/etcd-servers.*cannot be said in a manifest/),
+      expect.stringMatching(/anonymous-auth.*cannot be expressed in a manifest/),
+      expect.stringMatching(/etcd-servers.*cannot be expressed in a manifest/),
     ]);
   });
 
@@ -162,7 +162,7 @@ test('a single control plane whose own address is the endpoint is recorded as su
   };
   const { desired, differences } = described(facts);
   expect(desired.endpoint).toBeUndefined();
-  expect(differences[0]).toContain('it is reached at its only control plane');
+  expect(differences[0]).toContain('its endpoint is the address of its only control plane');
   expect(reportAdoption(facts, { name: 'lab', adoption: decide(facts) }).endpoint).toBe('10.0.0.1:6443');
 });
 

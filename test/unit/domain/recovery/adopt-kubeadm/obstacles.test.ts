@@ -63,21 +63,29 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   [
     'Cluster API',
     withNodes(sampleNode(1, { clusterApi: 'prod' }), sampleNode(4, { clusterApi: 'prod' })),
-    [/^Cluster API makes and keeps its Nodes, as cluster prod/],
+    [/^Cluster API manages its Nodes, as cluster prod/],
   ],
   [
     'authorities without their keys',
     withHosts(controlPlane(1, { missingKeys: ['ca.key', 'etcd/ca.key'] }), controlPlane(2, { missingKeys: ['ca.key'] })),
     [/host rack-1 lacks ca\.key, etcd\/ca\.key; host rack-2 lacks ca\.key$/],
   ],
-  ['other keys of service accounts', withHosts(controlPlane(3, { serviceAccounts: 'other' })), [/different keys \(sa\.pub\)$/]],
+  [
+    'other keys of service accounts',
+    withHosts(controlPlane(3, { serviceAccounts: 'other' })),
+    [/different service-account keys \(sa\.pub\)$/],
+  ],
   ['two control planes', withCluster({ nodes: nodes.slice(1), members: members.slice(1) }), [/^it has 2 control planes: an even number/]],
   [
     'no configuration',
     withCluster({ configuration: {} }),
     [/^its configuration is not in the cluster/, /^it has 3 control planes and no endpoint/],
   ],
-  ['administrators without rights', withCluster({ hasAdministrators: false }), [/^the group kubeadm:cluster-admins has no rights/]],
+  [
+    'administrators without rights',
+    withCluster({ hasAdministrators: false }),
+    [/^the group kubeadm:cluster-admins, .* has no permissions/],
+  ],
   [
     'certificates elsewhere',
     withCluster({ configuration: { ...configuration, certificatesDir: '/srv/pki' } }),
@@ -101,13 +109,13 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   [
     'a member of a control plane that is gone',
     withCluster({ members: [...members, { id: 'dead', name: 'node-9', peerUrls: [], learner: false, healthy: false }] }),
-    [/^etcd has a member node-9 that is none of its control planes$/],
+    [/^etcd has a member node-9 that belongs to none of the control planes$/],
   ],
   ['an upgrade half-way', withNodes(sampleNode(1, { version: 'v1.34.5' })), [/^its control planes are at v1\.34\.4 and v1\.34\.5/]],
   [
     'a minor version that is not known',
     withCluster({ nodes: nodes.map((node) => ({ ...node, version: 'v1.31.2' })) }),
-    [/^Kubernetes v1\.31\.2 is not known here/],
+    [/^Slipway does not know Kubernetes v1\.31\.2/],
   ],
   [
     'a kubelet newer than the API servers',
@@ -122,9 +130,9 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   [
     "one machine's address for three",
     withCluster({ configuration: { ...configuration, controlPlaneEndpoint: '10.0.0.2:6443' } }),
-    [/^its endpoint, 10\.0\.0\.2:6443, is the address of node-2 alone/],
+    [/^its endpoint, 10\.0\.0\.2:6443, is the address of node-2 only/],
   ],
-  ['an endpoint that is not reached', { ...sampleFacts, isReached: false }, [/^its endpoint, api\.lab\.example:6443, is not reached/]],
+  ['an endpoint that is not reached', { ...sampleFacts, isReached: false }, [/^its endpoint, api\.lab\.example:6443, cannot be reached/]],
 ])('reports %s as an obstacle', (_, facts, expected) => {
   expect(messages(facts)).toEqual(expected.map((message) => expect.stringMatching(message)));
 });

@@ -217,7 +217,7 @@ function settle(world: FailingWorld, check: Check): FailingWorld {
     });
     if (current.state.version === version) return current;
   }
-  throw new Error(`the plan never comes to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
+  throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
 }
 
 function start(world: FailingWorld, planned: PlannedStep, check: Check): FailingWorld {

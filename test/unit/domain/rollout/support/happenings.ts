@@ -65,7 +65,7 @@ export function settle(world: World, onLook: (done: Look) => void = () => undefi
     if (done.after.state.version === current.state.version) return done.after;
     current = done.after;
   }
-  throw new Error(`the plan never comes to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
+  throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
 }
 
 export function runningSteps({ state }: World): readonly Step[] {
