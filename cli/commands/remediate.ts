@@ -20,7 +20,9 @@ export function register(command: Command): void {
         'If an action does not help, the next one follows. `slipway get remediations` shows what was done and why.',
     )
     .argument('<machine...>', 'machine NAME or machine/NAME')
-    .addOption(new Option('--action <action>', 'action to begin with (default: the next one that has not been tried)').choices(REMEDIATION_ACTIONS))
+    .addOption(
+      new Option('--action <action>', 'action to begin with (default: the next one that has not been tried)').choices(REMEDIATION_ACTIONS),
+    )
     // The older name of --action.
     .addOption(new Option('--rung <action>').choices(REMEDIATION_ACTIONS).conflicts('action').hideHelp())
     .option(...reasonFlag)

@@ -95,7 +95,9 @@ export function nextForBlocked(
     case 'replace':
     case 'restart':
     case 'undo':
-      return mayAbort ? [...goOn, `${resume} --abort   (${['restores the earlier specification', ...outlook(removals)].join('; ')})`] : goOn;
+      return mayAbort
+        ? [...goOn, `${resume} --abort   (${['restores the earlier specification', ...outlook(removals)].join('; ')})`]
+        : goOn;
   }
 }
 

@@ -133,13 +133,13 @@ describe('the format of backups', () => {
 describe('writing a backup', () => {
   test.for<readonly [string, (bytes: Buffer, onChunk: (chunk: Uint8Array) => Promise<void>) => Promise<void>, RegExp]>([
     [
-      'lost on the way',
+      'interrupted in transit',
       async (bytes, onChunk) => onChunk(bytes.subarray(0, 5)).then(() => Promise.reject(new Error('the connection was lost'))),
       /the connection was lost/,
     ],
     ['cut off', (bytes, onChunk) => onChunk(bytes.subarray(1)), /of its 300000 bytes came/],
     ['too long', (bytes, onChunk) => onChunk(Buffer.concat([bytes, bytes])), /larger than its announced size of 300000 bytes/],
-    ['another one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
+    ['not the announced one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
   ])('fails without a complete file if the snapshot is %s', async ([, source, message]) => {
     const parts = sampleParts();
     const [body, done] = await broken(parts, (onChunk) => source(parts['etcd-snapshot.db'], onChunk));
@@ -180,11 +180,11 @@ describe('an exported backup key', () => {
   });
 
   test.for<readonly [string, unknown]>([
-    ['no JSON', 'nothing'],
-    ['something else', { kind: 'Config' }],
-    ['no key', { ...exported, keys: [] }],
-    ['another private key', { ...exported, keys: [{ ...key, privateKey: createBackupKey(0).privateKey }] }],
-    ['no private key', { ...exported, keys: [{ ...key, privateKey: 'none' }] }],
+    ['not JSON', 'nothing'],
+    ['another kind of file', { kind: 'Config' }],
+    ['missing its key', { ...exported, keys: [] }],
+    ['holding the wrong private key', { ...exported, keys: [{ ...key, privateKey: createBackupKey(0).privateKey }] }],
+    ['missing its private key', { ...exported, keys: [{ ...key, privateKey: 'none' }] }],
   ])('that is %s is refused, and its content is not shown', ([, content]) => {
     const text = typeof content === 'string' ? content : JSON.stringify(content);
     expect(() => parseExportedKeys(text)).toThrow(

@@ -29,8 +29,8 @@ describe('readBackup', () => {
     ["whose snapshot has another hash than etcd's own", wholeParts(randomBytes(512 * 8 + 32))],
     ['whose snapshot has no hash at all', wholeParts(randomBytes(512 * 8))],
     ['whose snapshot is empty', wholeParts(Buffer.alloc(0))],
-    ['whose secrets are none', { ...wholeParts(etcdSnapshot(randomBytes(512))), 'secrets.json': Buffer.from('{}') }],
-    ['whose revisions are none', { ...wholeParts(etcdSnapshot(randomBytes(512))), 'revisions.json': Buffer.from('{}') }],
+    ['whose secrets are malformed', { ...wholeParts(etcdSnapshot(randomBytes(512))), 'secrets.json': Buffer.from('{}') }],
+    ['whose revisions are malformed', { ...wholeParts(etcdSnapshot(randomBytes(512))), 'revisions.json': Buffer.from('{}') }],
   ])('refuses a backup %s', async ([, parts]) => {
     await expect(readBackup({ object: streamOf(await sampleObject(key, parts)), where, keys: [key] })).rejects.toMatchObject({
       name: 'BackupDamagedError',

@@ -65,11 +65,11 @@ test("without etcd, the error suggests set-up for the backup's version, which ma
 
 // Answers of etcdutl 3.6.5 for snapshots with overwritten pages.
 test.for<readonly [string, Answers, RegExp]>([
-  ['another hash', { status: status('00000001') }, /hash 00000001, the backup says 1234 and fec1a3b2/],
-  ['another revision', { status: status(expected.hash, 5) }, /revision 5/],
-  ['another revision when it is served', { endpoint: serving(5) }, /at revision 5/],
+  ['a snapshot with the wrong hash', { status: status('00000001') }, /hash 00000001, the backup says 1234 and fec1a3b2/],
+  ['a snapshot with the wrong revision', { status: status(expected.hash, 5) }, /revision 5/],
+  ['a restored etcd with the wrong revision', { endpoint: serving(5) }, /at revision 5/],
   [
-    'a page that is none',
+    'a corrupt database page',
     {
       status: fail(
         'panic: assertion failed: Page expected to be: 8, but self identifies as 6510615555426900570\n\ngoroutine 9 [running]:',
@@ -79,12 +79,12 @@ test.for<readonly [string, Answers, RegExp]>([
     /finds the snapshot corrupt: panic: assertion failed: Page expected/,
   ],
   [
-    'a key that is none',
+    'a corrupt key',
     { status: fail('Error: error during bucket key iteration, name: "key" err: cannot parse revision key') },
     /cannot parse revision key/,
   ],
   [
-    'pages that nothing leads to',
+    'unreachable database pages',
     { restore: fail('panic: freepages: failed to get all reachable pages (key[1] on leaf page(4))', 2) },
     /reachable pages/,
   ],
@@ -94,21 +94,21 @@ test.for<readonly [string, Answers, RegExp]>([
 
 test.for<readonly [string, Answers, RegExp]>([
   [
-    'no room',
+    'a full disk',
     { restore: fail('Error: write data/member/snap/db: no space left on device') },
     /worker's host: Error: write .*no space left on device\. .*not marked/,
   ],
-  ['no memory', { status: fail('fatal error: runtime: cannot allocate memory\n\nruntime stack:', 2) }, /cannot allocate memory\. /],
+  ['a lack of memory', { status: fail('fatal error: runtime: cannot allocate memory\n\nruntime stack:', 2) }, /cannot allocate memory\. /],
   ['a program that is killed', { status: 'kill -9 $$' }, /Command failed/],
-  ['an answer that is none', { status: 'echo later' }, /JSON/],
+  ['a malformed answer of etcdutl', { status: 'echo later' }, /JSON/],
   ['an etcd that cannot be started', { mode: 0o600 }, /EACCES/],
   [
-    'an etcd that ends',
+    'an etcd that exits',
     { etcd: 'echo "bind: too many open files"; exit 1', endpoint: 'exit 1' },
     /ended \(1\); its last line: bind: too many open files/,
   ],
   ['an etcd that is killed', { etcd: 'kill -9 $$', endpoint: 'exit 1' }, /ended \(SIGKILL\)/],
-  ['keys that do not come', { get: fail('Error: context deadline exceeded') }, /deadline exceeded/],
+  ['a key query that times out', { get: fail('Error: context deadline exceeded') }, /deadline exceeded/],
 ])('reports that the backup could not be tested for %s', async ([, answers, reason]) => {
   await expect(restore(answers)).rejects.toMatchObject({ name: 'RestoreNotTriedError', message: expect.stringMatching(reason) });
 });

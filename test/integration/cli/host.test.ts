@@ -96,12 +96,12 @@ describe('slipway host add', () => {
   });
 
   test.each<readonly [string, readonly string[], string]>([
-    ['an address', ['admin@192.0.2.1', '--user', 'a', '--key-file', 'k'], 'address "admin@192.0.2.1" must not have the user in it'],
-    ['a port', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--port', 'ssh'], 'port "ssh" is not a port'],
-    ['a label', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--label', 'rack'], 'which is not a label'],
-    ['a fingerprint', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--fingerprint', 'aa:bb'], 'is neither a fingerprint nor'],
-    ['a key file that is not there', ['192.0.2.1', '--user', 'a', '--key-file', '/nowhere/key'], '/nowhere/key cannot be read'],
-    ['no user', ['192.0.2.1', '--key-file', 'k'], "required option '--user <user>'"],
+    ['an invalid address', ['admin@192.0.2.1', '--user', 'a', '--key-file', 'k'], 'address "admin@192.0.2.1" must not have the user in it'],
+    ['an invalid port', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--port', 'ssh'], 'port "ssh" is not a port'],
+    ['an invalid label', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--label', 'rack'], 'which is not a label'],
+    ['an invalid fingerprint', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--fingerprint', 'aa:bb'], 'is neither a fingerprint nor'],
+    ['a missing key file', ['192.0.2.1', '--user', 'a', '--key-file', '/nowhere/key'], '/nowhere/key cannot be read'],
+    ['a missing user', ['192.0.2.1', '--key-file', 'k'], "required option '--user <user>'"],
   ])('refuses %s before anything is sent', async (_, args, message) => {
     const { code, stderr } = await slipway('add', ...args);
     expect(stderr).toContain(message);
@@ -119,9 +119,9 @@ describe('a private key file', () => {
 
   test.each<readonly [string, string, string]>([
     ['that is encrypted', encrypted.private, 'has a passphrase, which Slipway cannot enter'],
-    ['of the public half', encrypted.public, 'is a public key'],
-    ['in another form', pkcs8.privateKey, 'is not a private key of OpenSSH'],
-    ['that is something else', 'canary4711\n', 'is not a private key of OpenSSH'],
+    ['that holds the public key', encrypted.public, 'is a public key'],
+    ['in an unsupported format', pkcs8.privateKey, 'is not a private key of OpenSSH'],
+    ['that holds no key', 'canary4711\n', 'is not a private key of OpenSSH'],
   ])('%s is refused with instructions, and its content is not shown', async (_, content, message) => {
     const path = join(folder, 'key');
     await writeFile(path, content, { mode: 0o600 });
@@ -215,7 +215,7 @@ describe('slipway host import', () => {
 
   test.each<readonly [string, string, readonly string[], readonly string[]]>([
     [
-      'wrong lines',
+      'invalid lines',
       'address,port\n192.0.2.1,22\n192.0.2.2,x\n192.0.2.300,22\n',
       [],
       ['hosts.csv:3  port "x" is not a port', 'hosts.csv:4  address "192.0.2.300"', 'has 2 errors'],

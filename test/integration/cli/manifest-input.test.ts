@@ -38,7 +38,7 @@ test.for([
   ['UTF-8', Buffer.from(TEXT)],
   ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${TEXT}`)],
   ['UTF-16, as Windows PowerShell redirects', littleEndian],
-  ['UTF-16, big end first', Buffer.from(littleEndian).swap16()],
+  ['UTF-16, big-endian', Buffer.from(littleEndian).swap16()],
 ] as const)('reads a manifest in %s', async ([name, bytes]) => {
   const path = await write(`${name}.yaml`, bytes);
   expect(await readManifests({ paths: [path] })).toEqual([{ text: TEXT, source: path }]);

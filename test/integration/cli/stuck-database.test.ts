@@ -25,7 +25,7 @@ const other = { status: 14, message: 'ListNamespaces operation failed. Error: da
 
 test.each([
   ['each time', [interrupted], true],
-  ['once, because a request was given up', [interrupted, other], false],
+  ['once, because a request was cancelled', [interrupted, other], false],
   ['never', [other], false],
 ])('recognizes a stuck database if Temporal reports an interruption %s', async (_when, errors, expected) => {
   expect(await hasStuckDatabase(await serve(errors))).toBe(expected);

@@ -5,12 +5,12 @@ const status = (bounding: string): string =>
   `Name:\tcontainerd-shim\nCapEff:\t0000000000000000\nCapBnd:\t${bounding}\nCapAmb:\t0000000000000000\n`;
 
 test.each([
-  ['all of them', '000001ffffffffff', '40\n', []],
+  ['a process with all capabilities', '000001ffffffffff', '40\n', []],
   ['the reference machine', '000001fffeffffff', '40\n', ['CAP_SYS_RESOURCE']],
   ['several', '000001fffedfffff', '40\n', ['CAP_SYS_ADMIN', 'CAP_SYS_RESOURCE']],
   ['an older kernel, which has no PERFMON, BPF and CHECKPOINT_RESTORE', '0000003fffffffff', '37\n', []],
   ['a kernel with capabilities that have no name yet', '000003ffffffffff', '41\n', []],
-])('%s', (_, bounding, last, expected) => {
+])('reads the capability set of %s', (_, bounding, last, expected) => {
   expect(missingCapabilities(status(bounding), last)).toEqual(expected);
 });
 

@@ -47,8 +47,8 @@ test('recognizes a Docker engine that remaps users by its security options', asy
 });
 
 test.each([
-  ['which ones are missing cannot be read', 'cat: /proc/0/status: No such file or directory\r\n', /cannot find out which/],
-  ['a needed one is missing', status('000001ffffdfefff'), /CAP_SYS_ADMIN and CAP_NET_ADMIN/],
+  ['the missing capabilities cannot be determined', 'cat: /proc/0/status: No such file or directory\r\n', /cannot find out which/],
+  ['a required capability is missing', status('000001ffffdfefff'), /CAP_SYS_ADMIN and CAP_NET_ADMIN/],
 ])('refuses a host where %s', async (_, output, message) => {
   const { docker } = await startFakeEngine({ refuse: refuseMissing, output });
   await expect(createEngineLimits(docker)(request())).rejects.toThrow(

@@ -130,7 +130,7 @@ describe('observing the members before a change', () => {
   });
 
   test.each([
-    ['no answer at all', ''],
+    ['an outage of all members', ''],
     ['an election', '[{"Endpoint":"a","Status":{"header":{}}}]'],
   ])('no member is marked as leader during %s', async (_name, stdout) => {
     const { members } = runnerOf({

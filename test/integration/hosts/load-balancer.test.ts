@@ -89,7 +89,7 @@ const note = { at: 0, actor: 'anna', reason: 'new disk' };
 test.each<[string, Partial<Host>, RegExp]>([
   ['is cordoned', { cordoned: note }, /^cluster demo: host lb-2 cannot carry its endpoint: it is cordoned\. Nothing was changed\./],
   ['was not clean', { quarantined: note }, /it is in quarantine/],
-])('claims no host if one of the load balancer %s', async (_, change, expected) => {
+])("claims no host if one of the load balancer's hosts %s", async (_, change, expected) => {
   const { endpoint, hosts, claims } = await start({ change });
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(expected);
   expect([await claims(), hosts.get('lb-1').log]).toEqual([{}, []]);

@@ -94,7 +94,7 @@ test('distinguishes a missing sudo from one that refuses the user', async () => 
 });
 
 test.each([
-  ['another kernel', { uname: 'echo FreeBSD' }, 'system', 'it runs FreeBSD, not Linux'],
+  ['a kernel that is not Linux', { uname: 'echo FreeBSD' }, 'system', 'it runs FreeBSD, not Linux'],
   [
     'a Mac, which lacks a command',
     { sudo: 'echo "sudo: timeout: command not found" >&2; exit 1' },
@@ -113,7 +113,7 @@ test.each([
     'ssh',
     'it lets ubuntu in, not admin',
   ],
-])('reports %s', async (_, commands, check, message) => {
+])('the check of a host reports %s', async (_, commands, check, message) => {
   const env = await putOnPath({ sudo: 'shift; exec "$@"', ...commands });
   expect(await look({ env })).toMatchObject({ failure: { check, severity: 'failure', message } });
 });

@@ -84,8 +84,8 @@ function answer(stdout: string): CommandResult {
 }
 
 test.each([
-  ['one that is up for long is restarted, and waited for', [5000, 5001, undefined, 0], [restartScript]],
-  ['one that has restarted since is left alone', [3], []],
+  ['a host with a long uptime is restarted, and waited for', [5000, 5001, undefined, 0], [restartScript]],
+  ['a host that has already rebooted is not restarted again', [3], []],
 ])('%s', async (_what, seconds, expected) => {
   const { runner, commands } = hostThatIsUp(...seconds);
   const { inventory } = await openInventory();

@@ -38,13 +38,13 @@ function pod(text: string): V1Pod {
 
 describe('kube-proxy', () => {
   test.each<readonly [name: string, pods: string, observed: number, counts: Pick<AddonRollout, 'wanted' | 'updated' | 'available'>]>([
-    ['has not begun: its controller has not seen the template', 'n1:2 n2:2 n3:2', 2, { wanted: 3, updated: 0, available: 0 }],
+    ['has not begun, because the controller has not seen the template', 'n1:2 n2:2 n3:2', 2, { wanted: 3, updated: 0, available: 0 }],
     ['has not begun', 'n1:2 n2:2 n3:2', 3, { wanted: 3, updated: 0, available: 0 }],
-    ['has one that starts', 'n1:3! n2:2 n3:2', 3, { wanted: 3, updated: 1, available: 0 }],
-    ['has one that ends', 'n1:3 n2:2- n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
-    ['has a Node without any for a moment', 'n1:3 n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
-    ['is there', 'n1:3 n2:3 n3:3', 3, { wanted: 3, updated: 3, available: 3 }],
-  ])('%s', (_name, pods, observed, counts) => {
+    ['has a Pod that is starting', 'n1:3! n2:2 n3:2', 3, { wanted: 3, updated: 1, available: 0 }],
+    ['has a Pod that is terminating', 'n1:3 n2:2- n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
+    ['has a Node without a Pod for a moment', 'n1:3 n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
+    ['is complete', 'n1:3 n2:3 n3:3', 3, { wanted: 3, updated: 3, available: 3 }],
+  ])('reports the progress of a rollout that %s', (_name, pods, observed, counts) => {
     const nodes = ['n1', 'n2', 'n3'].map((name) => node(name));
     expect(daemonSetRollout(kubeProxy(3, observed), { pods: pods.split(' ').map(pod), nodes })).toMatchObject({
       name: 'kube-proxy',
@@ -66,14 +66,22 @@ describe('CoreDNS', () => {
   type Status = V1Deployment['status'];
   test.each<readonly [name: string, status: Status, toCome: readonly string[]]>([
     ['has not begun', { observedGeneration: 1, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, ['coredns 0/2 updated']],
-    ['has one of two', { observedGeneration: 2, replicas: 3, updatedReplicas: 1, availableReplicas: 3 }, ['coredns 1/2 updated']],
     [
-      'has an old one left',
+      'has updated one of two Pods',
+      { observedGeneration: 2, replicas: 3, updatedReplicas: 1, availableReplicas: 3 },
+      ['coredns 1/2 updated'],
+    ],
+    [
+      'has an old Pod left',
       { observedGeneration: 2, replicas: 3, updatedReplicas: 2, availableReplicas: 2 },
       ['coredns: 1 old Pod to end'],
     ],
-    ['has one that starts', { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 1 }, ['coredns 1/2 available']],
-    ['is there', { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, []],
+    [
+      'has a Pod that is starting',
+      { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 1 },
+      ['coredns 1/2 available'],
+    ],
+    ['is complete', { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, []],
   ])('%s', (_name, status, toCome) => {
     const deployment: V1Deployment = {
       metadata: { name: 'coredns', generation: 2 },

@@ -56,11 +56,7 @@ const endless =
 
 test.each([
   ['a list', async () => createWorkloadCluster(clientsOf).listNodes(access, signal), '/api/v1/nodes'],
-  [
-    'the question whether it is ready',
-    async () => createWorkloadCluster(clientsOf).isReady(access, signal),
-    '/api/v1/namespaces/kube-system',
-  ],
+  ['a readiness check', async () => createWorkloadCluster(clientsOf).isReady(access, signal), '/api/v1/namespaces/kube-system'],
   ['a table', async () => createClusterTables(clientsOf).list(access, '/api/v1/events', signal), '/api/v1/events'],
   [
     'a watch',
@@ -68,7 +64,7 @@ test.each([
     '/api/v1/nodes',
   ],
   [
-    'an object that is sent',
+    'a write of an object',
     async () => createWorkloadCluster(clientsOf).apply(access, [{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }], signal),
     '/api/v1',
   ],

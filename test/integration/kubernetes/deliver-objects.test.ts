@@ -55,7 +55,7 @@ test.each([
   ['a kind that an operator defines once it runs', { Service: new UnknownKindError('v1', 'Service') }, 'ObjectsNotAcceptedError'],
   ['a namespace that an operator creates', { Service: refusal(404) }, 'ObjectsNotAcceptedError'],
   ['a field that is not valid', { Service: refusal(422) }, 'DeliveryError'],
-  ['one of each', { Service: refusal(422), Secret: webhookStarts }, 'DeliveryError'],
+  ['one temporary and one permanent error', { Service: refusal(422), Secret: webhookStarts }, 'DeliveryError'],
 ])('the error says whether a later attempt can succeed: %s', async (_what, answers, name) => {
   const { api } = apiThat(answers);
   const delivered = deliverObjects({ ...request, api, objects: objectsOf('Service', 'Secret'), strategy: 'Reconcile' });

@@ -7,9 +7,9 @@ const budgetStatus = {
 };
 
 test.each([
-  ['a budget that allows none is named', 429, budgetStatus, { kind: 'refused', budgets: ['web'] }],
-  ['the same as text', 429, JSON.stringify(budgetStatus), { kind: 'refused', budgets: ['web'] }],
-  ['an API server that has too much to do', 429, { message: 'too many requests' }, { kind: 'failed', message: '429: too many requests' }],
+  ['a refusal that names its PodDisruptionBudget', 429, budgetStatus, { kind: 'refused', budgets: ['web'] }],
+  ['a refusal that names the budget only in its text', 429, JSON.stringify(budgetStatus), { kind: 'refused', budgets: ['web'] }],
+  ['an overloaded API server', 429, { message: 'too many requests' }, { kind: 'failed', message: '429: too many requests' }],
   [
     'two budgets for one Pod',
     500,
@@ -22,7 +22,7 @@ test.each([
     { message: 'etcdserver: request timed out' },
     { kind: 'failed', message: '500: etcdserver: request timed out' },
   ],
-  ['an answer that is no JSON', 503, '<html>', { kind: 'failed', message: '503: status 503' }],
-])('%s', (_name, code, body, expected) => {
+  ['an answer that is not JSON', 503, '<html>', { kind: 'failed', message: '503: status 503' }],
+])("reads the API server's answer to an eviction: %s", (_name, code, body, expected) => {
   expect(readEvictionRefusal(code, body)).toMatchObject(expected);
 });

@@ -23,13 +23,13 @@ describe('which browser set-up uses', () => {
   const inFolder = (name: string) => join(scratch, name);
 
   test.each<[string, NodeJS.ProcessEnv, string | undefined]>([
-    ['none on PATH', { PATH: scratch }, undefined],
-    ['no PATH at all', {}, undefined],
-    ['Chromium before Chrome, wherever it is', { PATH: `${inFolder('chrome')}:${inFolder('chromium')}` }, chromium],
+    ['none if PATH has no browser', { PATH: scratch }, undefined],
+    ['none if PATH is not set', {}, undefined],
+    ['Chromium before Chrome, in any order of PATH', { PATH: `${inFolder('chrome')}:${inFolder('chromium')}` }, chromium],
     ['Chrome', { PATH: inFolder('chrome') }, chrome],
-    ['not a file that is no program', { PATH: inFolder('file') }, undefined],
-    ['the one that is named', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: chrome }, chrome],
-    ['no other than the one that is named', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: '/nowhere' }, undefined],
+    ['not a file that is not executable', { PATH: inFolder('file') }, undefined],
+    ['the one that the variable names', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: chrome }, chrome],
+    ['none if the named one is missing', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: '/nowhere' }, undefined],
   ])('%s', (_, env, expected) => {
     expect(findBrowser(env, 'linux')).toBe(expected);
   });
@@ -43,9 +43,9 @@ describe('a missing browser', () => {
   });
 
   test.each<[string, Partial<BrowserFacts>, RegExp, RegExp]>([
-    ['another user is told what root does', { root: false }, /only root may install/, /apt-get install chromium/],
-    ['another system installs its own', { debian: false }, /none on PATH/, /install Chromium or Google Chrome/],
-    ['a wrong name is said', { named: '/nowhere' }, /SLIPWAY_TEST_BROWSER names \/nowhere/, /correct it/],
+    ['a user without root is told what root can install', { root: false }, /only root may install/, /apt-get install chromium/],
+    ['on another system the user is told to install one', { debian: false }, /none on PATH/, /install Chromium or Google Chrome/],
+    ['a wrong path in the variable is reported', { named: '/nowhere' }, /SLIPWAY_TEST_BROWSER names \/nowhere/, /correct it/],
   ])('%s', (_, facts, what, next) => {
     const expected = { code: 18, message: expect.stringMatching(what), next: expect.arrayContaining([expect.stringMatching(next)]) };
     expect(() => requireInstallable({ ...may, ...facts })).toThrow(expect.objectContaining(expected));

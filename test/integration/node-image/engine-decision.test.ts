@@ -20,17 +20,22 @@ const debianRoot: Facts = {
 
 describe('what set-up does about the Docker engine', () => {
   test.each<[string, Partial<Facts>, 'use' | 'start' | 'install']>([
-    ['one that answers is used, whoever asks', { engine: ready, root: false, elsewhere: true }, 'use'],
-    ['one that is installed and stopped is started', { daemon: true }, 'start'],
-    ['none on Debian is installed by root', {}, 'install'],
-    ['a daemon without its client is completed', { daemon: true, engine: { state: 'no-client' } }, 'install'],
+    ['uses an engine that answers, for any user', { engine: ready, root: false, elsewhere: true }, 'use'],
+    ['starts an engine that is installed and stopped', { daemon: true }, 'start'],
+    ['installs an engine as root on Debian', {}, 'install'],
+    ['installs the client if only the daemon is installed', { daemon: true, engine: { state: 'no-client' } }, 'install'],
   ])('%s', (_, facts, decision) => {
     expect(decideEngine({ ...debianRoot, ...facts })).toBe(decision);
   });
 
   test.each<[string, Partial<Facts>, RegExp, RegExp]>([
-    ['no rights', { engine: forbidden }, /may not use Docker/, /usermod -aG docker/],
-    ['another engine named', { elsewhere: true }, /DOCKER_HOST or the current context/, /docker context use default/],
+    ['no permission to use the engine', { engine: forbidden }, /may not use Docker/, /usermod -aG docker/],
+    [
+      'another engine is configured and does not answer',
+      { elsewhere: true },
+      /DOCKER_HOST or the current context/,
+      /docker context use default/,
+    ],
     ['macOS', { os: 'darwin' }, /no Docker engine answers/, /colima/],
     ['not root, nothing installed', { root: false }, /only root may/, /apt-get install docker\.io/],
     ['not root, stopped', { root: false, daemon: true }, /only root may/, /systemctl start docker/],

@@ -12,13 +12,13 @@ const yaml = { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-a' } 
 
 describe('whether the npm packages are installed', () => {
   test.each([
-    ['all there, without the optional one of another system', { packages: yaml }, true],
-    ['one more than locked', { packages: { ...yaml, 'node_modules/extra': { version: '1.0.0' } } }, true],
+    ['all are installed, except an optional one for another system', { packages: yaml }, true],
+    ['one more is installed than the lock file has', { packages: { ...yaml, 'node_modules/extra': { version: '1.0.0' } } }, true],
     ['nothing', {}, false],
-    ['another version', { packages: { 'node_modules/yaml': { version: '2.9.0', integrity: 'sha512-a' } } }, false],
-    ['other content', { packages: { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-z' } } }, false],
+    ['one has another version', { packages: { 'node_modules/yaml': { version: '2.9.0', integrity: 'sha512-a' } } }, false],
+    ['one has other content', { packages: { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-z' } } }, false],
     [
-      'an optional one of another version',
+      'an optional one has another version',
       { packages: { ...yaml, 'node_modules/binding-darwin': { version: '0.9.0', integrity: 'sha512-b' } } },
       false,
     ],

@@ -91,13 +91,13 @@ describe('downloads of official releases', () => {
 describe('checksum files', () => {
   const sum = digest('x');
   test.each([
-    ['a lone digest', `${sum}\n`, 'a.tgz', sum],
-    ['two columns', `${digest('y')}  b.tgz\n${sum}  a.tgz\n`, 'a.tgz', sum],
-    ['binary mode and a folder', `${sum} *dist/a.tgz\n`, 'a.tgz', sum],
-    ['another file alone', `${sum}  b.tgz\n`, 'a.tgz', undefined],
-    ['a page of a proxy', '<html>sign in</html>', 'a.tgz', undefined],
-    ['a digest of another length', 'abc123', 'a.tgz', undefined],
-  ])('%s', (_, text, name, expected) => {
+    ['a file with only a digest', `${sum}\n`, 'a.tgz', sum],
+    ['a file with two columns', `${digest('y')}  b.tgz\n${sum}  a.tgz\n`, 'a.tgz', sum],
+    ['a line with binary mode and a folder', `${sum} *dist/a.tgz\n`, 'a.tgz', sum],
+    ['a list of other files', `${sum}  b.tgz\n`, 'a.tgz', undefined],
+    ["a proxy's error page", '<html>sign in</html>', 'a.tgz', undefined],
+    ['a digest of the wrong length', 'abc123', 'a.tgz', undefined],
+  ])('finds the digest, or none, in %s', (_, text, name, expected) => {
     expect(findChecksum(text, name)).toBe(expected);
   });
 });

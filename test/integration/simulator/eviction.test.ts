@@ -34,8 +34,8 @@ describe('the eviction API', () => {
   test.each([
     { what: 'no budget', objects: [], status: 201 },
     { what: 'a budget with room', objects: [budget('b', { minAvailable: 2 })], status: 201 },
-    { what: 'a budget without', objects: [budget('b', { minAvailable: 3 })], status: 429 },
-    { what: 'nothing may be unavailable', objects: [budget('b', { maxUnavailable: 0 })], status: 429 },
+    { what: 'a budget without room', objects: [budget('b', { minAvailable: 3 })], status: 429 },
+    { what: 'a budget of zero unavailable Pods', objects: [budget('b', { maxUnavailable: 0 })], status: 429 },
     { what: "another app's budget", objects: [budget('b', { maxUnavailable: 0 }, 'other')], status: 201 },
     { what: 'two budgets', objects: [budget('a', { maxUnavailable: 3 }), budget('b', { maxUnavailable: 3 })], status: 500 },
   ])('an eviction with $what is answered with $status', ({ objects, status }) => {

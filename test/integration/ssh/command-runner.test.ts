@@ -60,11 +60,11 @@ describe('run', () => {
   test.each([
     ['an exit code', 'echo out; echo err >&2; exit 7', { exitCode: 7, stdout: 'out\n', stderr: 'err\n' }],
     ['a signal', 'kill -KILL $$', { exitCode: 137 }],
-    ['a script that does not parse', 'if', { exitCode: 2 }],
+    ['a syntax error', 'if', { exitCode: 2 }],
     ['no input at all', 'wc -c', { exitCode: 0, stdout: '0\n' }],
     ['quotes and blanks', `printf '%s|' "a b" 'c"d' $(echo e f)`, { stdout: 'a b|c"d|e|f|' }],
     ['no arguments of its own', 'echo "$#"', { stdout: '0\n' }],
-  ])('returns %s', async (_, script, expected) => {
+  ])('returns the result of a script with %s', async (_, script, expected) => {
     await expect(runner.run(server.target, script, options())).resolves.toMatchObject(expected);
   });
 

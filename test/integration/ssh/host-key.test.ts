@@ -18,8 +18,8 @@ describe('parsePinnedHostKey', () => {
   test.each([
     ['nothing', ''],
     ['a key of another type', createKeyPair('ecdsa').publicKey],
-    ['a key that is cut', createKeyPair().publicKey.slice(0, 60)],
-    ['a key that calls itself another', `ssh-ed25519 ${createKeyPair('ecdsa').publicKey.split(' ')[1]}`],
+    ['a truncated key', createKeyPair().publicKey.slice(0, 60)],
+    ['a key whose content has another type than its prefix', `ssh-ed25519 ${createKeyPair('ecdsa').publicKey.split(' ')[1]}`],
     ['a private key', createKeyPair().privateKey],
   ])('refuses %s', (_, line) => {
     expect(() => parsePinnedHostKey(line)).toThrow(RangeError);

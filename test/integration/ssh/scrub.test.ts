@@ -39,15 +39,27 @@ describe('scrub', () => {
     ],
     ['PEM in base64', `x=${Buffer.from(PEM).toString('base64')} y`, 'x=[removed: base64 PEM] y'],
     ['a web token', 'got eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln end', 'got [removed: web token] end'],
-    ['a bearer', 'Authorization: Bearer abc.def-ghi123', 'Authorization: Bearer [removed: credential]'],
+    ['a bearer token', 'Authorization: Bearer abc.def-ghi123', 'Authorization: Bearer [removed: credential]'],
     ['a password', 'password="hunter2;x" b', 'password="[removed: credential];x" b'],
     ['a number that is a password', '{"password": 4711}', '{"password": "[removed: credential]"}'],
     ['JSON inside JSON', String.raw`"{\"password\":\"hunter2\"}"`, String.raw`"{\"password\":\"[removed: credential]\"}"`],
-    ['a password behind an escaped line end', String.raw`"first\npassword: hunter2"`, String.raw`"first\npassword: [removed: credential]"`],
-    ['a bootstrap token behind one', String.raw`"first\nabcdef.0123456789abcdef"`, String.raw`"first\n[removed: bootstrap token]"`],
-    ['64 hex digits behind one', `"first\\t${HEX64}"`, String.raw`"first\t[removed: 64 hex digits]"`],
-    ['a bearer behind one', String.raw`"first\r\nBearer abc.def-ghi123"`, String.raw`"first\r\nBearer [removed: credential]"`],
-    ['a web token behind one', String.raw`"\neyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln"`, String.raw`"\n[removed: web token]"`],
+    ['a password after an escaped line end', String.raw`"first\npassword: hunter2"`, String.raw`"first\npassword: [removed: credential]"`],
+    [
+      'a bootstrap token after an escaped line end',
+      String.raw`"first\nabcdef.0123456789abcdef"`,
+      String.raw`"first\n[removed: bootstrap token]"`,
+    ],
+    ['64 hex digits after an escaped line end', `"first\\t${HEX64}"`, String.raw`"first\t[removed: 64 hex digits]"`],
+    [
+      'a bearer token after an escaped line end',
+      String.raw`"first\r\nBearer abc.def-ghi123"`,
+      String.raw`"first\r\nBearer [removed: credential]"`,
+    ],
+    [
+      'a web token after an escaped line end',
+      String.raw`"\neyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln"`,
+      String.raw`"\n[removed: web token]"`,
+    ],
   ])('removes %s', (_, text, expected) => {
     expect(scrub(text)).toBe(expected);
   });
@@ -125,7 +137,7 @@ const long = 1024 * 1024;
 describe('scrubbing ends in reasonable time', () => {
   test.each([
     ['base64', 'A'.repeat(long)],
-    ['base64 before an end that is no beginning', `x ${'A'.repeat(long)}" -----END PRIVATE KEY-----`],
+    ['base64 before an END line without a BEGIN line', `x ${'A'.repeat(long)}" -----END PRIVATE KEY-----`],
     ['beginnings', '-----BEGIN PRIVATE KEY-----\n'.repeat(long / 32)],
     ['backslashes', `password=${'\\'.repeat(long)}"`],
     ['hex digits', 'f'.repeat(long)],

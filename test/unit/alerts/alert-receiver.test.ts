@@ -188,9 +188,9 @@ describe('refuses a request', () => {
   });
 
   test.each([
-    ['what is no JSON', 'alerts!'],
-    ['what is no UTF-8', new Uint8Array([0x22, 0xff, 0x22])],
-    ['another message', '{"text":"hello"}'],
+    ['a body that is not JSON', 'alerts!'],
+    ['a body that is not UTF-8', new Uint8Array([0x22, 0xff, 0x22])],
+    ['JSON that is not an Alertmanager message', '{"text":"hello"}'],
     ['an alert without a time', '{"alerts":[{"status":"firing","labels":{}}]}'],
   ])('for %s', async (_what, body) => {
     expect(await (await listen()).post(body)).toBe(400);

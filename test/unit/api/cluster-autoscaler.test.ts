@@ -75,12 +75,12 @@ describe('ClusterAutoscaler', () => {
 
   test.for<readonly [what: string, spec: object, path: string, expected: string]>([
     [
-      'an expander that there is not',
+      'an unknown expander',
       { expander: ['cheapest'] },
       'spec.expander[0]',
       'use "random", "most-pods", "least-waste", "least-nodes", "price" or "priority"',
     ],
-    ['a range the wrong way round', { coresTotal: '64:2' }, 'spec.coresTotal', 'write "2:64"'],
+    ['a range whose minimum exceeds its maximum', { coresTotal: '64:2' }, 'spec.coresTotal', 'write "2:64"'],
     [
       'a pattern with flags',
       { priorities: { '10': ['(?i)spot'] } },
@@ -88,7 +88,7 @@ describe('ClusterAutoscaler', () => {
       'write both cases of a letter, such as "[Ss]pot"',
     ],
     [
-      'a share in percent',
+      'a share written as a percentage',
       { scaleDownUtilizationThreshold: 50 },
       'spec.scaleDownUtilizationThreshold',
       'use a number from 0 to 1, such as 0.5',

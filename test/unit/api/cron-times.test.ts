@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { findNextTime } from '../../../api/cron-times.ts';
 
 test.each([
-  ['a time is never its own next one', '0 3 * * *', 'UTC', '2027-01-04T03:00Z', '2027-01-05T03:00Z'],
+  ['is never the start time itself', '0 3 * * *', 'UTC', '2027-01-04T03:00Z', '2027-01-05T03:00Z'],
   ['a weekday', '30 3 * * sat', 'UTC', '2027-01-04T00:00Z', '2027-01-09T03:30Z'],
   ['a day of the month or a weekday, whichever comes first', '0 0 6 * sat', 'UTC', '2027-01-04T00:00Z', '2027-01-06T00:00Z'],
   ['29 February', '0 0 29 2 *', 'UTC', '2027-01-04T00:00Z', '2028-02-29T00:00Z'],

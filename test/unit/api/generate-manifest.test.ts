@@ -72,18 +72,18 @@ test('the Pod network of a generated manifest has room for a thousand Machines',
 
 describe('options that make no valid manifest', () => {
   test.for<readonly [string, Partial<GenerateOptions>, string]>([
-    ['an even control plane', { controlPlaneMachineCount: 2 }, 'spec.replicas'],
-    ['half a worker', { workerMachineCount: 0.5 }, 'spec.replicas'],
-    ['no number', { workerMachineCount: Number.NaN }, 'spec.replicas'],
+    ['an even number of control planes', { controlPlaneMachineCount: 2 }, 'spec.replicas'],
+    ['a fractional number of workers', { workerMachineCount: 0.5 }, 'spec.replicas'],
+    ['a count that is not a number', { workerMachineCount: Number.NaN }, 'spec.replicas'],
     ['too many machines', { workerMachineCount: 999 }, 'spec.replicas'],
     ['a version without patch', { kubernetesVersion: 'v1.34' }, 'spec.version'],
     ['a name in upper case', { name: 'Demo' }, 'metadata.name'],
-    ['a name that brings YAML', { name: 'demo\nspec: {paused: true}' }, 'metadata.name'],
-    ['a name that is too long for the names made of it', { name: 'n'.repeat(45) }, 'metadata.name'],
+    ['a name that contains YAML', { name: 'demo\nspec: {paused: true}' }, 'metadata.name'],
+    ['a name that is too long for its suffixes', { name: 'n'.repeat(45) }, 'metadata.name'],
     ['a namespace with a slash', { namespace: 'a/b' }, 'metadata.namespace'],
-    ['three hosts at the address of one', { infrastructure: 'ssh' }, 'spec.controlPlaneEndpoint: Required value'],
-    ['an endpoint that is none', { infrastructure: 'ssh', controlPlaneEndpoint: { host: 'localhost' } }, 'spec.controlPlaneEndpoint.host'],
-    ['an endpoint for containers', { controlPlaneEndpoint: { host: '192.0.2.10' } }, 'spec.controlPlaneEndpoint: Forbidden'],
+    ['three control planes on hosts without an endpoint', { infrastructure: 'ssh' }, 'spec.controlPlaneEndpoint: Required value'],
+    ['an invalid endpoint', { infrastructure: 'ssh', controlPlaneEndpoint: { host: 'localhost' } }, 'spec.controlPlaneEndpoint.host'],
+    ['an endpoint for a Docker cluster', { controlPlaneEndpoint: { host: '192.0.2.10' } }, 'spec.controlPlaneEndpoint: Forbidden'],
   ])('%s', ([, options, path]) => {
     expect(() => generateManifest({ ...DEMO, ...options })).toThrow(InvalidGenerateOptionsError);
     expect(() => generateManifest({ ...DEMO, ...options })).toThrow(path);

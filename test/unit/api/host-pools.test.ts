@@ -138,41 +138,41 @@ const withKey = (documents: readonly Fields[]): string =>
   write(pool([{ address: 'a' }], { sshKeySecretRef: { name: 'all' } }), ...documents);
 
 test.for<readonly [string, string, RegExp]>([
-  ['a file without anything', '', /the file is empty; add a document of kind SSHHostPool/],
+  ['an empty file', '', /the file is empty; add a document of kind SSHHostPool/],
   ['a file without a pool', writeManifest(), /the file has no SSHHostPool/],
-  ['a user in the address', host({ address: 'ann@node-1' }), /address: .*must not have the user in it; write it into user/],
-  ['a port in the address', host({ address: '192.0.2.11:2222' }), /address: .*must not have the port in it; write it into port/],
-  ['no address', host({ address: '192.0.2.256' }), /is neither an IP address nor a host name/],
+  ['an address that includes a user', host({ address: 'ann@node-1' }), /address: .*must not have the user in it; write it into user/],
+  ['an address that includes a port', host({ address: '192.0.2.11:2222' }), /address: .*must not have the port in it; write it into port/],
+  ['a host without an address', host({ address: '192.0.2.256' }), /is neither an IP address nor a host name/],
   [
-    'an IPv6 address for a name',
+    'an IPv6 host without a name',
     host({ address: 'fd00::11' }),
     /hosts\[0\]\.name: Required value: is missing: an IPv6 address cannot be the name/,
   ],
   ['a name in capitals', host({ name: 'Node-1' }), /name: .*must be a DNS-1123 subdomain/],
-  ['a user that is none', host({ user: '-oProxyCommand=x' }), /user: .*is not the name of a user/],
+  ['an invalid user name', host({ user: '-oProxyCommand=x' }), /user: .*is not the name of a user/],
   [
     'an RSA host key',
     host({ hostKey: ssh2.utils.generateKeyPairSync('rsa', { bits: 2048 }).public }),
     /hostKey: Unsupported value: .*is not an Ed25519 key/,
   ],
-  ['half a host key', host({ hostKey: HOST_KEY.slice(0, 40) }), /hostKey: .*is not a complete SSH public key/],
+  ['a truncated host key', host({ hostKey: HOST_KEY.slice(0, 40) }), /hostKey: .*is not a complete SSH public key/],
   [
-    'a fingerprint of MD5',
+    'an MD5 fingerprint',
     host({ hostKeyFingerprint: 'MD5:16:27:ac:a5:76:28:2d:36:63:1b:56:4d:eb:df:a6:48' }),
     /is not a SHA-256 fingerprint; write "SHA256:…"/,
   ],
   [
-    'a host key twice',
+    'a host key together with a fingerprint',
     host({ hostKey: HOST_KEY, hostKeyFingerprint: FINGERPRINT }),
     /hostKeyFingerprint: Forbidden: .*hostKey is set as well/,
   ],
   [
-    'an address twice, in two pools',
+    'the same address in two pools',
     write(pool([{ address: 'a' }]), pool([{ name: 'b', address: 'A', port: 22 }], {}, 'rack-b')),
     /rack-b: spec\.hosts\[0\]\.address: Duplicate value/,
   ],
   [
-    'a name twice',
+    'the same name for two hosts',
     write(
       pool([
         { name: 'x', address: 'a' },
@@ -181,12 +181,8 @@ test.for<readonly [string, string, RegExp]>([
     ),
     /hosts\[1\]\.name: Duplicate value: "x": another host of the file has this name/,
   ],
-  ['a Secret that is not there', withKey([]), /sshKeySecretRef\.name: Not found: "all"/],
-  [
-    'a Secret that nobody names',
-    write(pool([{ address: 'a' }]), keySecret('all', KEY)),
-    /Unused document: .*nothing refers to this Secret/,
-  ],
+  ['a reference to a missing Secret', withKey([]), /sshKeySecretRef\.name: Not found: "all"/],
+  ['an unused Secret', write(pool([{ address: 'a' }]), keySecret('all', KEY)), /Unused document: .*nothing refers to this Secret/],
   ['a Secret of another type', withKey([keySecret('all', KEY, {})]), /type: Unsupported value: .*use "kubernetes\.io\/ssh-auth"/],
   [
     'a Secret without a key',
@@ -204,10 +200,10 @@ test.for<readonly [string, string, RegExp]>([
     ]),
     /has a passphrase/,
   ],
-  ['a public key', withKey([keySecret('all', `${HOST_KEY} canary`)]), /is a public key; use the private key/],
-  ['half a key', withKey([keySecret('all', KEY.slice(0, 200))]), /is not a private key of OpenSSH/],
+  ['a public key in place of the private one', withKey([keySecret('all', `${HOST_KEY} canary`)]), /is a public key; use the private key/],
+  ['a truncated private key', withKey([keySecret('all', KEY.slice(0, 200))]), /is not a private key of OpenSSH/],
   [
-    'two namespaces',
+    'a file with two namespaces',
     write(pool([{ address: 'a' }], { sshKeySecretRef: { name: 'all' } }), {
       ...keySecret('all', KEY),
       metadata: { name: 'all', namespace: 'team' },

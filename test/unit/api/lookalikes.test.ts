@@ -7,7 +7,7 @@ const SPACE = '\u00A0';
 
 test.for([
   [
-    'behind a colon',
+    'after a colon',
     'kind: DockerCluster\nmeta',
     `kind:«${SPACE}DockerCluster\nmeta`,
     'a no-break space (U+00A0) stands here',
@@ -35,14 +35,14 @@ test.for([
     'write a blank in its place',
   ],
   [
-    'for a dash',
+    'in place of a dash',
     'name: full-infra\n  namespace',
     'name: «full\u2013infra\n  namespace',
     expect.stringMatching(/, and holds an en dash \(U\+2013\)$/),
     'write - in its place',
   ],
   [
-    'for quotes',
+    'in place of quotes',
     'serviceDomain: full.local',
     'serviceDomain: «\u201Cfull.local\u201D',
     expect.stringMatching(/, and holds a curly quote \(U\+201C\)$/),

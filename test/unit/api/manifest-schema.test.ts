@@ -38,9 +38,12 @@ describe('the JSON schema accepts valid manifests', () => {
     .filter(([, text]) => text.includes('kind: Cluster\n'));
   const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml'].map((name) => [name, readFixture(name)] as const);
 
-  test.for([...examples, ...fixtures, ['full', FULL] as const, ['full in v1beta2', FULL_V1BETA2] as const])('%s', ([, text]) => {
-    expect(findWrong(text)).toEqual([]);
-  });
+  test.for([...examples, ...fixtures, ['full', FULL] as const, ['the full manifest in v1beta2', FULL_V1BETA2] as const])(
+    '%s',
+    ([, text]) => {
+      expect(findWrong(text)).toEqual([]);
+    },
+  );
 
   const fields = [...listFields('honoured'), ...listFields('agrees')];
   test.for(fields.map((field) => [`${field.kind} ${field.path.join('.')}: ${JSON.stringify(field.value)}`, field] as const))(

@@ -12,16 +12,16 @@ const capacity = (fields: Readonly<Record<string, string>>) =>
 
 describe('whether a MachineDeployment is a node group', () => {
   test.each([
-    ['no annotations', {}, undefined],
+    ['without annotations it is none', {}, undefined],
     [
-      'a largest size alone: the smallest is 0',
+      'with only a maximum size it is one, with minimum 0',
       { 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-max-size': '3' },
       { minSize: 0, maxSize: 3 },
     ],
-    ['both sizes', sizes('1', '3'), { minSize: 1, maxSize: 3 }],
-    ['equal sizes', sizes('2', '2'), { minSize: 2, maxSize: 2 }],
-    ['a largest size of 0', sizes('0', '0'), undefined],
-    ['a smallest above the largest', sizes('4', '3'), undefined],
+    ['with both sizes it is one', sizes('1', '3'), { minSize: 1, maxSize: 3 }],
+    ['with equal sizes', sizes('2', '2'), { minSize: 2, maxSize: 2 }],
+    ['with a maximum size of 0', sizes('0', '0'), undefined],
+    ['with a minimum above the maximum', sizes('4', '3'), undefined],
   ])('%s', (_what, annotations, group) => {
     const { group: found } = readNodeGroup(annotations);
     expect(found && { minSize: found.minSize, maxSize: found.maxSize }).toEqual(group);

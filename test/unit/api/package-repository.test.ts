@@ -37,9 +37,9 @@ test('a host pool can name the package repository of its hosts', () => {
 });
 
 test.for<readonly [string, (key: string) => string]>([
-  ['from Windows', (key) => `\uFEFF${key.replaceAll('\n', '\r\n')}`],
+  ['with Windows line ends', (key) => `\uFEFF${key.replaceAll('\n', '\r\n')}`],
   [
-    'out of an apt source',
+    'copied from an apt source file',
     (key) =>
       key
         .split('\n')
@@ -48,7 +48,7 @@ test.for<readonly [string, (key: string) => string]>([
   ],
   ['with a comment', (key) => key.replace('\n\n', '\nComment: Lab: packages\nVersion: GnuPG v2\n\n')],
   ['without its checksum', (key) => key.replace(/^=.*\n/m, '')],
-  ['below words about it', (key) => `The key of the lab:\n\n${key}`],
+  ['after a text that describes it', (key) => `The key of the lab:\n\n${key}`],
 ])('a signing key %s is read as the same key', ([, spell]) => {
   expect(readSigningKey(spell(KEY))).toBe(KEY.trim());
 });
@@ -65,7 +65,7 @@ test.for<readonly [string, unknown, RegExp]>([
     /uri: .*must contain only the address; write suites and components into fields of their own/,
   ],
   ['a path', { uri: '/srv/packages' }, /uri: .*is not an address that apt reads packages from/],
-  ['a scheme that apt lacks', { uri: 's3://packages/debian' }, /uri: .*is not an address that apt reads packages from/],
+  ['a scheme that apt does not support', { uri: 's3://packages/debian' }, /uri: .*is not an address that apt reads packages from/],
   [
     'a password',
     { uri: 'https://ann:canary@mirror.lab.example/' },
@@ -76,7 +76,7 @@ test.for<readonly [string, unknown, RegExp]>([
   ['a suite with a line end', { uri, suites: ['bookworm\nTrusted: yes'] }, /suites\[0\]: .*is not a suite/],
   ['a component with an option', { uri, components: ['[trusted=yes]'] }, /components\[0\]: .*is not a component/],
   [
-    'a folder with components',
+    'components for a flat repository',
     { uri, suites: ['./'], components: ['main'] },
     /components: Forbidden: .*a suite that is a folder has no components; leave them out/,
   ],
@@ -87,10 +87,10 @@ test.for<readonly [string, unknown, RegExp]>([
     /signingKey: .*is a private key; write what "gpg --armor --export/,
   ],
   ['a path of a key', { uri, signingKey: '/usr/share/keyrings/lab.gpg' }, /signingKey: .*is not a whole OpenPGP public key/],
-  ['half a key', { uri, signingKey: KEY.slice(0, 200) }, /is not a whole OpenPGP public key/],
+  ['a truncated key', { uri, signingKey: KEY.slice(0, 200) }, /is not a whole OpenPGP public key/],
   ['a damaged key', { uri, signingKey: KEY.replace('BBMWCAA4', 'BBMWCAA5') }, /is not a whole OpenPGP public key/],
   [
-    'two blocks, of which apt reads one',
+    'two key blocks, of which apt would read only one',
     { uri, signingKey: `${KEY}${KEY}` },
     /is not a whole OpenPGP public key; .*one block, also for several keys/,
   ],

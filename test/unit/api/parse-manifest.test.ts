@@ -29,7 +29,7 @@ describe('a manifest that sets every field', () => {
 
   test.for([
     ['comments and empty documents', `# first\n---\n# nothing\n---\n${FULL}---\n---\nnull\n---\n`],
-    ['lines that end as on Windows', FULL.replaceAll('\n', '\r\n')],
+    ['Windows line ends', FULL.replaceAll('\n', '\r\n')],
     ['a byte order mark', `\uFEFF${FULL}`],
     ['JSON', OBJECTS.map((object) => JSON.stringify(object)).join('\n---\n')],
     ['anchors', FULL.replace('name: full-infra\n  namespace: team-a', 'name: full-infra\n  namespace: &ns team-a')],
@@ -37,7 +37,7 @@ describe('a manifest that sets every field', () => {
     ['JSON objects in a row, as jq prints them', OBJECTS.map((object) => `${JSON.stringify(object, undefined, 2)}\n`).join('')],
     ['a List in JSON', JSON.stringify({ apiVersion: 'v1', kind: 'List', items: OBJECTS })],
     [
-      'Lists in a List, whose objects leave out what the kind of the list says',
+      'nested Lists whose items leave out their kind',
       JSON.stringify({
         kind: 'List',
         apiVersion: 'v1',

@@ -50,28 +50,28 @@ describe('node-problem-detector in a RemediationPolicy', () => {
   });
 
   test.for<readonly [what: string, monitor: object, path: string, expected: string]>([
-    ['a log that needs a C library', { ...log, plugin: 'journald' }, 'plugin', 'use "kmsg", "filelog" or "custom"'],
+    ['a log plugin that needs a C library', { ...log, plugin: 'journald' }, 'plugin', 'use "kmsg", "filelog" or "custom"'],
     ['a log without a path', { ...log, logPath: undefined }, 'logPath', 'add it: the path of the log'],
     [
-      'lines that nobody can read',
+      'a log without patterns for its lines',
       { ...log, pluginConfig: { timestamp: '^.{15}', message: '(.*)' } },
       'pluginConfig.timestampFormat',
       'add it: the monitor needs it to parse log lines',
     ],
     [
-      'a condition that is not told otherwise',
+      'a rule for a condition that the monitor does not declare',
       { ...log, conditions: [] },
       'rules[1].condition',
       'add it there, with reason and message for a healthy Node',
     ],
     [
-      'a pattern that Go does not have',
+      'a pattern that Go does not support',
       { ...log, rules: [{ type: 'temporary', reason: 'Odd', pattern: '(?!well)' }] },
       'rules[0].pattern',
       'write the pattern without lookahead, lookbehind and backreferences',
     ],
     [
-      'a pattern that is none',
+      'an invalid pattern',
       { ...log, rules: [{ type: 'temporary', reason: 'Odd', pattern: '(' }] },
       'rules[0].pattern',
       'close each bracket, and write "\\(" for a bracket of the text itself',
@@ -83,7 +83,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
       'add it: the path of a program on the Machine',
     ],
     [
-      'a name that leads elsewhere',
+      'a monitor name that contains a path',
       { ...log, source: '../passwd' },
       'source',
       'write lowercase letters, digits, "-" and ".", such as "disk-monitor"',

@@ -47,10 +47,10 @@ describe('a ClusterResourceSet that selects the Cluster', () => {
     ['by another value', { matchLabels: { addons: 'none' } }, false],
     ['by a value of a list', { matchExpressions: [{ key: 'addons', operator: 'In', values: ['some', 'all'] }] }, true],
     ['by a value that it must not have', { matchExpressions: [{ key: 'addons', operator: 'NotIn', values: ['all'] }] }, false],
-    ['by a label that is there', { matchExpressions: [{ key: 'addons', operator: 'Exists' }] }, true],
-    ['by a label that is not there', { matchExpressions: [{ key: 'constructor', operator: 'Exists' }] }, false],
+    ['by a label that exists', { matchExpressions: [{ key: 'addons', operator: 'Exists' }] }, true],
+    ['by a label that is missing', { matchExpressions: [{ key: 'constructor', operator: 'Exists' }] }, false],
     [
-      'by both, of which one fails',
+      'by two requirements, of which one fails',
       { matchLabels: { addons: 'all' }, matchExpressions: [{ key: 'addons', operator: 'DoesNotExist' }] },
       false,
     ],
@@ -79,11 +79,11 @@ describe('Slipway installs no network add-on of its own', () => {
   const operator = 'apiVersion: operator.tigera.io/v1\nkind: Installation\nmetadata: {name: default}\n';
   const multus = NETWORK.replace('/etc/cni/net.d', '/opt/example');
   test.for<readonly [string, string, string | undefined, boolean]>([
-    ['where a DaemonSet reaches the network configuration of its Node', `${NAMESPACE}---\n${NETWORK}`, undefined, true],
-    ['where there is something for the operator of Calico', operator, undefined, true],
-    ['but where nothing delivered is one', `${NAMESPACE}---\n${multus}`, undefined, false],
-    ['but where the Cluster says that Slipway brings it', NETWORK, 'slipway', false],
-    ['where the Cluster says that it is provided', NAMESPACE, 'provided', true],
+    ["if a delivered DaemonSet mounts the Node's CNI configuration", `${NAMESPACE}---\n${NETWORK}`, undefined, true],
+    ["if an Installation for Calico's operator is delivered", operator, undefined, true],
+    ['unless no delivered object is a network add-on', `${NAMESPACE}---\n${multus}`, undefined, false],
+    ["unless the Cluster's annotation asks for Slipway's", NETWORK, 'slipway', false],
+    ["if the Cluster's annotation says that one is provided", NAMESPACE, 'provided', true],
   ])('%s', ([, delivered, annotation, isProvided]) => {
     const documents = [resourceSet('net', [named('ConfigMap', 'net')]), configMap('net', { a: delivered })];
     const { cluster } = parseGood(writeWith(documents, ...(annotation === undefined ? [] : [annotated(annotation)])));
@@ -103,18 +103,18 @@ describe('errors about a ClusterResourceSet and its resources', () => {
   const setOf = (name: string) => resourceSet('extras', [named('Secret', name)]);
   test.for<readonly [string, readonly Parameters<typeof writeWith>[0][number][], RegExp]>([
     [
-      'a ConfigMap that is not there',
+      'a missing ConfigMap',
       [set],
       /spec\.resources\[0\]\.name: Not found: "open": there is no ConfigMap of this name in the manifest; add a document of kind ConfigMap/,
     ],
-    ['a ConfigMap of a similar name', [set, configMap('opem', { a: NAMESPACE })], /use "opem", or add a document/],
+    ['a ConfigMap with a mistyped name', [set, configMap('opem', { a: NAMESPACE })], /use "opem", or add a document/],
     [
-      'a ConfigMap that nothing names',
+      'an unused ConfigMap',
       [open],
       /ConfigMap\/open: metadata\.name: Unused document: "open": nothing refers to this ConfigMap; name it in a ClusterResourceSet/,
     ],
     [
-      'a Secret that nothing names',
+      'an unused Secret',
       [secret('s', { stringData: { a: 'canary' } })],
       /Secret\/s: metadata\.name: Unused document: "s": nothing refers to this Secret/,
     ],
@@ -128,9 +128,9 @@ describe('errors about a ClusterResourceSet and its resources', () => {
       [setOf('s'), secret('s', { type: SET_TYPE, data: { a: 'canary canary' } })],
       /data\.a: Invalid value: \(hidden\): is not base64/,
     ],
-    ['nothing in it', [set, configMap('open', {})], /data: Required value: \(hidden\): this ConfigMap delivers nothing/],
+    ['an empty resource', [set, configMap('open', {})], /data: Required value: \(hidden\): this ConfigMap delivers nothing/],
     [
-      'a text that is no object',
+      'a text that is not a Kubernetes object',
       [set, configMap('open', { a: 'canary: {' })],
       /data\.a: Invalid value: \(hidden\): is not a list of Kubernetes objects/,
     ],
@@ -163,9 +163,9 @@ describe('errors about a ClusterResourceSet and its resources', () => {
       /spec\.resources\[0\]\.kind: Unsupported value: "Deployment"/,
     ],
     ['binary data', [set, configMap('open', { a: NAMESPACE }, { binaryData: { b: 'AAAA' } })], /binaryData: Forbidden/],
-    ['a value that is no text', [set, { ...open, data: { a: 7 } }], /data\.a: Invalid value: \(hidden\): must be a string/],
+    ['a value that is not text', [set, { ...open, data: { a: 7 } }], /data\.a: Invalid value: \(hidden\): must be a string/],
     [
-      'a key that is none',
+      'an invalid key',
       [set, { ...open, data: { 'canary passphrase': 'x', a: NAMESPACE } }],
       /data: Invalid value: \(hidden\): a key is not valid/,
     ],

@@ -69,8 +69,8 @@ test.each([
 });
 
 test.each([
-  ['a Machine that somebody wrote', 'cluster.x-k8s.io/v1beta1', 'Machine', undefined],
-  ['what people write, whoever owns it', 'cluster.x-k8s.io/v1beta1', 'MachinePool', 'Cluster'],
+  ['a Machine that a user wrote', 'cluster.x-k8s.io/v1beta1', 'Machine', undefined],
+  ['a kind that users write, even if it has an owner', 'cluster.x-k8s.io/v1beta1', 'MachinePool', 'Cluster'],
 ])('refuses %s as an unsupported kind', (_what, apiVersion, kind, owner) => {
   expect(problemsIn(listWith(made(apiVersion, kind, owner)))).toMatchObject([
     { path: 'kind', value: `"${kind}"`, reason: 'Unsupported value' },

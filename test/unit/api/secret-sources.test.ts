@@ -23,21 +23,31 @@ const bytes = new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xff, 0xfe]);
 
 describe('a file of a manifest', () => {
   test.for<readonly [string, Readonly<Record<string, unknown>>, object, object]>([
-    ['out of stringData', { stringData: { k: 'text' } }, { contentFrom: from('k') }, { content: { plain: 'text' } }],
-    ['out of data', { data: { k: base64('text') } }, { contentFrom: from('k') }, { content: { plain: 'text' } }],
     [
-      'compressed, out of data',
+      "takes its content from a Secret's stringData",
+      { stringData: { k: 'text' } },
+      { contentFrom: from('k') },
+      { content: { plain: 'text' } },
+    ],
+    ["takes its content from a Secret's data", { data: { k: base64('text') } }, { contentFrom: from('k') }, { content: { plain: 'text' } }],
+    [
+      "takes compressed content from a Secret's data",
       { data: { k: base64(gzipSync('text')) } },
       { contentFrom: from('k'), encoding: 'gzip' },
       { content: { plain: 'text' } },
     ],
     [
-      'encoded twice',
+      'takes content that is base64-encoded twice',
       { data: { k: base64(base64('text')) } },
       { contentFrom: from('k'), encoding: 'base64' },
       { content: { plain: 'text' } },
     ],
-    ['of any bytes', { data: { k: base64(bytes) } }, { contentFrom: from('k') }, { content: { plain: base64(bytes) }, binary: true }],
+    [
+      'takes binary content',
+      { data: { k: base64(bytes) } },
+      { contentFrom: from('k') },
+      { content: { plain: base64(bytes) }, binary: true },
+    ],
   ])('%s', ([, data, source, expected]) => {
     const { cluster } = parseGood(writeWith([secret('mine', data)], file(source)));
     expect(cluster.controlPlane.bootstrap.files).toMatchObject([expected]);
@@ -61,35 +71,40 @@ test("reads a user's password from a Secret, without the line end after it", () 
 describe('secret sources that are refused', () => {
   const mine = secret('mine', { stringData: { k: 'canary' } });
   test.for<readonly [string, readonly ReturnType<typeof secret>[], Setting, RegExp]>([
+    ['a missing Secret', [], file({ contentFrom: from('k') }), /contentFrom\.secret\.name: Not found: .*there is no Secret of this name/],
     [
-      'a Secret that is not there',
-      [],
-      file({ contentFrom: from('k') }),
-      /contentFrom\.secret\.name: Not found: .*there is no Secret of this name/,
-    ],
-    [
-      'a key that is not there',
+      'a key that the Secret does not have',
       [mine],
       file({ contentFrom: from('x') }),
       /contentFrom\.secret\.key: Not found: .*the Secret mine has no such key; use "k"/,
     ],
     [
-      'what is not encoded so',
+      'content that does not have its declared encoding',
       [mine],
       file({ contentFrom: from('k'), encoding: 'gzip' }),
       /the value of the Secret mine is not encoded as gzip/,
     ],
     [
-      'a password in clear',
+      'a password that is not hashed',
       [mine],
       user({ passwdFrom: from('k') }),
       /passwdFrom\.secret\.key: .*the value of the Secret mine is not a hashed password/,
     ],
-    ['two contents', [mine], file({ contentFrom: from('k'), content: 'x' }), /contentFrom: Forbidden: .*content is set as well/],
-    ['two passwords', [mine], user({ passwdFrom: from('k'), passwd: '$6$salt$hash' }), /passwdFrom: Forbidden: .*passwd is set as well/],
+    [
+      'both content and contentFrom',
+      [mine],
+      file({ contentFrom: from('k'), content: 'x' }),
+      /contentFrom: Forbidden: .*content is set as well/,
+    ],
+    [
+      'both passwd and passwdFrom',
+      [mine],
+      user({ passwdFrom: from('k'), passwd: '$6$salt$hash' }),
+      /passwdFrom: Forbidden: .*passwd is set as well/,
+    ],
     ['a source without a key', [mine], file({ contentFrom: { secret: { name: 'mine' } } }), /contentFrom\.secret\.key: Required value/],
     [
-      'what would fill the memory',
+      'content that would fill the memory when unpacked',
       [],
       file({ encoding: 'gzip+base64', content: base64(gzipSync(Buffer.alloc(6 * 1024 * 1024))) }),
       /is not encoded as gzip\+base64/,

@@ -83,7 +83,7 @@ describe('SSHCluster', () => {
 
 test.for<readonly [string, readonly Setting[], RegExp]>([
   [
-    'three control planes at the address of one',
+    'three control planes without an endpoint',
     [alone, replicas(3)],
     /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Required value: is missing: of 3 control planes the endpoint would be one machine's address, and fail with that machine/,
   ],
@@ -93,7 +93,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
     /controlPlaneEndpoint\.host: Required value: is missing: the hosts of a loadBalancer share an address/,
   ],
   [
-    'a load balancer with a name',
+    'a load balancer with a DNS name as its address',
     [cluster({ ...shared, controlPlaneEndpoint: { host: 'api.example.com' } })],
     /controlPlaneEndpoint\.host: .*must be an IPv4 address: it moves/,
   ],
@@ -108,19 +108,19 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
     /loadBalancer\.hosts: Required value: must not be empty/,
   ],
   [
-    'a router that VRRP does not have',
+    'a VRRP router ID out of range',
     [cluster({ ...shared, loadBalancer: { hosts: ['a'], virtualRouterID: 256 } })],
     /virtualRouterID: .*must be at most 255/,
   ],
   ['an endpoint without a host', [cluster({ controlPlaneEndpoint: { port: 6443 } })], /controlPlaneEndpoint\.host: Required value/],
   [
-    "an endpoint among the cluster's Pods",
+    'an endpoint inside the Pod network',
     [cluster({ controlPlaneEndpoint: { host: '192.168.1.10' } })],
     /Cluster\/demo: spec\.clusterNetwork\.pods\.cidrBlocks\[0\]: .*192\.168\.1\.10, which machines use, is inside the network of Pods 192\.168\.0\.0\/16.*; use a network that no machine is in/,
   ],
   ['an IPv6 endpoint', [cluster({ controlPlaneEndpoint: { host: 'fd00::1' } })], /is neither an IPv4 address nor a DNS name/],
   [
-    'a mount, which containers alone have',
+    'a mount, which only containers support',
     [machines({ extraMounts: [{ hostPath: '/a', containerPath: '/a' }] })],
     /extraMounts: Unknown field/,
   ],

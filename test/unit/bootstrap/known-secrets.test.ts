@@ -30,7 +30,12 @@ test.each([
     text: '+ mount -o user=ops,pass=gehheim //nas/share',
     shown: `+ ${removed}`,
   },
-  { what: 'the longer of two first', secret: 'alphabetical\nalphabetical order', text: 'alphabetical order', shown: removed },
+  {
+    what: 'the longer of two overlapping secrets first',
+    secret: 'alphabetical\nalphabetical order',
+    text: 'alphabetical order',
+    shown: removed,
+  },
 ])('removes $what from a log', ({ secret, text, shown }) => {
   expect(createKnownSecretFilter([secret])(text)).toBe(shown);
 });

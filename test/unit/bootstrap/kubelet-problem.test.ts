@@ -11,17 +11,17 @@ const quoted = JSON.stringify(webhook).slice(1, -1);
 
 test.each([
   [
-    'no certificate',
+    'the kubelet gets no certificate',
     `E1220 11:08:42.123456     612 certificate_manager.go:596] "Failed while requesting a signed certificate from the control plane" err="cannot create certificate signing request: Internal error occurred: ${quoted}" logger="kubernetes.io/kube-apiserver-client-kubelet.UnhandledError"`,
     webhook,
   ],
   [
-    'no Node',
+    'the kubelet cannot register its Node',
     `E1220 11:08:42.123456     612 kubelet_node_status.go:107] "Unable to register node with API server" err="Internal error occurred: ${quoted}" node="w-1"`,
     webhook,
   ],
   [
-    'it does not start',
+    'the kubelet does not start',
     'E1220 11:08:42.123456     612 run.go:72] "command failed" err="failed to run Kubelet: validate service connection: validate CRI v1 runtime API for endpoint: not found"\n',
     'validate service connection: validate CRI v1 runtime API for endpoint: not found',
   ],
@@ -31,7 +31,7 @@ test.each([
     'command failed',
   ],
   ['nothing', '', undefined],
-  ['something else', 'systemd[1]: Started kubelet.service', undefined],
+  ['any other line', 'systemd[1]: Started kubelet.service', undefined],
 ])("reads the kubelet's error from its log: %s", (_what, line, problem) => {
   expect(readKubeletProblem(line)).toBe(problem);
 });

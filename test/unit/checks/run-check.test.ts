@@ -93,8 +93,8 @@ describe('repetition of a test file that has failed', () => {
   });
 
   test.each([
-    ['not elsewhere', { repeats: false }, ['b.ts']],
-    ['not where many fail', {}, ['b.ts', 'c.ts', 'd.ts', 'e.ts']],
+    ['does not happen in checks that allow none', { repeats: false }, ['b.ts']],
+    ['does not happen if many files fail', {}, ['b.ts', 'c.ts', 'd.ts', 'e.ts']],
   ])('%s', async (_, more, failing) => {
     const { check, ran } = testRun({ 'a.ts': ['passed'], ...Object.fromEntries(failing.map((file) => [file, ['failed']])) });
     expect(await runCheck({ ...check, ...more }, limits())).toMatchObject({ passed: 1, failed: failing.length, note: 'exit code 1' });

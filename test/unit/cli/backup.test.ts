@@ -14,19 +14,19 @@ const schedule = {
 
 describe('slipway backup schedule', () => {
   test.for<readonly [string, Parameters<typeof readChange>[0], object]>([
-    ['without a flag only shows', { output: 'table' }, { kind: 'show' }],
-    ['sets what is given', { output: 'table', cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
+    ['only shows the schedule without a flag', { output: 'table' }, { kind: 'show' }],
+    ['sets the given settings', { output: 'table', cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
     [
-      'sets what stays',
+      'sets which backups to keep',
       { output: 'table', keep: { last: 1, hourly: 0, daily: 0 } },
       { kind: 'set', given: { keep: { last: 1, hourly: 0, daily: 0 } } },
     ],
     [
-      'sets a time zone with the time',
+      'sets a time zone together with the schedule',
       { output: 'table', cron: 'CRON_TZ=Europe/Berlin @daily' },
       { kind: 'set', given: { cron: '0 0 * * *', timeZone: 'Europe/Berlin' } },
     ],
-    ['sets a time zone alone', { output: 'table', timeZone: 'Europe/Berlin' }, { kind: 'set', given: { timeZone: 'Europe/Berlin' } }],
+    ['sets only a time zone', { output: 'table', timeZone: 'Europe/Berlin' }, { kind: 'set', given: { timeZone: 'Europe/Berlin' } }],
     ['pauses', { output: 'table', pause: true }, { kind: 'pause', paused: true }],
     ['resumes', { output: 'table', resume: true }, { kind: 'pause', paused: false }],
     ['triggers', { output: 'table', trigger: true }, { kind: 'trigger' }],
@@ -36,12 +36,12 @@ describe('slipway backup schedule', () => {
   });
 
   test.for<readonly [string, Parameters<typeof readChange>[0], string]>([
-    ['two change requests at once', { output: 'table', pause: true, trigger: true }, 'give only one of'],
-    ['a schedule that is paused at once', { output: 'table', cron: '* * * * *', pause: true }, 'give only one of'],
-    ['every second', { output: 'table', cron: '* * * * * *' }, 'has 6 fields'],
-    ['a time zone that is none', { output: 'table', timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
+    ['giving two actions at once', { output: 'table', pause: true, trigger: true }, 'give only one of'],
+    ['a new schedule together with --pause', { output: 'table', cron: '* * * * *', pause: true }, 'give only one of'],
+    ['a cron expression with seconds', { output: 'table', cron: '* * * * * *' }, 'has 6 fields'],
+    ['an unknown time zone', { output: 'table', timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
     ['two time zones', { output: 'table', cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],
-    ['an age of a second', { output: 'table', maxAge: 1000 }, '--max-age must be at least a minute'],
+    ['a maximum age of one second', { output: 'table', maxAge: 1000 }, '--max-age must be at least a minute'],
   ])('%s is refused', ([, flags, message]) => {
     expect(() => readChange(flags)).toThrow(expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(message) }));
   });

@@ -40,26 +40,26 @@ describe('translateFailure', () => {
   test.each([
     ['a conflict', refusal('Conflict'), 'conflict'],
     ['a change that is not supported', refusal('ChangeNotSupported'), 'notSupported'],
-    ['nothing there', refusal('NotFound'), 'notFound'],
-    ['another type', refusal('Odd'), 'general'],
+    ['an object that does not exist', refusal('NotFound'), 'notFound'],
+    ['an unknown error type', refusal('Odd'), 'general'],
     ['a version without image', failedActivity('VersionNotAvailableError'), 'versionNotAvailable'],
-    ['an object of somebody else', failedActivity('OwnedByAnotherError'), 'conflict'],
-    ['Docker not reachable', failedActivity('DockerUnreachableError'), 'setup'],
-    ['a backup that could not be tried', failedActivity('RestoreNotTriedError'), 'setup'],
+    ['an object with another owner', failedActivity('OwnedByAnotherError'), 'conflict'],
+    ['a Docker engine that cannot be reached', failedActivity('DockerUnreachableError'), 'setup'],
+    ['a backup that could not be tested', failedActivity('RestoreNotTriedError'), 'setup'],
     [
       'a workflow that timed out',
       new WorkflowFailedError('x', new TimeoutFailure('t', undefined, 'START_TO_CLOSE'), RetryState.TIMEOUT),
       'noWorker',
     ],
-    ['no such workflow', new WorkflowNotFoundError('x', 'cluster/demo', undefined), 'notFound'],
+    ['a missing workflow', new WorkflowNotFoundError('x', 'cluster/demo', undefined), 'notFound'],
     ['UNAVAILABLE', Object.assign(new Error('x'), { code: 14 }), 'temporalUnreachable'],
     ['UNAVAILABLE as a cause', new Error('x', { cause: Object.assign(new Error('y'), { code: 14 }) }), 'temporalUnreachable'],
     ['DEADLINE_EXCEEDED', Object.assign(new Error('x'), { code: 4 }), 'noWorker'],
     ['CANCELLED', new Error('x', { cause: Object.assign(new Error('y'), { code: 1 }) }), 'noWorker'],
     ['RESOURCE_EXHAUSTED', new Error('x', { cause: Object.assign(new Error('y'), { code: 8 }) }), 'noWorker'],
     ['FAILED_PRECONDITION', Object.assign(new Error('x'), { code: 9 }), 'noWorker'],
-    ['a mistake of our own', new TypeError('x'), 'not translated'],
-  ])('%s', (_, error, kind) => {
+    ['an internal error', new TypeError('x'), 'not translated'],
+  ])("chooses the CLI's error for %s", (_, error, kind) => {
     expect(kindOf(error)).toBe(kind);
   });
 

@@ -111,8 +111,8 @@ describe('assembleHistory', () => {
   });
 
   test.each([
-    ['whose beginning lies before the page is told from its end', [ended], ['done']],
-    ['whose end nobody wrote down is accepted', [accepted], ['accepted']],
+    ['whose start is on an earlier page, using its end entry', [ended], ['done']],
+    ['without an end entry as accepted', [accepted], ['accepted']],
   ])('shows a command %s', (_, journal, outcomes) => {
     const items = assembleHistory({ name: 'demo', journal });
     expect(items.map(({ outcome }) => outcome)).toEqual(outcomes);

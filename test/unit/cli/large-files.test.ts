@@ -27,9 +27,9 @@ test('refuses a kubeconfig of more than 16 MiB', () => {
 });
 
 test.each([
-  ['nested without an end', '['.repeat(1_000_000)],
-  ['of nothing but documents', '---\n'.repeat(1_000_000)],
-  ['with more fields than there are clusters', Array.from({ length: 150_000 }, (_, index) => `a${index}: 1\n`).join('')],
+  ['with endless nesting', '['.repeat(1_000_000)],
+  ['with too many documents', '---\n'.repeat(1_000_000)],
+  ['with too many fields', Array.from({ length: 150_000 }, (_, index) => `a${index}: 1\n`).join('')],
 ])('refuses a kubeconfig %s without reading all of it', (_what, text) => {
   expect(() => parseKubeconfig('config', text)).toThrow(/cannot be changed: it is too large for a kubeconfig \(line \d+\)/);
 });

@@ -43,8 +43,12 @@ describe('the proxy between a command and a server', () => {
       { https_proxy: 'http://ada:secret@proxy.example:3128' },
       'https_proxy proxy.example:3128',
     ],
-    ['is the one for gRPC before others', { http_proxy: 'http://a.example:1', grpc_proxy: 'http://b.example:2' }, 'grpc_proxy b.example:2'],
-    ['is none where the server is exempted', { https_proxy: 'http://a.example:1', no_proxy: 'corp.example,temporal.example' }, undefined],
+    [
+      'is the one of grpc_proxy before other variables',
+      { http_proxy: 'http://a.example:1', grpc_proxy: 'http://b.example:2' },
+      'grpc_proxy b.example:2',
+    ],
+    ['is none if no_proxy exempts the server', { https_proxy: 'http://a.example:1', no_proxy: 'corp.example,temporal.example' }, undefined],
     ['is none without a variable', {}, undefined],
   ])('%s', ([, env, expected]) => {
     const found = findProxy('temporal.example:7233', env);

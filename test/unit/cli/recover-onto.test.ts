@@ -7,11 +7,11 @@ const [one, other] = ['20261121-144055-x7k2p9', '20261121-150000-x7k2p9'];
 
 describe('slipway recover --from', () => {
   test.for<readonly [string, Parameters<typeof sourceOf>[0], ReturnType<typeof sourceOf>]>([
-    ['a cluster: the newest backup of it', { from: 'old' }, { from: 'old' }],
-    ['a cluster, in words', { from: 'old', backup: 'newest' }, { from: 'old' }],
-    ['a cluster, and which backup of it', { from: 'old', backup: one }, { from: 'old', id: one }],
-    ['a backup, whosever it is', { from: one }, { id: one }],
-    ['a backup, said twice', { from: one, backup: one }, { id: one }],
+    ["with cluster/NAME takes that cluster's newest backup", { from: 'old' }, { from: 'old' }],
+    ['accepts "cluster NAME" as two words', { from: 'old', backup: 'newest' }, { from: 'old' }],
+    ['with cluster/NAME and --backup takes that backup', { from: 'old', backup: one }, { from: 'old', id: one }],
+    ["accepts a backup's ID from any cluster", { from: one }, { id: one }],
+    ['accepts the same backup in --from and --backup', { from: one, backup: one }, { id: one }],
   ])('%s', ([, flags, source]) => {
     expect(sourceOf(flags)).toEqual(source);
   });

@@ -43,7 +43,7 @@ describe("Temporal's configuration file", () => {
   test.each([
     ['nothing', ''],
     ['a comment', '# later\n'],
-    ['other things than profiles', 'a = 1\n'],
+    ['other settings than profiles', 'a = 1\n'],
     ['profiles of other names', '[profile.prod]\naddress = "temporal.example:7233"\n'],
   ])('with only %s in it, has the same effect as no file', (_what, text) => {
     configure(text);

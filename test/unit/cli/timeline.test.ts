@@ -13,12 +13,16 @@ const span = (name: string, start: number, end: number) => ({ name, start, end }
 
 describe('criticalPath', () => {
   test.each([
-    ['nothing waits for nothing', [], ''],
-    ['one after the other', [span('a', 0, 5), span('b', 5, 9)], 'a b'],
-    ['of two at once the one that ended last before the next', [span('a', 0, 3), span('b', 0, 4), span('c', 5, 9)], 'b c'],
-    ['what goes on beside is not part of it', [span('a', 0, 3), span('b', 3, 9), span('c', 3, 5), span('d', 9, 10)], 'a b d'],
-    ['where two end together the longer', [span('a', 2, 4), span('b', 0, 4), span('c', 4, 6)], 'b c'],
-    ['instants do not loop', [span('a', 4, 4), span('b', 4, 4), span('c', 4, 6)], 'c'],
+    ['is empty without spans', [], ''],
+    ['follows spans that run one after the other', [span('a', 0, 5), span('b', 5, 9)], 'a b'],
+    [
+      'of two parallel spans, takes the one that ended last before the next began',
+      [span('a', 0, 3), span('b', 0, 4), span('c', 5, 9)],
+      'b c',
+    ],
+    ['leaves out spans that run in parallel to it', [span('a', 0, 3), span('b', 3, 9), span('c', 3, 5), span('d', 9, 10)], 'a b d'],
+    ['of two spans that end together, takes the longer', [span('a', 2, 4), span('b', 0, 4), span('c', 4, 6)], 'b c'],
+    ['ends even if spans have no duration', [span('a', 4, 4), span('b', 4, 4), span('c', 4, 6)], 'c'],
   ])('%s', (_, spans, expected) => {
     expect(
       criticalPath(spans)
@@ -125,10 +129,10 @@ function tagsOf(page: string): readonly string[] {
 describe('html', () => {
   test.each([
     ['text', html`<p>${'<b>&"\''}</p>`, '<p>&lt;b&gt;&amp;&quot;&#39;</p>'],
-    ['markup made here', html`<p>${html`<b>${'x'}</b>`}${new Html('<i>')}</p>`, '<p><b>x</b><i></p>'],
-    ['lists and numbers', html`<p>${['a', html`<br>`, 3]}</p>`, '<p>a<br>3</p>'],
-    ['an attribute', html`<p title="${'" onclick="x'}">`, '<p title="&quot; onclick=&quot;x">'],
-    ['what a browser would act on', html`${'a\u0000\u202eb\nc'}`, 'a\\u{0}\\u{202e}b\nc'],
+    ['keeps markup that the same function made', html`<p>${html`<b>${'x'}</b>`}${new Html('<i>')}</p>`, '<p><b>x</b><i></p>'],
+    ['renders lists and numbers', html`<p>${['a', html`<br>`, 3]}</p>`, '<p>a<br>3</p>'],
+    ['escapes an attribute', html`<p title="${'" onclick="x'}">`, '<p title="&quot; onclick=&quot;x">'],
+    ['escapes text that a browser would execute', html`${'a\u0000\u202eb\nc'}`, 'a\\u{0}\\u{202e}b\nc'],
   ])('%s', (_, made, expected) => {
     expect(made.markup).toBe(expected);
   });

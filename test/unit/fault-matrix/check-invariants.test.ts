@@ -89,7 +89,7 @@ describe('faults that are found', () => {
       memberships({ voters: controlPlane, learners: [], connected: 1 }, { voters: controlPlane, learners: [], connected: 3 }),
     ],
     [
-      'a voter removed while another learns',
+      'a voter removed beside a learner',
       /one change/,
       memberships({ voters: controlPlane, learners: ['x'], connected: 3 }, { voters: ['cp-1', 'cp-2'], learners: ['x'], connected: 2 }),
     ],
@@ -106,18 +106,18 @@ describe('faults that are found', () => {
       { ...sound, held: { ...held, machines: held.machines.slice(0, 3) } },
     ],
     [
-      'infrastructure of no Machine',
+      'infrastructure without a Machine',
       /left is not in Machines/,
       { ...sound, held: { ...held, machines: [...held.machines, { name: 'left', role: '', earlierRuns: [] }] } },
     ],
-    ['a Node that is there twice', /there twice: w-1/, { ...sound, held: { ...held, nodes: [...held.nodes, ...held.nodes.slice(3)] } }],
+    ['a duplicate Node', /there twice: w-1/, { ...sound, held: { ...held, nodes: [...held.nodes, ...held.nodes.slice(3)] } }],
     [
-      'a Node that takes no Pods',
+      'a cordoned Node',
       /each Node is Ready.*w-1/,
       { ...sound, held: { ...held, nodes: held.nodes.map((node) => ({ ...node, unschedulable: node.name === 'w-1' })) } },
     ],
     [
-      'a member that is no Machine',
+      'an etcd member without a Machine',
       /ghost is not in Machines/,
       etcd({ members: [...held.etcd.members, { id: 'g', name: 'ghost', learner: false }] }),
     ],
@@ -128,7 +128,7 @@ describe('faults that are found', () => {
       etcd({ members: held.etcd.members.map((member) => ({ ...member, learner: member.name === 'cp-3' })) }),
     ],
     [
-      'a backend that is gone',
+      'a missing backend',
       /cp-3 is not in backends/,
       { ...sound, held: { ...held, loadBalancer: { backends: controlPlane.slice(0, 2).map((name) => ({ name })) } } },
     ],
@@ -141,19 +141,19 @@ describe('faults that are found', () => {
       },
     ],
     [
-      'a port that nobody has',
+      'a claimed port that nothing uses',
       /w-1 is not in ports/,
       { ...sound, held: { ...held, ports: Object.fromEntries(Object.entries(held.ports).filter(([name]) => name !== 'w-1')) } },
     ],
-    ['a step without an entry', /journal has each step.*run 2 times, 1 entries/, { ...sound, stepRuns: new Map([[step, 2]]) }],
+    ['a step without a journal entry', /journal has each step.*run 2 times, 1 entries/, { ...sound, stepRuns: new Map([[step, 2]]) }],
     [
-      'an operation without its end',
+      'an operation without an end in the journal',
       /journal has each operation/,
       { ...sound, journal: sound.journal.filter(({ id }) => !id.endsWith('/ended')) },
     ],
-    ['a step that goes on', /no step is left open/, { ...sound, open: [...sound.open, step] }],
-    ['a cluster that nobody keeps', /one workflow: cluster\/demo is not in open/, { ...sound, open: [] }],
-    ['a Machine too few', /as many Machines as wanted/, { ...sound, expected: { controlPlanes: 3, workers: 2 } }],
+    ['a step that is still running', /no step is left open/, { ...sound, open: [...sound.open, step] }],
+    ['a cluster without a workflow', /one workflow: cluster\/demo is not in open/, { ...sound, open: [] }],
+    ['a missing Machine', /as many Machines as wanted/, { ...sound, expected: { controlPlanes: 3, workers: 2 } }],
   ];
   test.each(table)('%s', (_what, said, seen) => {
     expect(checkInvariants(seen, 'Done')).toContainEqual(expect.stringMatching(said));

@@ -13,12 +13,17 @@ const lost: Notice = { kind: 'QuorumLost', subject: 'demo-control-plane', since:
 
 describe('which notices are sent', () => {
   test.each<readonly [string, readonly ToldNotice[], readonly Notice[], readonly Notice[]]>([
-    ['nothing new, nothing told', [], [], []],
-    ['what has come true', [], [blocked], [blocked]],
-    ['not what was told, whenever it is looked at', [told], [{ ...blocked, since: now + 9000 }], []],
-    ['nor what could not be told', [{ ...told, delivery: 'failed' }], [blocked], []],
-    ['another operation', [told], [{ ...blocked, subject: 'demo-scale-3' }], [{ ...blocked, subject: 'demo-scale-3' }]],
-    ['another kind', [told], [blocked, lost], [lost]],
+    ['none if nothing is new', [], [], []],
+    ['one for a new problem', [], [blocked], [blocked]],
+    ['none for a problem that was already sent', [told], [{ ...blocked, since: now + 9000 }], []],
+    ['none again for a notice whose delivery failed', [{ ...told, delivery: 'failed' }], [blocked], []],
+    [
+      'one for the same problem in another operation',
+      [told],
+      [{ ...blocked, subject: 'demo-scale-3' }],
+      [{ ...blocked, subject: 'demo-scale-3' }],
+    ],
+    ['one for another kind of problem', [told], [blocked, lost], [lost]],
   ])('%s', (_name, previous, current, expected) => {
     expect(decideNotices(previous, current).tell).toEqual(expected);
   });

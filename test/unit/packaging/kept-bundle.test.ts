@@ -31,8 +31,8 @@ it('the stored bundle is not used after a module has changed', () => {
 
 it.each([
   ['a module is gone', () => source],
-  ['there is none', () => join(root, 'node_modules')],
-])('the stored bundle is not used where %s', (_, path) => {
+  ['it does not exist', () => join(root, 'node_modules')],
+])('the stored bundle is not used if %s', (_, path) => {
   rmSync(path(), { recursive: true });
   expect(readBundle(root, workflowsBundle)).toBeUndefined();
 });

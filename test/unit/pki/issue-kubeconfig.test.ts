@@ -72,10 +72,10 @@ describe('issueKubeconfig', () => {
   });
 
   it.each([
-    ['a user of Kubernetes', { identity: { user: 'system:kube-controller-manager', groups: [] } }],
-    ['a group of Kubernetes', { identity: { user: 'ada', groups: ['system:masters'] } }],
-    ['too short a time', { ttlMs: 1 }],
-    ['too long a time', { ttlMs: 366 * 24 * HOUR }],
+    ['a user name that Kubernetes reserves', { identity: { user: 'system:kube-controller-manager', groups: [] } }],
+    ['a group name that Kubernetes reserves', { identity: { user: 'ada', groups: ['system:masters'] } }],
+    ['a lifetime that is too short', { ttlMs: 1 }],
+    ['a lifetime that is too long', { ttlMs: 366 * 24 * HOUR }],
   ])('refuses %s, even if the CLI has accepted it', async (_, facts) => {
     await expect(issue(facts)).rejects.toThrow(IdentityRefusedError);
   });

@@ -30,9 +30,9 @@ test('tells a step how often its activity was attempted', async () => {
 });
 
 test.each([
-  ['a first attempt is nothing to tell', { attempt: 1 }],
-  ["a cluster's own workflow is no step", { attempt: 2, workflowType: 'clusterWorkflow' }],
-  ['what the CLI asks is no step', { attempt: 2, workflowType: 'readMachineLogs' }],
+  ["sends no signal for an activity's first attempt", { attempt: 1 }],
+  ["sends no signal to a cluster's own workflow", { attempt: 2, workflowType: 'clusterWorkflow' }],
+  ['sends no signal to a workflow of a CLI request', { attempt: 2, workflowType: 'readMachineLogs' }],
 ])('%s', async (_, request) => {
   expect((await attemptAt(request)).told).toEqual([]);
 });

@@ -66,42 +66,42 @@ const madeAgain = ['deleteMachine', 'ensureMachine', 'waitForSsh'];
 
 test.each([
   [
-    'a command before kubeadm fails once: the next attempt goes on there',
+    'if a command before kubeadm fails once, the next attempt continues at that command',
     ['no network'],
     before,
     'join-worker',
     ['runKubeadm', 'resetMachine', 'runKubeadm'],
   ],
   [
-    'it fails again at what it has left itself: the last attempt has a new machine',
+    'if a command before kubeadm fails again, the last attempt gets a new machine',
     ['no network', 'File exists'],
     before,
     'join-worker',
     ['runKubeadm', 'resetMachine', 'runKubeadm', 'resetMachine', ...madeAgain, 'runKubeadm'],
   ],
   [
-    'the same of a first control plane',
+    'a first control plane also gets a new machine for its last attempt',
     ['a', 'b'],
     before,
     'init',
     ['runKubeadm', 'resetMachine', 'runKubeadm', 'resetMachine', ...madeAgain, 'runKubeadm'],
   ],
   [
-    'a backup that lies on the machine stays there',
+    'a machine that holds a backup for a restore is not created again',
     ['a', 'b'],
     before,
     'restore',
     ['runKubeadm', 'resetMachine', 'runKubeadm', 'resetMachine', 'runKubeadm'],
   ],
   [
-    'what kubeadm has done is not taken back',
+    "a failed command after kubeadm does not undo kubeadm's work",
     ['a', 'b'],
     { undone: false, failed: 'after' },
     'join-worker',
     ['runKubeadm', 'resetMachine', 'runKubeadm', 'resetMachine', 'runKubeadm'],
   ],
   [
-    'kubeadm itself fails',
+    'if kubeadm itself fails, the machine is reset before the retry',
     ['a', 'b'],
     undefined,
     'join-worker',

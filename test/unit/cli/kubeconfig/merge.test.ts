@@ -142,8 +142,8 @@ describe('existing entries', () => {
 
 describe('refuses an invalid kubeconfig and leaves it unchanged', () => {
   it.each([
-    ['no YAML', 'users:\n- name: [canary-4711\n', 'line 3'],
-    ['a key twice', 'token: canary-4711\ntoken: canary-4711\n', 'DUPLICATE_KEY, line 2'],
+    ['a file that is not YAML', 'users:\n- name: [canary-4711\n', 'line 3'],
+    ['a repeated key', 'token: canary-4711\ntoken: canary-4711\n', 'DUPLICATE_KEY, line 2'],
     ['two documents', `${grownKubeconfig}---\n${grownKubeconfig}`, 'more than one document'],
     ['a list', '- canary-4711\n', 'not a mapping'],
     ['another kind', 'kind: Pod\nmetadata: {name: canary-4711}\n', 'kind is not Config'],

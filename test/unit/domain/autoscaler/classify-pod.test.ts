@@ -46,27 +46,35 @@ test.each([
 
 describe('requests of a Pod', () => {
   test.each<readonly [string, Partial<KubernetesPod['spec']>, Readonly<Record<string, number>>]>([
-    ['the sum of its containers', { containers: [asks('100m'), asks('50m')] }, { cpu: 150 }],
-    ['an init container that needs more', { containers: [asks('100m')], initContainers: [asks('300m'), asks('200m')] }, { cpu: 300 }],
-    ['a sidecar runs beside the containers', { containers: [asks('100m')], initContainers: [asks('50m', 'Always')] }, { cpu: 150 }],
+    ['are the sum of its containers', { containers: [asks('100m'), asks('50m')] }, { cpu: 150 }],
     [
-      'and beside the init containers after it alone',
+      'are those of an init container that needs more',
+      { containers: [asks('100m')], initContainers: [asks('300m'), asks('200m')] },
+      { cpu: 300 },
+    ],
+    [
+      'include a sidecar, which runs beside the containers',
+      { containers: [asks('100m')], initContainers: [asks('50m', 'Always')] },
+      { cpu: 150 },
+    ],
+    [
+      'include a sidecar only beside the init containers after it',
       { containers: [asks('100m')], initContainers: [asks('250m'), asks('50m', 'Always'), asks('220m')] },
       { cpu: 270 },
     ],
-    ['overhead comes on top', { containers: [asks('100m')], overhead: { cpu: '10m', memory: '1Ki' } }, { cpu: 110, memory: 1024 }],
+    ["include the Pod's overhead", { containers: [asks('100m')], overhead: { cpu: '10m', memory: '1Ki' } }, { cpu: 110, memory: 1024 }],
     [
       'requests of the whole Pod replace those of its containers',
       { containers: [asks('100m'), asks('100m')], resources: { requests: { cpu: '150m' } } },
       { cpu: 150 },
     ],
     [
-      'a limit without a request',
+      'use the limit of a container without a request',
       { containers: [{ resources: { limits: { cpu: '1', memory: '1Mi' }, requests: { cpu: '500m' } } }] },
       { cpu: 500, memory: 2 ** 20 },
     ],
     [
-      'devices and storage',
+      'include devices and storage',
       { containers: [{ resources: { limits: { 'nvidia.com/gpu': '2' }, requests: { 'ephemeral-storage': '1Gi' } } }] },
       { 'nvidia.com/gpu': 2, 'ephemeral-storage': 2 ** 30 },
     ],
@@ -141,17 +149,17 @@ describe('PodTable', () => {
 
   test.each<readonly [string, Parameters<typeof kubernetesPod>[0], boolean]>([
     ['labels', { metadata: { labels: { app: 'web', track: 'new' } } }, false],
-    ['a label less', { metadata: { labels: {} } }, false],
+    ['a missing label', { metadata: { labels: {} } }, false],
     ['a request', { spec: { containers: [asks('100m')] } }, false],
     [
-      'a limit alone',
+      'only a limit',
       { spec: { containers: [{ resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { 'nvidia.com/gpu': '1' } } }] } },
       false,
     ],
     ['another container', { spec: { containers: [{ resources: { requests: { cpu: '100m', memory: '128Mi' } } }, asks('1m')] } }, false],
     ['an init container', { spec: { initContainers: [asks('2')] } }, false],
     [
-      'a port of the host',
+      'a host port',
       {
         spec: { containers: [{ resources: { requests: { cpu: '100m', memory: '128Mi' } }, ports: [{ containerPort: 80, hostPort: 80 }] }] },
       },
@@ -168,14 +176,10 @@ describe('PodTable', () => {
       },
       false,
     ],
-    ['a volume that is lost', { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } }, false],
-    [
-      'what an annotation says to the autoscaler',
-      { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } } },
-      false,
-    ],
+    ['a local volume', { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } }, false],
+    ['the annotation safe-to-evict', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } } }, false],
     ['the annotation daemonset-pod', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/daemonset-pod': 'true' } } }, false],
-    ['the name of its token', { spec: { volumes: [{ name: 'kube-api-access-x7f2p' }] } }, true],
+    ['the name of its token volume', { spec: { volumes: [{ name: 'kube-api-access-x7f2p' }] } }, true],
     ['another annotation', { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } }, true],
   ])('groups or separates a Pod of the same owner that differs by %s', (_what, parts, isSame) => {
     const table = new PodTable();

@@ -27,18 +27,18 @@ const port = (ip?: string) => ({ hostPorts: [{ protocol: 'TCP', port: 80, ...(ip
 
 describe('node affinity', () => {
   test.each<readonly [string, Partial<PodClass>, boolean]>([
-    ['a value among others', asks('size', 'In', '5', '10'), true],
+    ['In matches one of several values', asks('size', 'In', '5', '10'), true],
     ['NotIn matches a missing key', asks('absent', 'NotIn', 'a'), true],
-    ['DoesNotExist as well', asks('absent', 'DoesNotExist'), true],
-    ['Exists does not', asks('absent', 'Exists'), false],
-    ['a number above another', asks('size', 'Gt', '9'), true],
+    ['DoesNotExist matches a missing key', asks('absent', 'DoesNotExist'), true],
+    ['Exists does not match a missing key', asks('absent', 'Exists'), false],
+    ['Gt matches a larger number', asks('size', 'Gt', '9'), true],
     ['numbers are not compared as texts', asks('size', 'Lt', '9'), false],
-    ['what is no number is neither above nor below', asks(zoneKey, 'Gt', '1'), false],
+    ['a value that is not a number matches neither Gt nor Lt', asks(zoneKey, 'Gt', '1'), false],
     ['an empty term matches nothing', { nodeAffinity: [{}] }, false],
     ['one of several terms is enough', { nodeAffinity: [{}, ...asks('size', 'Exists').nodeAffinity] }, true],
     ['nodeSelector must hold as well', { nodeSelector: { size: '11' }, ...asks('size', 'Exists') }, false],
     [
-      'a Pod for one Node by name fits no new one',
+      'a Pod bound to one Node by name fits no new Node',
       { nodeAffinity: [{ fields: [{ key: 'metadata.name', operator: 'In', values: ['n-1'] }] }] },
       false,
     ],
@@ -52,12 +52,12 @@ describe('taints', () => {
 
   test.each<readonly [string, Toleration | undefined, Taint, boolean]>([
     ['none', undefined, taint, false],
-    ['none for a preference', undefined, { ...taint, effect: 'PreferNoSchedule' }, true],
-    ['all, without a key', { operator: 'Exists' }, taint, true],
-    ['any effect', { key: 'gpu', operator: 'Exists' }, taint, true],
-    ['another effect', { key: 'gpu', operator: 'Exists', effect: 'NoExecute' }, taint, false],
-    ['Equal, without an operator', { key: 'gpu', value: 'yes' }, taint, true],
-    ['another value', { key: 'gpu', value: 'no' }, taint, false],
+    ['PreferNoSchedule needs no toleration', undefined, { ...taint, effect: 'PreferNoSchedule' }, true],
+    ['a toleration without a key matches all', { operator: 'Exists' }, taint, true],
+    ['a toleration without an effect matches any', { key: 'gpu', operator: 'Exists' }, taint, true],
+    ['a different effect does not match', { key: 'gpu', operator: 'Exists', effect: 'NoExecute' }, taint, false],
+    ['the default operator is Equal', { key: 'gpu', value: 'yes' }, taint, true],
+    ['a different value does not match', { key: 'gpu', value: 'no' }, taint, false],
   ])('checks a toleration against a taint: %s', (_what, toleration, each, fits) => {
     expect(refuse(toleration === undefined ? {} : { tolerations: [toleration] }, { taints: [each] })).toEqual(
       fits ? undefined : { code: 'Taint', taint: 'gpu=yes:NoSchedule' },
@@ -67,24 +67,24 @@ describe('taints', () => {
 
 describe('volumes', () => {
   test.each<readonly [string, Readonly<Record<string, VolumeClaim>>, string | undefined]>([
-    ['in its zone', claim({ zones: { [zoneKey]: ['a', 'b'] } }), undefined],
+    ["in the Node's zone", claim({ zones: { [zoneKey]: ['a', 'b'] } }), undefined],
     ['in another zone', claim({ zones: { [zoneKey]: ['c'] } }), 'VolumeZone'],
-    ['in its zone, labelled as long ago', claim({ zones: { 'failure-domain.beta.kubernetes.io/zone': ['a'] } }), undefined],
-    ['for one Pod, which has it not yet', claim({ forOnePod: true }), undefined],
+    ["in the Node's zone, by the deprecated label", claim({ zones: { 'failure-domain.beta.kubernetes.io/zone': ['a'] } }), undefined],
+    ['for one Pod only, and unused', claim({ forOnePod: true }), undefined],
     [
-      'on a Node',
+      'local to one Node',
       claim({ nodeAffinity: [{ expressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['n-1'] }] }] }),
       'VolumeZone',
     ],
-    ['made for its first Pod', claim({ state: 'WaitForFirstConsumer' }), undefined],
+    ['created for its first Pod', claim({ state: 'WaitForFirstConsumer' }), undefined],
     [
-      'made for its first Pod, elsewhere',
+      'created for its first Pod, but only in another zone',
       claim({ state: 'WaitForFirstConsumer', nodeAffinity: [{ expressions: [{ key: zoneKey, operator: 'In', values: ['c'] }] }] }),
       'VolumeZone',
     ],
-    ['not there', claim({ state: 'Unbound' }), 'VolumeUnbound'],
-    ['a claim that is not there', {}, 'VolumeUnbound'],
-  ])('%s', (_what, claims, code) => {
+    ['missing', claim({ state: 'Unbound' }), 'VolumeUnbound'],
+    ['named by a missing claim', {}, 'VolumeUnbound'],
+  ])('decides whether a Pod fits a Node if its volume is %s', (_what, claims, code) => {
     expect(refuse({ claims: ['data'] }, { claims })?.code).toBe(code);
   });
 
@@ -109,17 +109,22 @@ describe('how many Pods share an existing Node', () => {
 
   test.each<readonly [string, Partial<PodClass>, Partial<PodClass>, number]>([
     ['as many as there is room for', {}, {}, 8],
-    ['one for a port of the host', port(), {}, 2],
-    ['none beside one that has the port on all addresses', port('10.0.0.1'), port(), 1],
-    ['one beside another address', port('10.0.0.1'), port('10.0.0.2'), 2],
-    ['one apart from its like', { antiAffinity: [{ topologyKey: hostname, pods: selected }] }, {}, 2],
-    ['none where another wants to be apart from it', {}, { antiAffinity: [{ topologyKey: hostname, pods: selected }] }, 4],
-    ['none in the zone of such a one', {}, { antiAffinity: [{ topologyKey: zoneKey, pods: selected }] }, 4],
-    ['a Node without the key keeps nobody apart', { antiAffinity: [{ topologyKey: 'rack', pods: selected }] }, {}, 8],
-    ['and brings nobody together', { affinity: [{ topologyKey: 'rack', pods: selected }] }, {}, 0],
-    ['the first of its kind decides where the others go', { affinity: [{ topologyKey: zoneKey, pods: selected }] }, {}, 4],
+    ['one if they use a host port', port(), {}, 2],
+    ['none if a Pod has their host port on all addresses', port('10.0.0.1'), port(), 1],
+    ['one if a Pod has their host port on another address', port('10.0.0.1'), port('10.0.0.2'), 2],
+    ['one if they have anti-affinity to each other', { antiAffinity: [{ topologyKey: hostname, pods: selected }] }, {}, 2],
+    ['none if a running Pod has anti-affinity to them', {}, { antiAffinity: [{ topologyKey: hostname, pods: selected }] }, 4],
+    ['none in the zone of a Pod with anti-affinity to them', {}, { antiAffinity: [{ topologyKey: zoneKey, pods: selected }] }, 4],
+    ['anti-affinity does not apply on a Node without the topology key', { antiAffinity: [{ topologyKey: 'rack', pods: selected }] }, {}, 8],
+    ['affinity cannot be met on a Node without the topology key', { affinity: [{ topologyKey: 'rack', pods: selected }] }, {}, 0],
     [
-      'all terms are about one Pod',
+      'with affinity to each other, the first Pod decides where the others go',
+      { affinity: [{ topologyKey: zoneKey, pods: selected }] },
+      {},
+      4,
+    ],
+    [
+      'all affinity terms must match the same Pod',
       {
         affinity: [
           { topologyKey: zoneKey, pods: selected },
@@ -130,21 +135,26 @@ describe('how many Pods share an existing Node', () => {
       0,
     ],
     [
-      'beside the one that it asks for',
+      'they fit beside the Pod that their affinity asks for',
       { affinity: [{ topologyKey: hostname, pods: { labels: { matchLabels: { app: 'other' } }, namespaces: [], namespaceLabels: {} } }] },
       {},
       4,
     ],
-    ['spread with too few domains', { spread: [{ topologyKey: zoneKey, maxSkew: 1, minDomains: 3, labels: own }] }, {}, 2],
     [
-      'spread over the Nodes that it may use, not over all like them',
+      'a spread constraint with too few domains limits them',
+      { spread: [{ topologyKey: zoneKey, maxSkew: 1, minDomains: 3, labels: own }] },
+      {},
+      2,
+    ],
+    [
+      'a spread constraint counts only Nodes that the Pod may use',
       { ...asks(hostname, 'NotIn', 'n-1'), spread: [{ topologyKey: zoneKey, maxSkew: 1, minDomains: 2, labels: own }] },
       {},
       1,
     ],
-    ['one for a volume that takes one Pod', { claims: ['data'] }, {}, 1],
-    ['none while another has it', { claims: ['data'] }, { claims: ['data'] }, 0],
-    ['an empty selector counts nobody', { spread: [{ topologyKey: zoneKey, maxSkew: 1 }] }, {}, 8],
+    ['one if their volume allows only one Pod', { claims: ['data'] }, {}, 1],
+    ['none if another Pod uses their single-Pod volume', { claims: ['data'] }, { claims: ['data'] }, 0],
+    ['an empty selector counts no Pod', { spread: [{ topologyKey: zoneKey, maxSkew: 1 }] }, {}, 8],
   ])('%s', (_what, fields, others, count) => {
     const classes = [app('web', fields), app('other', { requests: {}, ...others })];
     const { waiting } = decideAutoscaling(

@@ -17,7 +17,7 @@ const growing = { group: 'md-1', from: 1, to: 2, reason: '1 Pod has no Node' };
 
 test.each([
   [
-    'both are still to go',
+    'both are still unneeded',
     decision({
       scaleDown: {
         nodes: [
@@ -29,20 +29,20 @@ test.each([
     [leaving, growing],
   ],
   [
-    'another decision would let them go later',
+    'a new decision would remove them only later',
     decision({ staying: [{ node: 'a', reason: { code: 'NextTurn', atOnce: 1 } }] }),
     [leaving, growing],
   ],
   [
-    'Pods have come to one',
+    'Pods were scheduled on one',
     decision({ staying: [{ node: 'a', reason: { code: 'Utilized', resource: 'cpu', utilization: 0.9, threshold: 0.5 } }] }),
     [{ ...leaving, machines: ['b'], to: 3 }, growing],
   ],
   [
-    'Pods have come to both',
+    'Pods were scheduled on both',
     decision({ staying: ['a', 'b'].map((node) => ({ node, reason: { code: 'NoPlace', pod: 'default/web' } })) }),
     [growing],
   ],
-])('%s', (_what, now, confirmed) => {
+])('checks two Nodes again before their removal is requested: %s', (_what, now, confirmed) => {
   expect(confirmChanges([leaving, growing], now)).toEqual(confirmed);
 });

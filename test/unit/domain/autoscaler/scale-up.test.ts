@@ -28,34 +28,34 @@ describe('how many Nodes are added', () => {
   });
 
   test.each<readonly [string, Parameters<typeof input>[0], Readonly<Record<string, number>>]>([
-    ['four Pods of a core fit a Node', { pods: pods(0, -1, 5) }, { md: 2 }],
+    ['one for four Pods of one core', { pods: pods(0, -1, 5) }, { md: 2 }],
     [
-      'what fits a Node that is there needs none',
+      'none for Pods that fit an existing Node',
       { pods: pods(0, -1, 4), nodes: [node('n-1')], nodeGroups: [group('md', { target: 1 })] },
       {},
     ],
     [
-      'a cordoned Node takes none',
+      'a cordoned Node counts as having no room',
       { pods: pods(0, -1, 4), nodes: [node('n-1', { cordoned: true })], nodeGroups: [group('md', { target: 1 })] },
       { md: 1 },
     ],
     [
-      'nor does one that is not ready',
+      'a Node that is not Ready counts as having no room',
       { pods: pods(0, -1, 4), nodes: [unreadyNode('n-1')], nodeGroups: [group('md', { target: 1 })] },
       { md: 1 },
     ],
     [
-      'a Machine on its way will',
+      'a Machine that is being created counts as room',
       { pods: pods(0, -1, 4), nodeGroups: [group('md', { target: 1, unregistered: [{ machine: 'm-1', since: now - minute }] })] },
       {},
     ],
     [
-      'a Node that has just started is on its way as well',
+      'a Node that has just started counts as room',
       { pods: pods(0, -1, 4), nodes: [unreadyNode('n-1', { createdAt: now - minute })], nodeGroups: [group('md', { target: 1 })] },
       {},
     ],
     [
-      'and one whose network has still to come',
+      'a Node that still waits for its network counts as room',
       {
         pods: pods(0, -1, 4),
         nodes: [
@@ -68,19 +68,27 @@ describe('how many Nodes are added', () => {
       },
       {},
     ],
-    ['the largest size holds', { pods: pods(0, -1, 400), nodeGroups: [group('md', { maxSize: 3, target: 1 })] }, { md: 2 }],
-    ['so do the hosts that there are', { pods: pods(0, -1, 400), nodeGroups: [group('md', { spareHosts: 2 })] }, { md: 2 }],
-    ['so does max-nodes-total', { pods: pods(0, -1, 400), settings: { maxNodesTotal: 2 } }, { md: 2 }],
-    ['and the limit on cores', { pods: pods(0, -1, 400), settings: { coresTotal: { min: cores(0), max: cores(13) } } }, { md: 3 }],
     [
-      'Pods of a Node on its way out need a place',
+      "no more than the group's maximum size allows",
+      { pods: pods(0, -1, 400), nodeGroups: [group('md', { maxSize: 3, target: 1 })] },
+      { md: 2 },
+    ],
+    ['no more than there are free hosts', { pods: pods(0, -1, 400), nodeGroups: [group('md', { spareHosts: 2 })] }, { md: 2 }],
+    ['no more than maxNodesTotal allows', { pods: pods(0, -1, 400), settings: { maxNodesTotal: 2 } }, { md: 2 }],
+    [
+      'no more than the limit on cores allows',
+      { pods: pods(0, -1, 400), settings: { coresTotal: { min: cores(0), max: cores(13) } } },
+      { md: 3 },
+    ],
+    [
+      'Pods of a Node that is being removed need room elsewhere',
       { pods: pods(0, 0, 2), nodes: [node('n-1', { deleting: true })], nodeGroups: [group('md')] },
       { md: 1 },
     ],
-    ['Pods that count as a DaemonSet’s bring no Node', { pods: pods(0, -1, 4), classes: [app('agent', { daemonSetPod: true })] }, {}],
+    ['none for Pods with the annotation daemonset-pod', { pods: pods(0, -1, 4), classes: [app('agent', { daemonSetPod: true })] }, {}],
     ['expendable Pods get no Node', { pods: pods(0, -1, 4), classes: [app('batch', { priority: -11 })] }, {}],
     [
-      'and their room counts as free',
+      'the room of expendable Pods counts as free',
       {
         pods: [...pods(0, 0, 4), ...pods(1, -1, 4)],
         classes: [app('batch', { priority: -11 }), app('web')],
@@ -89,9 +97,9 @@ describe('how many Nodes are added', () => {
       },
       {},
     ],
-    ['Pods that have just come wait a turn', { pods: pods(0, -1, 4, { createdAt: now - 1000 }) }, {}],
-    ['a Pod may ask for more time', { pods: pods(0, -1, 4), classes: [app('web', { scaleUpDelay: 61 * minute })] }, {}],
-    ['no limit on one decision', { pods: pods(0, -1, 40), settings: { maxNodesPerScaleup: 0 } }, { md: 10 }],
+    ['none yet for Pods that were just created', { pods: pods(0, -1, 4, { createdAt: now - 1000 }) }, {}],
+    ["a Pod's annotation can delay its scale-up", { pods: pods(0, -1, 4), classes: [app('web', { scaleUpDelay: 61 * minute })] }, {}],
+    ['maxNodesPerScaleup 0 means no limit', { pods: pods(0, -1, 40), settings: { maxNodesPerScaleup: 0 } }, { md: 10 }],
   ])('%s', (_what, facts, nodes) => {
     expect(grown(input({ classes: [app('web')], nodeGroups: [group('md')], ...facts }))).toEqual(nodes);
   });

@@ -31,25 +31,29 @@ const deletion = { actor: 'somebody', at: 0 };
 
 describe('chooseSnapshotMember', () => {
   test.for<Row>([
-    ['not the leader', { members: [member('a', { leader: true }), member('b'), member('c')] }, 'b'],
+    ['avoids the leader', { members: [member('a', { leader: true }), member('b'), member('c')] }, 'b'],
     [
-      'the leader, where no other will do',
+      'takes the leader if no other member is suitable',
       { members: [member('a', { healthy: false }), member('b', { leader: true }), member('c', { healthy: false })] },
       'b',
     ],
-    ['not one that a step takes out', { members: [member('a'), member('b'), member('c', { leader: true })], leaving: ['a'] }, 'b'],
     [
-      'not one that somebody asked away',
+      'avoids a member that a step is removing',
+      { members: [member('a'), member('b'), member('c', { leader: true })], leaving: ['a'] },
+      'b',
+    ],
+    [
+      'avoids a member whose removal was requested',
       {
         machines: [machine('a', { deletion }), machine('b'), machine('c')],
         members: [member('a'), member('b', { leader: true }), member('c')],
       },
       'c',
     ],
-    ['not a learner', { members: [member('a', { learner: true }), member('b', { leader: true })] }, 'b'],
-    ['not one that has no member', { members: [member('c', { leader: true })] }, 'c'],
+    ['avoids a learner', { members: [member('a', { learner: true }), member('b', { leader: true })] }, 'b'],
+    ['avoids a Machine without a member', { members: [member('c', { leader: true })] }, 'c'],
     [
-      'not corrupt data',
+      'avoids a member with corrupt data',
       { members: [member('a', { alarms: ['CORRUPT'] }), member('b', { leader: true }), member('c', { alarms: ['NOSPACE'] })] },
       'c',
     ],

@@ -4,11 +4,11 @@ import { isPauseOfPerson } from '../../../../domain/backup/pause-of-person.ts';
 const [paused, running] = [{ paused: true }, {}] as const;
 
 test.for([
-  ['a pause stays while the manifest says nothing of it', running, running, true, true],
-  ['so does going on where the manifest has it paused', paused, paused, false, true],
-  ['nobody has said anything', running, running, false, false],
-  ['a manifest that pauses it now decides', running, paused, false, false],
-  ['a manifest that no longer pauses it decides', paused, running, true, false],
-] as const)('%s', ([, last, wanted, pausedNow, expected]) => {
+  ['it stays while the manifest does not change paused', running, running, true, true],
+  ['a resume also stays while the manifest has the schedule paused', paused, paused, false, true],
+  ['without one, the manifest decides', running, running, false, false],
+  ['a manifest that newly pauses the schedule overrides it', running, paused, false, false],
+  ['a manifest that no longer pauses the schedule overrides it', paused, running, true, false],
+] as const)("a user's pause of a backup schedule: %s", ([, last, wanted, pausedNow, expected]) => {
   expect(isPauseOfPerson({ last, wanted, pausedNow })).toBe(expected);
 });

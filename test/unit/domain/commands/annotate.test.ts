@@ -15,29 +15,29 @@ const ofWorker = (state: typeof plain) => state.machines.find(({ name }) => name
 
 describe('annotations of a Machine', () => {
   test.each([
-    ['one that is new', plain, change({ set: { [mark]: 'yes' } }), 'changed'],
-    ['one without a value counts', plain, change({ set: { [mark]: '' } }), 'changed'],
-    ['the same again', marked, change({ set: { [mark]: 'yes' } }), 'unchanged'],
-    ['another value', marked, change({ set: { [mark]: 'soon' } }), 'changed'],
-    ['taken off', marked, change({ remove: [mark] }), 'changed'],
-    ['taken off where there is none', plain, change({ remove: [mark] }), 'unchanged'],
+    ['a new one is set', plain, change({ set: { [mark]: 'yes' } }), 'changed'],
+    ['one without a value is set', plain, change({ set: { [mark]: '' } }), 'changed'],
+    ['setting the same value again changes nothing', marked, change({ set: { [mark]: 'yes' } }), 'unchanged'],
+    ['another value replaces the old one', marked, change({ set: { [mark]: 'soon' } }), 'changed'],
+    ['one can be removed', marked, change({ remove: [mark] }), 'changed'],
+    ['removing a missing one changes nothing', plain, change({ remove: [mark] }), 'unchanged'],
   ] as const)('%s', (_name, state, wanted, result) => {
     expect(resultOf(decide(state, wanted))).toBe(result);
   });
 
   test.each([
-    ['of no Machine', change({ machine: 'w-9', set: { [mark]: '' } }), 'NotFound', /no Machine w-9/],
+    ['for an unknown Machine', change({ machine: 'w-9', set: { [mark]: '' } }), 'NotFound', /no Machine w-9/],
     [
-      'that nothing heeds',
+      'that Slipway does not read',
       change({ set: { 'example.com/x': 'yes' } }),
       'Invalid',
       /"example.com\/x" is not known; known are: cluster.x-k8s.io\/delete-machine/,
     ],
-    ['that nothing heeds, taken off', change({ remove: ['example.com/x'] }), 'Invalid', /not known/],
-    ['set and taken off', change({ set: { [mark]: '' }, remove: [mark] }), 'Invalid', /at once/],
-    ['of several lines', change({ set: { [mark]: 'a\nb' } }), 'Invalid', /one line of at most 256/],
-    ['as long as a novel', change({ set: { [mark]: 'x'.repeat(257) } }), 'Invalid', /one line of at most 256/],
-  ] as const)('refuses to annotate a Machine: one %s', (_name, wanted, refusal, reason) => {
+    ['that Slipway does not read, even to remove it', change({ remove: ['example.com/x'] }), 'Invalid', /not known/],
+    ['that is both set and removed', change({ set: { [mark]: '' }, remove: [mark] }), 'Invalid', /at once/],
+    ['whose value has several lines', change({ set: { [mark]: 'a\nb' } }), 'Invalid', /one line of at most 256/],
+    ['whose value is too long', change({ set: { [mark]: 'x'.repeat(257) } }), 'Invalid', /one line of at most 256/],
+  ] as const)('refuses an annotation %s', (_name, wanted, refusal, reason) => {
     const decision = decide(plain, wanted);
     expect(decision).toMatchObject({ action: 'refuse', refusal });
     expect(decision.reasons.join()).toMatch(reason);

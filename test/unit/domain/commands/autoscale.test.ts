@@ -45,8 +45,8 @@ describe('scaling by the autoscaler', () => {
   });
 
   test.each<readonly [string, ClusterState, RegExp]>([
-    ['a person is at that MachineDeployment', scaledByPerson(3), /has 3 replicas by now/],
-    ['a person is at it with the same replicas', { ...scaledByPerson(3), desired: atRest.desired }, /operation demo-scale-\d+ is at/],
+    ['a user is changing that MachineDeployment', scaledByPerson(3), /has 3 replicas by now/],
+    ['a user is scaling it to the same replicas', { ...scaledByPerson(3), desired: atRest.desired }, /operation demo-scale-\d+ is at/],
     ['the cluster is paused', { ...atRest, paused: { actor: 'ada@laptop', at: now } }, /cannot be autoscaled now/],
     ['the cluster is being deleted', { ...atRest, phase: 'Deleting' }, /cannot be autoscaled now/],
   ])('the autoscaler changes nothing where %s', (_what, state, reason) => {

@@ -23,18 +23,18 @@ const steps = (state: ClusterState) =>
 
 describe('repairs of what was removed or changed outside of Slipway', () => {
   test.each<readonly [string, ControlPlaneHealth, string, readonly string[]]>([
-    ['a worker: another takes its place', gone('w-1'), 'replace', ['RemoveMachine w-1']],
+    ['a removed worker is replaced', gone('w-1'), 'replace', ['RemoveMachine w-1']],
     [
-      'the Node of a worker: a kubelet does not make it again',
+      'a worker whose Node was deleted is replaced, because its kubelet does not register again',
       { lost: [], nodes: [{ machine: 'w-2', signal: 'NodeGone', message: 'the Node of Machine w-2', since: now }] },
       'replace',
       ['RemoveMachine w-2'],
     ],
-    ['the load balancer, or a backend of it', drifted('endpoint'), 'repair', ['EnsureInfrastructure']],
-    ['the network of Pods', drifted('network add-on'), 'repair', ['InstallAddons']],
-    ['what kubeadm reads when a Machine joins', drifted('kubeadm configuration'), 'repair', ['UploadConfig']],
-    ['a Machine that was switched off', gone('w-1', 'stopped'), 'repair', ['RestartMachine w-1']],
-    ['labels or taints of Nodes', drifted('nodes'), 'repair', ['UpdateNodes']],
+    ['the load balancer or one of its backends is restored', drifted('endpoint'), 'repair', ['EnsureInfrastructure']],
+    ['the Pod network add-on is restored', drifted('network add-on'), 'repair', ['InstallAddons']],
+    ["kubeadm's configuration for joins is restored", drifted('kubeadm configuration'), 'repair', ['UploadConfig']],
+    ['a Machine that was switched off is started', gone('w-1', 'stopped'), 'repair', ['RestartMachine w-1']],
+    ['labels or taints of Nodes are restored', drifted('nodes'), 'repair', ['UpdateNodes']],
   ])('%s', (_what, health, verb, expected) => {
     const state = { ...atRest, health };
     expect(begun(state)).toMatchObject([{ verb, actor: 'slipway', phase: 'Running' }]);
@@ -57,8 +57,11 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
 
   test.each<readonly [string, Partial<ClusterState>]>([
     ['a cluster that is paused', { health: gone('w-1'), paused: { actor: 'ada', at: now } }],
-    ['a majority that is lost', { health: { ...gone('cp-1'), quorumLost: { message: 'two of three are gone', since: now } } }],
-    ['a cluster that is still being made', { health: gone('w-1'), phase: 'Provisioning' }],
+    [
+      'a cluster that has lost its etcd majority',
+      { health: { ...gone('cp-1'), quorumLost: { message: 'two of three are gone', since: now } } },
+    ],
+    ['a cluster that is still being created', { health: gone('w-1'), phase: 'Provisioning' }],
   ])('begins no repair for %s', (_what, facts) => {
     expect(begun({ ...atRest, ...facts })).toEqual([]);
   });

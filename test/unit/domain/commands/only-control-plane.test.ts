@@ -79,8 +79,8 @@ describe('the only control plane, while its own address is the endpoint', () => 
 
   test.each<readonly [string, Decide]>([
     ['a restart of its machine', (state) => remediate(state, { machine: 'cp-1', rung: 'restart', actor }, now)],
-    ['a worker that is replaced', (state) => replace(state, { machine: 'w-1', actor }, now)],
-    ['workers of another pool', (state) => applying(state, fromPool(state, 'rack-b'))],
+    ['the replacement of a worker', (state) => replace(state, { machine: 'w-1', actor }, now)],
+    ['a new pool of workers', (state) => applying(state, fromPool(state, 'rack-b'))],
     ['more workers', (state) => scale(state, { owner: poolOwner, replicas: 3, actor }, now)],
   ])('allows %s', (_what, decide) => {
     expect(decide(onHosts()).action).not.toBe('refuse');

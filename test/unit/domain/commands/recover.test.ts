@@ -35,7 +35,7 @@ describe('a recovery is refused', () => {
       'UID uid-before',
     ],
     [
-      'while another is under way',
+      'while another one is running',
       recovering(running(3, 0)),
       own,
       'Conflict',
@@ -54,11 +54,11 @@ describe('a recovery is refused', () => {
 
 describe('a recovery is accepted', () => {
   test.each<[string, ClusterState]>([
-    ['of a cluster at rest', running(3, 2)],
-    ['of one whose operation goes on', inPhase(running(3, 2), 'Running')],
-    ['of one whose operation waits for a person: the quorum may be what it waits for', inPhase(running(3, 2), 'Blocked')],
-    ['of one whose recovery was cancelled: there is no other way on', inPhase(recovering(running(3, 2)), 'Cancelled')],
-    ['of one whose control planes are all gone', { ...running(3, 2), machines: [] }],
+    ['for an idle cluster', running(3, 2)],
+    ['for a cluster with a running operation', inPhase(running(3, 2), 'Running')],
+    ['for a cluster with a Blocked operation, which may be waiting for the quorum', inPhase(running(3, 2), 'Blocked')],
+    ['for a cluster whose recovery was cancelled, because nothing else can continue it', inPhase(recovering(running(3, 2)), 'Cancelled')],
+    ['for a cluster whose control planes are all gone', { ...running(3, 2), machines: [] }],
   ])('%s', (_of, state) => {
     expect(resultOf(decide(state))).toBe('started');
   });

@@ -33,7 +33,7 @@ describe('restart', () => {
 
   test.each([
     [
-      'an owner that is not there',
+      'an unknown control plane or MachineDeployment',
       state,
       { role: 'worker', name: 'nobody' } as const,
       'NotFound',
@@ -48,14 +48,14 @@ describe('restart', () => {
     ],
     ['a cluster that is being deleted', { ...state, phase: 'Deleting' as const }, poolOwner, 'Conflict', 'is being deleted'],
     [
-      'a cluster that is being made',
+      'a cluster that is being created',
       { ...state, phase: 'Provisioning' as const },
       controlPlaneOwner,
       'Conflict',
       'its create has to end first',
     ],
     [
-      'a time that is still to come',
+      'an owner whose rollout.after is still in the future',
       { ...state, desired: { ...state.desired, controlPlane: { ...state.desired.controlPlane, rollout: { after: later + 60_000 } } } },
       controlPlaneOwner,
       'Conflict',

@@ -60,10 +60,10 @@ describe('chooseUndoTarget', () => {
   const current = { revision: 4, desired: fewer };
 
   test.each([
-    ['the whole cluster: the one before', {}, 3],
-    ['a control plane whose newest change was in replicas: the one before its template changed', { owner: controlPlaneOwner }, 2],
-    ['a pool', { owner: poolOwner }, 2],
-    ['the one that is named', { toRevision: 1 }, 1],
+    ['for the whole cluster, takes the previous revision', {}, 3],
+    ['for a control plane, skips revisions that changed only its replicas', { owner: controlPlaneOwner }, 2],
+    ['for a pool, takes the revision before its template changed', { owner: poolOwner }, 2],
+    ['takes the revision that the user names', { toRevision: 1 }, 1],
   ])('%s', (_what, wanted, expected) => {
     expect(chooseUndoTarget(revisions, { current, ...wanted })).toMatchObject({ action: 'found', target: { revision: expected } });
   });

@@ -31,22 +31,27 @@ const pause = (paused: boolean): ScheduleRequest => ({ kind: 'pause', paused });
 
 describe('a backup schedule that a command has set', () => {
   test.each<[string, ClusterState, ScheduleRequest, object]>([
-    ['is kept', plain, set('5 * * * *'), { state: { backupSchedule: kept } }],
-    ['takes the place of the one before', commanded, set('6 * * * *'), { state: { backupSchedule: { schedule: schedule('6 * * * *') } } }],
-    ['stays where it is the same', commanded, set('5 * * * *'), { answer: { result: 'unchanged' } }],
+    ['is stored', plain, set('5 * * * *'), { state: { backupSchedule: kept } }],
+    ['replaces the previous one', commanded, set('6 * * * *'), { state: { backupSchedule: { schedule: schedule('6 * * * *') } } }],
+    ['is unchanged if it is set again', commanded, set('5 * * * *'), { answer: { result: 'unchanged' } }],
     ['goes', commanded, { kind: 'remove' }, { answer: { result: 'changed' } }],
-    ['cannot go where there is none', plain, { kind: 'remove' }, { answer: { result: 'unchanged' } }],
-    ['is paused', commanded, pause(true), { state: { backupSchedule: { schedule: schedule('5 * * * *', { paused: true }) } } }],
-    ['goes on as it is', commanded, pause(false), { answer: { result: 'unchanged' } }],
+    ['cannot be removed if there is none', plain, { kind: 'remove' }, { answer: { result: 'unchanged' } }],
+    ['can be paused', commanded, pause(true), { state: { backupSchedule: { schedule: schedule('5 * * * *', { paused: true }) } } }],
+    ['is unchanged by a resume if it is not paused', commanded, pause(false), { answer: { result: 'unchanged' } }],
     [
-      "leaves the manifest's alone",
+      "cannot replace the manifest's schedule",
       inManifest(plain, '7 * * * *'),
       set('5 * * * *'),
       { action: 'refuse', reasons: [expect.stringContaining('from its manifest (BackupSchedule often)')] },
     ],
-    ["does not remove the manifest's", inManifest(plain, '7 * * * *'), { kind: 'remove' }, { action: 'refuse' }],
-    ["does not keep a pause of the manifest's", inManifest(plain, '7 * * * *'), pause(true), { answer: { result: 'unchanged' } }],
-    ['is refused while the cluster goes', { ...plain, phase: 'Deleting' }, set('5 * * * *'), { action: 'refuse', refusal: 'Conflict' }],
+    ["cannot remove the manifest's schedule", inManifest(plain, '7 * * * *'), { kind: 'remove' }, { action: 'refuse' }],
+    ["does not store a pause of the manifest's schedule", inManifest(plain, '7 * * * *'), pause(true), { answer: { result: 'unchanged' } }],
+    [
+      'is refused while the cluster is being deleted',
+      { ...plain, phase: 'Deleting' },
+      set('5 * * * *'),
+      { action: 'refuse', refusal: 'Conflict' },
+    ],
   ])('%s', (_what, state, changeRequest, expected) => {
     expect(decide(state, changeRequest)).toMatchObject(expected);
   });

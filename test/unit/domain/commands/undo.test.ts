@@ -27,11 +27,11 @@ function replaced(count: number, leaving = 0): ClusterState {
 
 describe('undo and abort of a minor upgrade of the control plane', () => {
   test.each([
-    ['before the first Machine', replaced(0), 'started'],
-    ['after the first', replaced(1), 'started'],
-    ['while one of the older version is left', replaced(2), 'started'],
-    ['while the last of the older version goes', replaced(2, 1), 'refused'],
-    ['when all are replaced', replaced(3), 'refused'],
+    ['are accepted before the first Machine is replaced', replaced(0), 'started'],
+    ['are accepted after the first Machine is replaced', replaced(1), 'started'],
+    ['are accepted while one Machine of the older version is left', replaced(2), 'started'],
+    ['are refused while the last Machine of the older version is being removed', replaced(2, 1), 'refused'],
+    ['are refused when all Machines are replaced', replaced(3), 'refused'],
   ])('%s', (_when, state, outcome) => {
     expect(resultOf(decide(state, { target: before }))).toBe(outcome);
     const operations = state.operations.map((operation) =>

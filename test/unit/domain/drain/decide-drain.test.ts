@@ -70,9 +70,9 @@ describe("judgeNode: whether a Node's kubelet can still end Pods", () => {
   const [since, minutes] = [Date.UTC(2026, 10, 20), 60_000];
   test.each([
     ['its kubelet reports', 'True', 'running', 60, 'answers'],
-    ['it reports that it is not ready', 'False', 'running', 60, 'answers'],
-    ['it has not reported lately: its budgets count', 'Unknown', 'running', 1, 'silent'],
-    ['it has not reported for long', 'Unknown', 'running', 5, 'lost'],
+    ['its kubelet reports that it is not Ready', 'False', 'running', 60, 'answers'],
+    ['its kubelet has been silent briefly, so budgets still count', 'Unknown', 'running', 1, 'silent'],
+    ['its kubelet has been silent for long', 'Unknown', 'running', 5, 'lost'],
     ['its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
     ['its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
   ] as const)('%s', (_name, ready, machine, after, standing) => {
@@ -94,40 +94,40 @@ describe('decideDrain', () => {
 
   type Row = readonly [string, Parameters<typeof round>, object];
   const rows: readonly Row[] = [
-    ['a Pod that is ending is waited for', [[pod({ deletingSince: 1000 })]], { action: 'again', waitingFor: 'Pod shop/web-1 to end' }],
+    ['waits for a Pod that is terminating', [[pod({ deletingSince: 1000 })]], { action: 'again', waitingFor: 'Pod shop/web-1 to end' }],
     [
-      'one that was just evicted, too',
+      'waits for a Pod that was just evicted',
       [[web], { answers: { 'uid-web-1': { kind: 'accepted' } } }],
       { action: 'again', waitingFor: 'Pod shop/web-1 to end' },
     ],
     [
-      'a budget is named',
+      'names the budget that refuses an eviction',
       [[web], { answers: { 'uid-web-1': refused } }],
       { action: 'again', waitingFor: 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now' },
     ],
     [
-      'what else went wrong is said',
+      'reports other errors of an eviction',
       [[web], { answers: { 'uid-web-1': { kind: 'failed', message: '409: the object has been modified' } } }],
       { action: 'again', waitingFor: 'Pod shop/web-1: 409: the object has been modified' },
     ],
     [
-      'several budgets for one Pod are nobody’s to wait for',
+      'fails for a Pod with several budgets, because waiting cannot help',
       [[web], { answers: { 'uid-web-1': { kind: 'several', message: 'This pod has more than one PodDisruptionBudget' } } }],
       { action: 'giveUp', reasons: ['Pod shop/web-1: This pod has more than one PodDisruptionBudget'] },
     ],
     [
-      'a moment before nodeDrainTimeout',
+      'still waits a moment before nodeDrainTimeout',
       [[web], { answers: { 'uid-web-1': refused }, timeoutMs: 60_000, elapsedMs: 59_999 }],
       { action: 'again' },
     ],
     [
-      'at nodeDrainTimeout',
+      'gives up at nodeDrainTimeout',
       [[web], { answers: { 'uid-web-1': refused }, timeoutMs: 60_000, elapsedMs: 60_000 }],
       { action: 'timeout', reasons: ['Pod shop/web-1: PodDisruptionBudget web allows no disruption now'] },
     ],
-    ['a timeout of 0 is none', [[web], { timeoutMs: 0, elapsedMs: 86_400_000 }], { action: 'again' }],
+    ['treats a timeout of 0 as no timeout', [[web], { timeoutMs: 0, elapsedMs: 86_400_000 }], { action: 'again' }],
     [
-      'of many the first three are named',
+      'names only the first three of many Pods',
       [[1, 2, 3, 4, 5].map(numbered)],
       { waitingFor: 'Pod shop/web-1 to end; Pod shop/web-2 to end; Pod shop/web-3 to end; and 2 more' },
     ],

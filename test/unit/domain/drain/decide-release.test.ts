@@ -20,25 +20,29 @@ describe('Pods and volumes of a Node that is out of service', () => {
   type Facts = Parameters<typeof decideRelease>[0];
   const rows: readonly (readonly [string, Partial<Facts>, ReleaseDecision])[] = [
     ['nothing', {}, { action: 'done' }],
-    ['a Pod that is ending', { pods: [ending] }, { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] }],
+    ['waits for a Pod that is terminating', { pods: [ending] }, { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] }],
     [
-      'its volume, when the Pod is gone',
+      'waits for a volume after its Pod is gone',
       { attached: [data] },
       { action: 'wait', waitingFor: ['pv-1 (PersistentVolumeClaim shop/data) to be detached'] },
     ],
-    ["a DaemonSet's Pod and its volume, which stay as long as the Node does", { pods: [daemon], attached: [logs] }, { action: 'done' }],
     [
-      "a static Pod's image, which is ending with nobody there to end it",
+      "does not wait for a DaemonSet's Pod and volume, which stay as long as the Node",
+      { pods: [daemon], attached: [logs] },
+      { action: 'done' },
+    ],
+    [
+      'does not wait for a mirror Pod, which no kubelet can end',
       { pods: [pod('etcd', { mirror: true, deletingSince: 1 })] },
       { action: 'done' },
     ],
     [
-      'a moment before time is up',
+      'still waits a moment before the timeout',
       { pods: [ending, daemon], elapsedMs: releaseTimeoutMs - 1 },
       { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] },
     ],
     [
-      'when time is up',
+      'gives up at the timeout',
       { pods: [ending], attached: [data, logs], elapsedMs: releaseTimeoutMs },
       {
         action: 'giveUp',

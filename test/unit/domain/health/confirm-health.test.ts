@@ -15,15 +15,15 @@ const names = ({ lost }: HealthReport): string =>
 
 describe('confirmHealth', () => {
   test.each([
-    { what: 'nothing new is seen', told: 'a', before: 'a', seen: 'a', next: 'a' },
-    { what: 'something is seen for the first time', told: '', before: '', seen: 'a', next: '' },
-    { what: 'it is seen once more', told: '', before: 'a', seen: 'a', next: 'a' },
-    { what: 'it is seen once more, and something else for the first time', told: '', before: 'a', seen: 'ab', next: 'a' },
-    { what: 'it is not seen any more', told: 'a', before: 'a', seen: '', next: 'a' },
-    { what: 'it is not seen twice in a row', told: 'a', before: '', seen: '', next: '' },
-    { what: 'it was not seen in between', told: 'a', before: '', seen: 'a', next: 'a' },
-    { what: 'one has come and one has gone', told: 'a', before: 'b', seen: 'b', next: 'b' },
-  ])('$what', ({ told, before, seen, next }) => {
+    { what: 'no new fault', told: 'a', before: 'a', seen: 'a', next: 'a' },
+    { what: 'a fault seen once', told: '', before: '', seen: 'a', next: '' },
+    { what: 'a fault seen twice', told: '', before: 'a', seen: 'a', next: 'a' },
+    { what: 'a fault seen twice, and another seen once', told: '', before: 'a', seen: 'ab', next: 'a' },
+    { what: 'a fault that is missing once', told: 'a', before: 'a', seen: '', next: 'a' },
+    { what: 'a fault that is missing twice in a row', told: 'a', before: '', seen: '', next: '' },
+    { what: 'a fault that was missing in between', told: 'a', before: '', seen: 'a', next: 'a' },
+    { what: 'one fault has begun and another has ended', told: 'a', before: 'b', seen: 'b', next: 'b' },
+  ])('reports a change only after two checks agree: $what', ({ told, before, seen, next }) => {
     expect(names(confirmHealth(report(told), { before: report(before), seen: report(seen) }))).toBe(next);
   });
 

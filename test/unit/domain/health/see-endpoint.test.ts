@@ -5,15 +5,15 @@ const machines = (['cp-1', 'cp-2'] as const).map((name) => ({ name, role: 'contr
 const both = machines.map(({ name }) => ({ name }));
 
 test.each([
-  ['leads to all API servers', both, undefined],
-  ['does not lead to one', both.slice(1), 'the load balancer does not forward to cp-1'],
+  ['forwards to all API servers', both, undefined],
+  ['does not forward to one API server', both.slice(1), 'the load balancer does not forward to cp-1'],
   [
-    'leads to one from some of its hosts alone',
+    'forwards to one API server from only some of its hosts',
     [{ name: 'cp-1' }, { name: 'cp-2', missingOn: ['lb-2'] }],
     'not all hosts of the load balancer forward to cp-2: lb-2 does not',
   ],
   [
-    'leads to one that has gone, from a host that was away',
+    'forwards to a removed API server from a host that was down',
     [...both, { name: 'cp-0', missingOn: ['lb-1'] }],
     'not all hosts of the load balancer forward to cp-0: lb-1 does not',
   ],

@@ -89,13 +89,13 @@ describe('a host chosen for the load balancer', () => {
     ['its own network', '10.0.0.11', '10.0.0.100', { own: 'eth0', virtual: 'eth0' }],
     ['another of its networks', '10.0.0.11', '10.5.9.9', { own: 'eth0', virtual: 'vlan.5' }],
     [
-      'a network that it is not in',
+      'a network that the host is not in',
       '10.0.0.11',
       '10.9.0.1',
       '10.9.0.1 is in none of its networks (10.0.0.11/24 on eth0, 10.0.0.100/32 on eth0, 10.5.0.11/16 on vlan.5)',
     ],
     [
-      'its own network, by an address that it has no more',
+      "the host's own network, in which it has lost its address",
       '10.0.0.9',
       '10.0.0.100',
       'it no longer has the address 10.0.0.9, at which the other hosts reach it',
@@ -109,19 +109,19 @@ describe('whether a load balancer host serves', () => {
   const all = ['running', 'holds', 'reaches'];
 
   test.each<[string, readonly Standing[], string | undefined]>([
-    ['one host has the address, and all reach it', [standing('lb-1', 'running', 'reaches'), standing('lb-2', ...all)], undefined],
+    ['it does if one host has the address and all reach it', [standing('lb-1', 'running', 'reaches'), standing('lb-2', ...all)], undefined],
     [
-      'both have it',
+      'it does not if two hosts have the address',
       [standing('lb-1', ...all), standing('lb-2', ...all)],
       "lb-1 and lb-2 have the address 10.0.0.100 at the same time, because they do not receive each other's packets. Allow VRRP (IP protocol 112) between them, in both directions",
     ],
     [
-      'nobody has it',
+      'it does not if no host has the address',
       [standing('lb-1', 'running'), standing('lb-2')],
       'the address 10.0.0.100 is on none of lb-1, lb-2. See why: journalctl --unit slipway-keepalived --unit slipway-address',
     ],
     [
-      'a firewall is before the port',
+      'it does not if a firewall blocks the port',
       [standing('lb-1', 'running'), standing('lb-2', ...all)],
       'lb-1 cannot connect to 10.0.0.100:443. Open TCP port 443 there',
     ],

@@ -40,16 +40,16 @@ describe('chooseHosts', () => {
 
   test.each<[string, HostEntry, Partial<HostRequest>, string]>([
     ['another cluster has it', { ...host('h1'), claim: { cluster, machine: 'x', at: 0 } }, {}, 'of 1 host 1 is in use by cluster other'],
-    ['somebody has cordoned it', host('h1', { cordoned: note }), {}, 'of 1 host 1 is cordoned'],
+    ['it is cordoned', host('h1', { cordoned: note }), {}, 'of 1 host 1 is cordoned'],
     ['it was not clean', host('h1', { quarantined: note }), {}, 'of 1 host 1 is in quarantine'],
-    ['it is of another pool', host('h1', { pool: 'lab' }), { requirements: { pool: 'default' } }, 'of 1 host 1 is in another pool'],
+    ['it is in another pool', host('h1', { pool: 'lab' }), { requirements: { pool: 'default' } }, 'of 1 host 1 is in another pool'],
     [
       'it is in another failure domain',
       host('h1', { failureDomain: 'b' }),
       { failureDomain: 'a' },
       'of 1 host 1 is in another failure domain than a',
     ],
-    ['nobody has looked at it', { host: withoutFacts(host('h1').host) }, {}, 'of 1 host 1 is not checked yet'],
+    ['it was never checked', { host: withoutFacts(host('h1').host) }, {}, 'of 1 host 1 is not checked yet'],
   ])('does not choose an unsuitable host, and says why: %s', (_, entry, more, reason) => {
     expect(chooseHosts([request('a', more)], [entry])).toEqual({ chosen: new Map(), without: [{ machine: 'a', reason }] });
   });

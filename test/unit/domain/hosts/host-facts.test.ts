@@ -88,9 +88,9 @@ describe('parseHostFacts', () => {
   });
 
   test.each([
-    ['the one that its owner gave, in a network of its own', '192.168.7.5', '192.168.7.5'],
-    ['that of the default route behind a forwarded port', '203.0.113.8', '10.0.0.5'],
-    ['never a loopback one', '127.0.0.1', '10.0.0.5'],
+    ['the one that the user gave, even in a separate network', '192.168.7.5', '192.168.7.5'],
+    ['that of the default route, for a host behind a forwarded port', '203.0.113.8', '10.0.0.5'],
+    ['never a loopback address', '127.0.0.1', '10.0.0.5'],
   ])('the address for other hosts is %s', (_, address, nodeAddress) => {
     expect(parseHostFacts(controlPlane, address)?.nodeAddress).toBe(nodeAddress);
   });

@@ -34,7 +34,7 @@ describe('a host list in CSV', () => {
   test.each([
     ['all columns', `${header}\n${row}\n`],
     [
-      'any order and case, other words for the same',
+      'columns in any order and case, and their synonyms',
       `Host Key;LABELS;IP-Address;ssh_port;User;NAME;Pool;failureDomain;Key_File\n${fingerprint};"disk=ssd;rack=7";192.0.2.10;2222;admin;web-1;racks;a;~/.ssh/id_ed25519\n`,
     ],
     ['tabs', `${header}\n${row}`.replaceAll(',', '\t')],
@@ -71,15 +71,15 @@ describe('a host list in CSV', () => {
       ['2: address "192.0.2.300" is neither an IP address nor a host name', '3: port "0" is not a port', '5: a host without an address'],
     ],
     ['a mistyped column', 'address,prot\n192.0.2.1,22\n', ['1: the column "prot" is not known']],
-    ['two columns of one meaning', 'address,ip\n192.0.2.1,192.0.2.2\n', ['1: the column "ip" duplicates another column']],
+    ['two columns with the same meaning', 'address,ip\n192.0.2.1,192.0.2.2\n', ['1: the column "ip" duplicates another column']],
     [
-      'a host that is there twice',
+      'a duplicate host',
       'address,name\n192.0.2.1,a\n192.0.2.1,b\n192.0.2.3,a\n',
       ['3: 192.0.2.1 port 22 is there already, in line 2', '4: the name a is there already, in line 2'],
     ],
-    ['an address with more than that', 'address\nadmin@192.0.2.1:22\n', ['2: address "admin@192.0.2.1:22" must not have the user in it']],
+    ['an address with extra parts', 'address\nadmin@192.0.2.1:22\n', ['2: address "admin@192.0.2.1:22" must not have the user in it']],
     [
-      'labels that are none',
+      'invalid labels',
       'address,labels\n192.0.2.1,rack\n192.0.2.2,"a=b,a=c"\n',
       ['2: labels "rack" has "rack", which is not a label', '3: labels "a=b,a=c" has a twice'],
     ],
@@ -91,14 +91,14 @@ describe('a host list in CSV', () => {
         '3: host key "MD5:00:11" is neither a fingerprint nor a public host key',
       ],
     ],
-    ['a quote without an end, where it begins', 'address,name\n192.0.2.1,"a\n192.0.2.2,b\n', ['2: a quote opens here and is never closed']],
+    ['an unclosed quote, where it begins', 'address,name\n192.0.2.1,"a\n192.0.2.2,b\n', ['2: a quote opens here and is never closed']],
     ['more values than columns', 'address,labels\n192.0.2.1,a=b,c=d\n', ['2: there are more values than columns']],
     [
-      'a character that only looks right',
+      'a lookalike character',
       'address,user\n192.0.2.1,ad\u2011min\n',
       ['2: user "ad‑min" is not the name of a user, and holds a no-break hyphen (U+2011)'],
     ],
-  ])('refuses a CSV file for %s', (_, text, problems) => {
+  ])('refuses a CSV file, and reports %s', (_, text, problems) => {
     expect(problemsOf(text)).toEqual(problems);
   });
 
@@ -251,28 +251,28 @@ slipway_failure_domain=north
   });
 
   test.each<readonly [string, string, readonly string[]]>([
-    ['a variable of a group once, at its line', '[web]\n192.0.2.[1:9]\n[web:vars]\nansible_port=ssh\n', ['4: port "ssh" is not a port']],
+    ['a wrong group variable once, at its line', '[web]\n192.0.2.[1:9]\n[web:vars]\nansible_port=ssh\n', ['4: port "ssh" is not a port']],
     [
       'a range that goes backwards',
       'node[9:1]\n',
       ['1: "node[9:1]" has the range [9:1], which does not go from a smaller to a larger one'],
     ],
-    ['a range without end', 'node[1:99999999]\n', ['1: "node[1:99999999]" stands for more than 10000 hosts']],
-    ['words behind a host', 'web1 ansible_port = 22\n', ['1: "ansible_port" follows a host, but is not a variable']],
-    ['a heading that is none', '[web:hots]\nweb1\n', ['1: "[web:hots]" begins no group']],
-    ['a group that is not there', '[web:children]\nwbe\n[web]\nweb1\n', ['2: there is no group wbe']],
-    ['what is no SSH', 'localhost ansible_connection=local\n', ['1: localhost is reached by "local", not by SSH']],
+    ['a range without an end', 'node[1:99999999]\n', ['1: "node[1:99999999]" stands for more than 10000 hosts']],
+    ['stray words after a host', 'web1 ansible_port = 22\n', ['1: "ansible_port" follows a host, but is not a variable']],
+    ['an invalid section heading', '[web:hots]\nweb1\n', ['1: "[web:hots]" begins no group']],
+    ['an unknown group', '[web:children]\nwbe\n[web]\nweb1\n', ['2: there is no group wbe']],
+    ['a connection type other than SSH', 'localhost ansible_connection=local\n', ['1: localhost is reached by "local", not by SSH']],
     [
       'a template',
       'web1 ansible_host="{{ ip }}"\n',
       ['1: ansible_host is a template, which only Ansible can expand', '1: address "{{ ip }}" is neither an IP address nor a host name'],
     ],
     [
-      'YAML that is none',
+      'invalid YAML',
       'all:\n  hosts:\n    web1: {\n',
       ['4: is no YAML: Flow map in block collection must be sufficiently indented and end with a }'],
     ],
-    ['a field that no group has', 'all:\n  host:\n    web1:\n', ['2: "host" is not a valid key of a group']],
+    ['an unknown key of a group', 'all:\n  host:\n    web1:\n', ['2: "host" is not a valid key of a group']],
     [
       'a no-break space in YAML',
       'all:\n  vars:\n    ansible_user:\u00A0admin\n  hosts:\n    web1:\n',
@@ -287,9 +287,9 @@ slipway_failure_domain=north
       ['3: the file is encrypted with SOPS'],
     ],
     ['the fence of a Markdown page', '```ini\nweb1\n```\n', ['1: this line is a Markdown fence']],
-    ['a file that says nothing', '\n# nobody\n', ['1: the file names no host']],
+    ['a file without hosts', '\n# nobody\n', ['1: the file names no host']],
     ['too many hosts', 'node[0001:1001]\n', ['1: there are 1001 hosts']],
-  ])('refuses an inventory for %s', (_, text, problems) => {
+  ])('refuses an inventory, and reports %s', (_, text, problems) => {
     expect(problemsOf(text)).toEqual(problems);
   });
 });

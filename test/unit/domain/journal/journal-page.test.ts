@@ -9,13 +9,13 @@ const ids = (page: { readonly entries: readonly { readonly id: string }[] }): st
 
 describe('pageOf', () => {
   test.each([
-    ['the newest, oldest first', { limit: 3 }, 'e7 e8 e9', 7],
-    ['what stands before a page', { limit: 3, before: 7 }, 'e4 e5 e6', 4],
-    ['all there is, where that is less', { limit: 50 }, 'e0 e1 e2 e3 e4 e5 e6 e7 e8 e9', 0],
-    ['nothing before the beginning', { limit: 3, before: 0 }, '', 0],
-    ['no more than there is, whatever is asked', { limit: 2, before: 99 }, 'e8 e9', 8],
-    ['those of one operation, counted alone', { limit: 2, operation: 'demo-create-1' }, 'e2 e3', 2],
-    ['nothing of an operation that nobody knows', { limit: 2, operation: 'demo-create-9' }, '', 0],
+    ['returns the newest entries, oldest first', { limit: 3 }, 'e7 e8 e9', 7],
+    ['returns the entries before a given page', { limit: 3, before: 7 }, 'e4 e5 e6', 4],
+    ['returns all entries if there are fewer than requested', { limit: 50 }, 'e0 e1 e2 e3 e4 e5 e6 e7 e8 e9', 0],
+    ['returns nothing before the first entry', { limit: 3, before: 0 }, '', 0],
+    ['returns no more entries than exist, whatever is requested', { limit: 2, before: 99 }, 'e8 e9', 8],
+    ['returns and counts only the entries of one operation', { limit: 2, operation: 'demo-create-1' }, 'e2 e3', 2],
+    ['returns nothing for an unknown operation', { limit: 2, operation: 'demo-create-9' }, '', 0],
   ])('%s', (_, wanted, expected, from) => {
     const page = pageOf(journal, wanted);
     expect([ids(page), page.from]).toEqual([expected, from]);

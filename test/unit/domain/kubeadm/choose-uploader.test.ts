@@ -8,16 +8,21 @@ const newer = machine('cp-2', 'Running', { version: 'v1.33.13', createdAt: 2 });
 const next = (phase: Machine['phase']): Machine => machine('cp-3', phase, { version: 'v1.34.4', createdAt: 3 });
 
 test.each([
-  { name: 'one of the version that has joined', machines: [old, newer, next('Running')], machine: 'cp-3', node: 'cp-3' },
-  { name: 'else one that has not, by the Node of another', machines: [old, newer, next('Provisioned')], machine: 'cp-3', node: 'cp-2' },
+  { name: 'a joined one of that version', machines: [old, newer, next('Running')], machine: 'cp-3', node: 'cp-3' },
   {
-    name: 'not one that cannot be reached yet: the newest that has joined',
+    name: "else one of that version that has not joined, using another's Node",
+    machines: [old, newer, next('Provisioned')],
+    machine: 'cp-3',
+    node: 'cp-2',
+  },
+  {
+    name: 'the newest joined one if that of the new version cannot be reached yet',
     machines: [old, newer, next('Provisioning')],
     machine: 'cp-2',
     node: 'cp-2',
   },
-  { name: 'not one on its way out', machines: [old, next('Deleting')], machine: 'cp-1', node: 'cp-1' },
-])('$name', ({ machines, machine: name, node }) => {
+  { name: 'never one that is being removed', machines: [old, next('Deleting')], machine: 'cp-1', node: 'cp-1' },
+])("the Machine that uploads kubeadm's configuration is $name", ({ machines, machine: name, node }) => {
   expect(chooseUploader([...machines, machine('w-1', 'Running', { version: 'v1.34.4' })], 'v1.34.4')).toMatchObject({
     machine: { name },
     node,

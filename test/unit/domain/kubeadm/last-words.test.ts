@@ -11,7 +11,7 @@ test.each([
     ['kube-apiserver: invalid argument "BlockVolume=true" for "--feature-gates" flag: unrecognized feature gate: BlockVolume'],
   ],
   [
-    'a file that its flag names and nobody has written',
+    'a flag that names a missing file',
     line(
       'kube-apiserver',
       String.raw`E1223 07:00:01.123456       1 run.go:72] "command failed" err="loading audit policy file: open /etc/kubernetes/audit.yaml: no such file or directory"`,
@@ -19,7 +19,12 @@ test.each([
     'stop',
     ['kube-apiserver: loading audit policy file: open /etc/kubernetes/audit.yaml: no such file or directory'],
   ],
-  ['a flag of etcd', line('etcd', 'flag provided but not defined: -no-such'), 'stop', ['etcd: flag provided but not defined: -no-such']],
+  [
+    'an unknown flag of etcd',
+    line('etcd', 'flag provided but not defined: -no-such'),
+    'stop',
+    ['etcd: flag provided but not defined: -no-such'],
+  ],
   [
     'a kubelet whose configuration has an unknown field',
     line('kubelet', String.raw`E1223 07:00:01.1 9 run.go:72] "command failed" err="strict decoding error: unknown field \"maxPodz\""`),
@@ -32,7 +37,7 @@ test.each([
     'repeat',
     ['kube-apiserver: context deadline exceeded'],
   ],
-  ['what kubeadm itself says', '[preflight] Error: no such file or directory', 'repeat', []],
-] as const)('%s', (_what, output, action, reasons) => {
+  ["kubeadm's own error", '[preflight] Error: no such file or directory', 'repeat', []],
+] as const)("finds the cause of a failed kubeadm in the Machine's logs: %s", (_what, output, action, reasons) => {
   expect(judgeLastWords(`curl: (7) Failed to connect\n${output}\n`)).toEqual({ action, reasons });
 });

@@ -34,9 +34,9 @@ describe.each(['sh', 'bash'])('preKubeadmCommands and postKubeadmCommands in %s'
   });
 
   test.each([
-    ['an if', ['if true; then', 'echo yes >>log', 'fi']],
+    ['an if statement', ['if true; then', 'echo yes >>log', 'fi']],
     ['a here-document', ['cat >>log <<END', 'yes', 'END']],
-    ['a line that goes on', ['echo \\', 'yes >>log']],
+    ['a line continued with a backslash', ['echo \\', 'yes >>log']],
   ])('runs lines that only make sense together as one command: %s', (_what, commands) => {
     expect(run(commands, { shell })).toEqual({ status: 0, said: '' });
     expect(log()).toBe('yes\n');

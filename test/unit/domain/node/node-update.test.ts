@@ -36,14 +36,14 @@ test('removes labels that the Machine had set and no longer wants, but keeps lab
 });
 
 test.each([
-  { name: 'another value replaces', wanted: [{ ...own, value: 'no' }], taints: [notReady, { ...own, value: 'no' }] },
+  { name: 'a new value replaces the old one', wanted: [{ ...own, value: 'no' }], taints: [notReady, { ...own, value: 'no' }] },
   {
-    name: 'another effect is another taint',
+    name: 'the same key with another effect is another taint',
     wanted: [{ ...own, effect: 'NoSchedule' }],
     taints: [notReady, { ...own, effect: 'NoSchedule' }],
   },
   {
-    name: 'one more is added',
+    name: 'a new taint is added',
     wanted: [own, { key: 'a', effect: 'NoSchedule' }],
     taints: [notReady, own, { key: 'a', effect: 'NoSchedule' }],
   },

@@ -122,9 +122,9 @@ describe('the order of a plan', () => {
   describe('a plan continues past things that only need time, lists them, and keeps its hash', () => {
     test.for<readonly [name: string, seen: (facts: PlanFacts) => PlanFacts, waits: readonly string[]]>([
       ['nothing', (facts) => facts, []],
-      ['static Pods of one Machine', pods('cp-2'), ['demo-control-plane: APIServerPodHealthy: cp-2: it starts']],
+      ['starting static Pods on one Machine', pods('cp-2'), ['demo-control-plane: APIServerPodHealthy: cp-2: it starts']],
       [
-        'static Pods of all',
+        'starting static Pods on all Machines',
         pods('cp-1', 'cp-2', 'cp-3'),
         ['demo-control-plane: APIServerPodHealthy: cp-1: it starts; cp-2: it starts; cp-3: it starts'],
       ],
@@ -137,11 +137,15 @@ describe('the order of a plan', () => {
     });
 
     test.for<readonly [name: string, seen: (facts: PlanFacts) => PlanFacts, waiting: string]>([
-      ['a majority that is lost', members({ healthy: false }, 'cp-1', 'cp-2'), 'etcd has lost its majority'],
-      ['a member that does not answer', members({ healthy: false }, 'cp-3'), 'EtcdMemberHealthy: cp-3: its etcd member does not answer'],
-      ['a learner', members({ learner: true }, 'cp-3'), 'its etcd member is still a learner'],
-      ['etcd that is not known', silent('etcd'), 'no answer'],
-      ['static Pods that are not known', silent('components'), 'no answer'],
+      ['a lost etcd majority', members({ healthy: false }, 'cp-1', 'cp-2'), 'etcd has lost its majority'],
+      [
+        'an etcd member that does not answer',
+        members({ healthy: false }, 'cp-3'),
+        'EtcdMemberHealthy: cp-3: its etcd member does not answer',
+      ],
+      ['an etcd learner', members({ learner: true }, 'cp-3'), 'its etcd member is still a learner'],
+      ['an etcd whose state is unknown', silent('etcd'), 'no answer'],
+      ['static Pods whose state is unknown', silent('components'), 'no answer'],
       ['a Machine that is off', off('cp-2'), 'cp-2: it starts'],
     ])('a plan does not continue past %s', ([, seen, waiting]) => {
       const state = upgrading();

@@ -104,57 +104,77 @@ describe('repairs beside a Blocked operation', () => {
     readonly names?: readonly string[];
   };
   const rows: readonly Row[] = [
-    { name: 'nothing goes on where nothing is to be repaired', state: canary },
+    { name: 'nothing starts if no Machine needs replacing', state: canary },
     {
-      name: 'a worker that somebody wants replaced goes, and its owner brings up another',
+      name: 'a worker whose replacement was requested is removed, and a new one is created',
       state: ask(canary, 'b-1'),
       start: ['RemoveMachine b-1'],
       names: ['b'],
     },
-    { name: 'what comes for it is made', state: withPhase(without(canary, 'b-1'), 'b-7', 'Pending'), start: ['ProvisionMachine b-7'] },
-    { name: 'and joins', state: withPhase(without(canary, 'b-1'), 'b-7', 'Provisioned'), start: ['JoinWorker b-7'] },
     {
-      name: 'nothing more of the pool whose canary failed: neither goes an old one, nor comes another new one',
+      name: 'the replacement of a worker is provisioned',
+      state: withPhase(without(canary, 'b-1'), 'b-7', 'Pending'),
+      start: ['ProvisionMachine b-7'],
+    },
+    {
+      name: 'the replacement of a worker joins',
+      state: withPhase(without(canary, 'b-1'), 'b-7', 'Provisioned'),
+      start: ['JoinWorker b-7'],
+    },
+    {
+      name: 'a pool whose canary failed neither loses an old Machine nor gets a new one',
       state: withPhase(without(ask(canary, 'a-1'), 'a-2'), 'a-8', 'Provisioned'),
     },
-    { name: 'a pool that is rolled out too, and unproven, waits', state: without(both, 'b-1') },
+    { name: 'a pool in a rollout without a Ready new Machine waits', state: without(both, 'b-1') },
     {
-      name: 'one that is proven is brought back to its replicas',
+      name: 'a pool in a rollout with a Ready new Machine is brought back to its replicas',
       state: withPhase(without(both, 'b-1', 'b-2', 'b-3'), 'b-7', 'Running'),
       names: ['b', 'b'],
     },
     {
-      name: 'its surge is the rollout, and waits',
+      name: "a pool's surge belongs to the rollout, so it waits",
       state: withPhase(withPhase(without(both, 'b-1'), 'b-7', 'Running'), 'b-8', 'Provisioned'),
     },
     {
-      name: 'another of the pool whose drain failed goes: both have their places until then, and there is no room for one more',
+      name: 'another Machine of a pool whose drain failed is removed, without a replacement yet',
       state: withPhase(ask(draining, 'a-1'), 'a-7', 'Provisioned'),
       start: ['RemoveMachine a-1', 'JoinWorker a-7'],
     },
     {
-      name: 'it is replaced when it has gone',
+      name: 'a Machine is replaced after it is gone',
       state: withPhase(without(draining, 'a-1'), 'a-7', 'Provisioned'),
       start: ['JoinWorker a-7'],
       names: ['a'],
     },
-    { name: 'what a control plane lost is taken out by its own lane', state: ask(canary, 'cp-1'), names: ['demo-control-plane'] },
     {
-      name: 'it goes when its replacement votes',
+      name: "a lost control plane is removed with the control plane's usual checks",
+      state: ask(canary, 'cp-1'),
+      names: ['demo-control-plane'],
+    },
+    {
+      name: 'a control plane is removed when its replacement votes',
       state: ask({ ...canary, machines: [...canary.machines, ...madeFrom(canary.desired, [machine('cp-4', 'Running')])] }, 'cp-1'),
       start: ['RemoveMachine cp-1'],
     },
-    { name: 'a control plane with a step that is Blocked changes no more', state: ask(stuckMember, 'cp-1') },
-    { name: 'workers are replaced beside that', state: ask(stuckMember, 'b-1'), start: ['RemoveMachine b-1'], names: ['b'] },
+    { name: 'a control plane with a Blocked step is not changed further', state: ask(stuckMember, 'cp-1') },
     {
-      name: 'nor does one whose configuration could not be uploaded',
+      name: 'workers are replaced while a control-plane step is Blocked',
+      state: ask(stuckMember, 'b-1'),
+      start: ['RemoveMachine b-1'],
+      names: ['b'],
+    },
+    {
+      name: 'a control plane whose configuration could not be uploaded is not changed further',
       state: ask(blocked({ add: [], steps: [{ kind: 'UploadConfig' }] }), 'cp-1'),
     },
     {
-      name: 'nothing is repaired while the cluster is paused',
+      name: 'nothing is replaced while the cluster is paused',
       state: { ...withPhase(without(canary, 'b-1'), 'b-7', 'Pending'), paused: deletion },
     },
-    { name: 'a create makes everything anew: none of it is a repair', state: without(blocked({ verb: 'create' }), 'b-1') },
+    {
+      name: 'a Blocked create replaces nothing, because it creates all Machines itself',
+      state: without(blocked({ verb: 'create' }), 'b-1'),
+    },
   ];
   test.each(rows)('$name', ({ state, start = [], names = [] }) => {
     expect(started(state)).toEqual(start);

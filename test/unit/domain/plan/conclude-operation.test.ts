@@ -94,17 +94,17 @@ describe('an operation keeps its phase', () => {
   const stuckUndo = step('DeleteCluster', { state: 'Blocked' });
   const rows: readonly { readonly name: string; readonly before: Before }[] = [
     { name: 'while its plan is not finished', before: { phase: 'Running' } },
-    { name: 'blocked until a person decides', before: { phase: 'Blocked' } },
-    { name: 'to be undone, while a step still runs', before: { phase: 'Blocked', onFailure: 'undo', steps: [running] } },
-    { name: 'to be retained, while a step still runs', before: { phase: 'Blocked', onFailure: 'retain', steps: [running] } },
-    { name: 'cancelling, while a step still runs', before: { phase: 'Cancelling', steps: [running] } },
+    { name: 'if it is Blocked, until a person decides', before: { phase: 'Blocked' } },
+    { name: 'if it will be undone, while a step still runs', before: { phase: 'Blocked', onFailure: 'undo', steps: [running] } },
+    { name: 'if it will be retained, while a step still runs', before: { phase: 'Blocked', onFailure: 'retain', steps: [running] } },
+    { name: 'if it is being cancelled, while a step still runs', before: { phase: 'Cancelling', steps: [running] } },
     {
-      name: 'an undo that is itself stuck: starting it again by itself would never end',
+      name: 'if its undo is Blocked, because an automatic retry would never end',
       before: { phase: 'Blocked', onFailure: 'undo', steps: [stuckUndo] },
     },
-    { name: 'a blocked adoption, whatever it was to do', before: { verb: 'adopt', phase: 'Blocked', onFailure: 'undo' } },
-    { name: 'a blocked delete', before: { verb: 'delete', phase: 'Blocked' } },
-    { name: 'one that has ended', before: { phase: 'Succeeded', plan: finished } },
+    { name: 'if it is a Blocked adoption, whatever its on-failure', before: { verb: 'adopt', phase: 'Blocked', onFailure: 'undo' } },
+    { name: 'if it is a Blocked delete', before: { verb: 'delete', phase: 'Blocked' } },
+    { name: 'if it has ended', before: { phase: 'Succeeded', plan: finished } },
   ];
   test.each(rows)('$name', ({ before }) => {
     const { after, before: state } = conclude(before);

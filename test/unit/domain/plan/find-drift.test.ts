@@ -17,9 +17,9 @@ function seen({ running = names, stopped = [] as readonly string[], nodes = name
 const replace = (name: string) => `slipway delete machine ${name}   (a new Machine replaces it)`;
 
 test.each([
-  ['all is there', seen(), []],
+  ['nothing is missing', seen(), []],
   [
-    'nothing could be seen',
+    'nothing could be observed',
     { infrastructure: { known: false, reason: 'no answer', at: now }, nodes: { known: false, reason: 'no answer', at: now } } as const,
     [],
   ],
@@ -31,7 +31,7 @@ test.each([
   ['a worker is off', seen({ running: ['cp-1'], stopped: ['w-1'] }), [{ of: 'w-1', how: 'is switched off', next: [replace('w-1')] }]],
   ['a Node was deleted', seen({ nodes: ['cp-1'] }), [{ of: 'w-1', how: 'runs, and has no Node any more', next: [replace('w-1')] }]],
   [
-    'all of it is gone: a backup alone brings it back',
+    'all Machines are gone, so that only a backup helps',
     seen({ running: [] }),
     [
       {
@@ -42,7 +42,7 @@ test.each([
       { of: 'w-1', how: 'is gone: its container or host no longer exists', next: [] },
     ],
   ],
-])('%s', (_what, facts, drift) => {
+])('lists what is missing from a cluster when %s', (_what, facts, drift) => {
   expect(findDrift(state, facts)).toEqual(
     drift.map(({ of, how, next }) => ({
       subject: expect.stringMatching(/^(KubeadmControlPlane|MachineDeployment)\//),

@@ -10,21 +10,21 @@ const set = { name: 'extras', strategy: 'ApplyOnce', resources: [] } as const;
 
 test.each([
   ['the infrastructure', cluster, { kind: 'EnsureInfrastructure', reasons: [] } as const, true],
-  ['a Machine like the others', cluster, provision, true],
+  ['an ordinary Machine', cluster, provision, true],
   [
-    'a step that was Blocked: its own workflow can wait',
+    'a step that was Blocked, which needs its own workflow to wait',
     { ...cluster, steps: [stepOf('ProvisionMachine', { machine: 'w-1', state: 'Blocked' })] },
     provision,
     false,
   ],
   [
-    'a Machine that brings images',
+    'a Machine with preloaded images',
     { ...cluster, machines: [controlPlane, { ...worker, infrastructure: { extraMounts: [], preLoadImages: ['web:1'] } }] },
     provision,
     false,
   ],
   [
-    'a Machine of another version than the control plane: add-on images are carried over',
+    'a Machine of another version than the control plane, which needs add-on images copied',
     { ...cluster, machines: [{ ...controlPlane, version: 'v1.33.13' }, worker] },
     provision,
     false,
@@ -32,6 +32,6 @@ test.each([
   ['the network add-on', cluster, addons, true],
   ['add-ons with a ClusterResourceSet', { ...cluster, desired: { ...cluster.desired, resourceSets: [set] } }, addons, false],
   ['a join', cluster, { kind: 'JoinWorker', machine: 'w-1', reasons: [] } as const, false],
-])('%s', (_what, state, step, isOne) => {
+])('decides whether a step is short enough for a single activity: %s', (_what, state, step, isOne) => {
   expect(isOneActivity(state, step)).toBe(isOne);
 });

@@ -33,9 +33,9 @@ function block(state: ClusterState): ClusterState {
 }
 
 test.each([
-  ['by what passes, and is begun again in a workflow of its own', 'DockerUnreachableError', { runsIn: 'cluster' }, 'Running'],
-  ['by what does not pass', 'AllocationError', { runsIn: 'cluster' }, 'Blocked'],
-  ['after a workflow of its own has waited', 'DockerUnreachableError', {}, 'Blocked'],
+  ['with a temporary error, and is restarted in its own workflow,', 'DockerUnreachableError', { runsIn: 'cluster' }, 'Running'],
+  ['with a permanent error', 'AllocationError', { runsIn: 'cluster' }, 'Blocked'],
+  ['after its own workflow has retried', 'DockerUnreachableError', {}, 'Blocked'],
 ] as const)('a step that fails %s leaves its operation %s', (_how, error, where, phase) => {
   const running = step('EnsureInfrastructure', where);
   const state = clusterWith([], { infrastructureReady: false, steps: [running] });
@@ -94,7 +94,7 @@ describe('reports that change nothing', () => {
   test.each([
     ['an earlier generation', state, { ...running, generation: 0 }],
     ['a later generation', state, { ...running, generation: 2 }],
-    ['a step that nobody knows', state, { ...running, id: 'cluster/demo/machine/cp-9/init' }],
+    ['an unknown step', state, { ...running, id: 'cluster/demo/machine/cp-9/init' }],
     ['a step that has ended', { ...state, steps: [{ ...running, state: 'Cancelled' as const }] }, running],
   ])('ignores a report of %s', (_name, before, about) => {
     expect(report(before, about, { kind: 'done' })).toBe(before);

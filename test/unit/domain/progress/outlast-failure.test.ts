@@ -6,16 +6,16 @@ const failure = { error: 'ApiUnreachableError', patience: 'full', times: 1, fail
 
 test.each([
   ['an API server that does not answer is waited for', failure, { action: 'retry', afterMs: 1000 }],
-  ['the pauses grow to five seconds', { ...failure, times: 9, failingForMs: minute }, { action: 'retry', afterMs: 5000 }],
-  ['an error that does not pass stops the step at once', { ...failure, error: 'KubeadmFailedError' }, { action: 'stop' }],
-  ['a step that has another means takes it at once', { ...failure, patience: 'none' }, { action: 'stop' }],
+  ['the pauses between retries grow to five seconds', { ...failure, times: 9, failingForMs: minute }, { action: 'retry', afterMs: 5000 }],
+  ['a permanent error stops the step at once', { ...failure, error: 'KubeadmFailedError' }, { action: 'stop' }],
+  ['a step that has a fallback uses it at once', { ...failure, patience: 'none' }, { action: 'stop' }],
   [
-    'a Machine that runs is waited for where SSH does not answer',
+    'a running Machine is waited for if SSH does not answer',
     { ...failure, error: 'SshUnreachableError', machine: 'running' },
     { action: 'retry' },
   ],
   [
-    'a provider that does not say whether the Machine exists has said nothing against it',
+    'a Machine is waited for if its provider cannot say whether it exists',
     { ...failure, error: 'SshTimeoutError', machine: undefined },
     { action: 'retry' },
   ],
@@ -24,9 +24,13 @@ test.each([
     { ...failure, error: 'SshUnreachableError', machine: 'absent' },
     { action: 'stop', machine: 'absent' },
   ],
-  ['a Machine that is switched off may boot', { ...failure, error: 'SshUnreachableError', machine: 'stopped' }, { action: 'retry' }],
   [
-    'a Machine that is switched off is made again by the step that was making it',
+    'a Machine that is switched off gets time to boot',
+    { ...failure, error: 'SshUnreachableError', machine: 'stopped' },
+    { action: 'retry' },
+  ],
+  [
+    'a Machine that is switched off is created again by the step that was creating it',
     { ...failure, error: 'SshUnreachableError', machine: 'stopped', patience: 'whileItRuns' },
     { action: 'stop', machine: 'stopped' },
   ],

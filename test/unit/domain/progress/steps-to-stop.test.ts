@@ -25,9 +25,9 @@ describe('running steps are stopped', () => {
     ['all of them by a cancel', { verb: 'create', phase: 'Cancelling' }, [join, stop]],
     ['all of them by a delete', { verb: 'delete', phase: 'Running' }, [join, stop]],
     ['all of them by an undo', { verb: 'create', phase: 'Undoing' }, [join, stop]],
-    ['those of before by a recovery: their API server does not come back', { verb: 'recover', phase: 'Running' }, [join]],
-    ['none by anything else', { verb: 'scale', phase: 'Running' }, []],
-    ['none while a person is to decide', { verb: 'recover', phase: 'Blocked' }, []],
+    ['by a recovery if they began before it, because their API server does not come back', { verb: 'recover', phase: 'Running' }, [join]],
+    ['by no other command', { verb: 'scale', phase: 'Running' }, []],
+    ['not while the operation is Blocked', { verb: 'recover', phase: 'Blocked' }, []],
   ] as const)('%s', (_what, operation, expected) => {
     expect(stepsToStop(during(operation))).toEqual(expected);
   });

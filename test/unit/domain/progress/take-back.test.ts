@@ -120,10 +120,15 @@ describe('a removal that is postponed', () => {
 
 describe('an abort completes a removal', () => {
   test.each<readonly [string, string, StepOutcome, readonly string[]]>([
-    ['whose container may be gone', 'w-1', blocked, ['cordon', 'drain', 'volumes detached', 'infrastructure']],
-    ['whose backend is taken out', 'cp-2', blocked, ['cordon', 'drain', 'volumes detached', 'preflight', 'load balancer backend']],
-    ['that was stopped there', 'w-1', { kind: 'cancelled' }, ['cordon', 'drain', 'infrastructure']],
-    ['of which nobody knows how far it came', 'w-1', blocked, []],
+    ['whose container may already be deleted', 'w-1', blocked, ['cordon', 'drain', 'volumes detached', 'infrastructure']],
+    [
+      'whose load balancer backend is removed',
+      'cp-2',
+      blocked,
+      ['cordon', 'drain', 'volumes detached', 'preflight', 'load balancer backend'],
+    ],
+    ['that was stopped at that phase', 'w-1', { kind: 'cancelled' }, ['cordon', 'drain', 'infrastructure']],
+    ['whose progress is unknown', 'w-1', blocked, []],
   ])('%s', (_name, machineName, outcome, phases) => {
     const stopped = ended(removing(machineName), outcome, ...phases);
     expect(sortRemovals(stopped, newestOperation(stopped))).toMatchObject({ back: [], tooFar: [{ name: machineName }] });

@@ -20,10 +20,10 @@ describe('decideJoin', () => {
     ['a voter that does not answer', [member('cp-1'), member('cp-2', { healthy: false })], 'wait', ['member cp-2 is not healthy']],
     ['a learner', [member('cp-1'), member('cp-2', { learner: true })], 'wait', ['member cp-2 is still a learner']],
     ['a learner that never started', [member('cp-1'), unstarted('cp-2')], 'wait', ['unstarted member id-cp-2 is still a learner']],
-    ['its own learner, left by an attempt before', [member('cp-1'), unstarted('cp-3')], 'join', ['every voter is healthy']],
-    ['itself, started', [member('cp-1'), member('cp-3', { learner: true })], 'join', ['every voter is healthy']],
+    ['its own learner from an earlier attempt', [member('cp-1'), unstarted('cp-3')], 'join', ['every voter is healthy']],
+    ['its own started member', [member('cp-1'), member('cp-3', { learner: true })], 'join', ['every voter is healthy']],
     ['nobody', [], 'wait', ['etcd lists no member yet']],
-    ['only itself', [unstarted('cp-3')], 'wait', ['etcd lists no member yet']],
+    ['only its own member', [unstarted('cp-3')], 'wait', ['etcd lists no member yet']],
   ];
   test.each(rows)('decides whether a control-plane Machine may join beside %s', (_name, members, action, reasons) => {
     expect(decideJoin(members, joining)).toEqual({ action, reasons });

@@ -37,8 +37,8 @@ test('reports a removed member that appears in the list of only one etcd member'
 });
 
 test.each([
-  ['not there', [member('cp-1')]],
-  ['a learner', [member('cp-1'), member('cp-2', { learner: true })]],
+  ['the member is missing', [member('cp-1')]],
+  ['the member is a learner', [member('cp-1'), member('cp-2', { learner: true })]],
 ])('reports a list in which the new member does not vote: %s', (_name, members) => {
   const lists = [
     { machine: 'cp-1', members },

@@ -11,11 +11,11 @@ const machines = [
 const voters = [member('cp-1', { leader: true }), member('cp-2'), dead('cp-3')];
 
 test.each([
-  ['a learner that stands in the way goes, although its Machine is there', [...voters, unstarted('cp-4')], 'id-cp-4', 'remove'],
-  ['it has started meanwhile, and learns still', [...voters, learner('cp-4')], 'id-cp-4', 'remove'],
-  ['it votes by now: it stays', [...voters, member('cp-4')], 'id-cp-4', 'refuse'],
-  ['one of no Machine goes', [...voters.slice(0, 2), member('cp-9')], 'id-cp-9', 'remove'],
-  ['it has gone', voters, 'id-cp-4', 'gone'],
-] as const)('%s', (_moment, members, memberId, action) => {
+  ['a blocking learner is removed although its Machine exists', [...voters, unstarted('cp-4')], 'id-cp-4', 'remove'],
+  ['a learner that has started meanwhile', [...voters, learner('cp-4')], 'id-cp-4', 'remove'],
+  ['a learner that has become a voter stays', [...voters, member('cp-4')], 'id-cp-4', 'refuse'],
+  ['a member without a Machine is removed', [...voters.slice(0, 2), member('cp-9')], 'id-cp-9', 'remove'],
+  ['a member that is already gone', voters, 'id-cp-4', 'gone'],
+] as const)('decides again just before an etcd member is removed: %s', (_moment, members, memberId, action) => {
   expect(decideStrayRemoval(members, { memberId, machines, expected: members.map(({ id }) => id) })).toMatchObject({ action });
 });

@@ -20,9 +20,9 @@ const decide = (facts: Partial<Parameters<typeof decideRecoverOnto>[0]> = {}) =>
 
 describe('a new cluster from a backup is refused', () => {
   test.each<[string, Parameters<typeof decide>[0], 'Conflict' | 'Invalid', string]>([
-    ['of itself', { name: 'demo' }, 'Invalid', 'belongs to cluster demo itself'],
-    ['of itself, whatever is allowed', { name: 'demo', allowClone: true }, 'Invalid', 'give another name'],
-    ['under a name that no cluster may have', { name: 'new-' }, 'Invalid', 'cluster new-: must be a DNS-1123 label'],
+    ['if the backup is of the same cluster', { name: 'demo' }, 'Invalid', 'belongs to cluster demo itself'],
+    ['if the backup is of the same cluster, even with --allow-clone', { name: 'demo', allowClone: true }, 'Invalid', 'give another name'],
+    ['under an invalid name', { name: 'new-' }, 'Invalid', 'cluster new-: must be a DNS-1123 label'],
     [
       'under a name that is too long for its Machines',
       { name: 'n'.repeat(49) },
@@ -30,20 +30,20 @@ describe('a new cluster from a backup is refused', () => {
       `KubeadmControlPlane ${'n'.repeat(49)}-control-plane: has 63 characters`,
     ],
     [
-      'where the name is taken',
+      'if the name is taken',
       { checked: checked('unknown', { taken: 'there is a cluster new already' }) },
       'Conflict',
       'there is a cluster new already',
     ],
     [
-      'where the name is taken, whatever is allowed',
+      'if the name is taken, even with --allow-clone',
       { allowClone: true, checked: checked('unknown', { taken: 'there is a cluster new already' }) },
       'Conflict',
       'new already',
     ],
-    ['while the other answers', { answers: true }, 'Conflict', 'cluster demo (UID uid-demo) still answers'],
-    ['while the other answers, known here', { answers: true, checked: checked('managed') }, 'Conflict', '--allow-clone'],
-    ['while the other is being brought back', { checked: checked('recovering') }, 'Conflict', 'is being recovered in place'],
+    ['while the old cluster answers', { answers: true }, 'Conflict', 'cluster demo (UID uid-demo) still answers'],
+    ['while the old cluster answers and is managed here', { answers: true, checked: checked('managed') }, 'Conflict', '--allow-clone'],
+    ['while the old cluster is being recovered', { checked: checked('recovering') }, 'Conflict', 'is being recovered in place'],
   ])('%s', (_when, facts, refusal, reason) => {
     const decision = decide(facts);
     expect(decision).toMatchObject({ action: 'refuse', refusal });
@@ -53,11 +53,11 @@ describe('a new cluster from a backup is refused', () => {
 
 describe('a new cluster from a backup that is allowed', () => {
   test.each<[string, Standing, boolean, boolean]>([
-    ['that nobody here knows', 'unknown', false, false],
-    ['of one that is managed here and does not answer', 'managed', false, false],
-    ['beside one that answers', 'managed', true, true],
-    ['beside one that is elsewhere', 'unknown', true, true],
-    ['beside one that is being brought back', 'recovering', false, true],
+    ['of a cluster that this installation does not know', 'unknown', false, false],
+    ['of a cluster that is managed here and does not answer', 'managed', false, false],
+    ['as a clone of a cluster that answers', 'managed', true, true],
+    ['as a clone of a cluster that runs elsewhere', 'unknown', true, true],
+    ['as a clone of a cluster that is being recovered', 'recovering', false, true],
   ])('a new cluster from a backup may be made %s', (_of, standing, answers, allowClone) => {
     expect(decide({ checked: checked(standing), answers, allowClone }).action).toBe('recover');
   });

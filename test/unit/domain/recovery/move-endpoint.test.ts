@@ -44,22 +44,22 @@ const moved = (name: string) => ({ name, env: [{ name: 'KUBERNETES_SERVICE_HOST'
 describe('moveContainers', () => {
   test.each<[string, PodTemplateSpec, ReturnType<typeof moveContainers>]>([
     [
-      'those of the old address',
+      'in containers with the old address',
       { containers: [{ name: 'a', env: env('172.30.4.2') }, { name: 'b', env: env('10.0.0.1') }, { name: 'c' }] },
       { containers: [moved('a')] },
     ],
     [
-      'those that run before them, too',
+      'in init containers too',
       { initContainers: [{ name: 'i', env: env('172.30.4.2') }], containers: [{ name: 'a', env: env('172.30.4.2') }] },
       { initContainers: [moved('i')], containers: [moved('a')] },
     ],
-    ['none once it was done', { containers: [{ name: 'a', env: env('172.30.9.2') }] }, undefined],
+    ['not a second time', { containers: [{ name: 'a', env: env('172.30.9.2') }] }, undefined],
     [
-      'none where another variable holds the address',
+      'not if another variable holds the address',
       { containers: [{ name: 'a', env: [{ name: 'DATABASE', value: '172.30.4.2' }] }] },
       undefined,
     ],
-    ['none of nothing', {}, undefined],
+    ['not if there are no containers', {}, undefined],
   ])('replaces the API address in environment variables of containers: %s', (_which, spec, expected) => {
     expect(moveContainers(spec, move)).toEqual(expected);
   });

@@ -55,9 +55,9 @@ describe('until the restored API answers', () => {
   const withNew = { ...state, machines: [...state.machines, machine('cp-4', 'Provisioned', { createdAt: recoveredAt })] };
 
   test.each<[string, ClusterState, readonly string[]]>([
-    ['no Machine is made yet', state, ['StopControlPlane']],
-    ['one is ready, and the old control plane runs', withNew, ['StopControlPlane']],
-    ['one is ready', stopped(withNew), ['RestoreControlPlane cp-4']],
+    ['before any Machine is created', state, ['StopControlPlane']],
+    ['when a Machine is ready and the old control plane still runs', withNew, ['StopControlPlane']],
+    ['when a Machine is ready', stopped(withNew), ['RestoreControlPlane cp-4']],
   ])('only steps of the recovery begin: %s', (_when, given, expected) => {
     expect(planSteps(given).start.map(({ kind, machine: name = '' }) => `${kind} ${name}`.trim())).toEqual(expected);
   });
@@ -152,10 +152,10 @@ describe('workers of a restored cluster', () => {
   const workers = state.machines.filter(({ role }) => role === 'worker');
 
   test.each<[string, ClusterState, typeof workers, readonly ObservedNode[], readonly string[]]>([
-    ['stay where their Nodes are in the backup', state, workers, all, []],
-    ['go where their Node is not', state, workers, all.slice(0, 1), ['w-2: its Node is not in the backup']],
+    ['stay if their Nodes are in the backup', state, workers, all, []],
+    ['are replaced if their Node is not in the backup', state, workers, all.slice(0, 1), ['w-2: its Node is not in the backup']],
     [
-      'go where their kubelet is newer',
+      'are replaced if their kubelet is newer than the control plane',
       state,
       workers.map((one) => ({ ...one, version: 'v1.35.0' })),
       all.slice(0, 1),
@@ -164,17 +164,11 @@ describe('workers of a restored cluster', () => {
         'w-2: its kubelet v1.35.0 is newer than the restored control plane',
       ],
     ],
-    ['stay where their kubelet is older', state, workers.map((one) => ({ ...one, version: 'v1.33.1' })), all, []],
-    ['stay where they were made since: their Nodes come', state, workers.map((one) => ({ ...one, createdAt: recoveredAt })), [], []],
-    [
-      'stay where they have not joined: their Nodes come',
-      state,
-      workers.map((one) => ({ ...one, phase: 'Bootstrapping' as const })),
-      [],
-      [],
-    ],
-    ['are not looked at before the API answers', recovering(running(3, 2)), workers, [], []],
-    ['are not looked at without a recovery', running(3, 2), workers, [], []],
+    ['stay if their kubelet is older than the control plane', state, workers.map((one) => ({ ...one, version: 'v1.33.1' })), all, []],
+    ['stay if they were created after the recovery began', state, workers.map((one) => ({ ...one, createdAt: recoveredAt })), [], []],
+    ['stay if they have not joined yet', state, workers.map((one) => ({ ...one, phase: 'Bootstrapping' as const })), [], []],
+    ['are not checked before the API answers', recovering(running(3, 2)), workers, [], []],
+    ['are not checked without a recovery', running(3, 2), workers, [], []],
   ])('%s', (_what, given, staying, nodes, expected) => {
     expect(strandedWorkers(given, staying, nodes).map(({ machine: name, reasons }) => `${name}: ${reasons.join()}`)).toEqual(expected);
   });

@@ -16,9 +16,13 @@ function named(controlPlaneName: string, ...deployments: readonly string[]): Des
 
 describe('a cluster under another name', () => {
   test.each<[string, DesiredCluster, readonly string[]]>([
-    ['as it was generated', named('demo-control-plane', 'demo-md-0'), ['new-control-plane', 'new-md-0']],
-    ['whose control plane is called as it', named('demo', 'demo-md-0'), ['new', 'new-md-0']],
-    ['whose owners have names of their own', named('masters', 'demolition', 'web-demo'), ['masters', 'demolition', 'web-demo']],
+    ['renames the owners of a generated manifest', named('demo-control-plane', 'demo-md-0'), ['new-control-plane', 'new-md-0']],
+    ["renames a control plane that has the cluster's own name", named('demo', 'demo-md-0'), ['new', 'new-md-0']],
+    [
+      'keeps the names of owners that are not named after the cluster',
+      named('masters', 'demolition', 'web-demo'),
+      ['masters', 'demolition', 'web-demo'],
+    ],
   ])('%s', (_what, cluster, expected) => {
     const { name, controlPlane, machineDeployments } = renameCluster(cluster, 'new');
     expect([name, controlPlane.name, ...machineDeployments.map((deployment) => deployment.name)]).toEqual(['new', ...expected]);
@@ -48,14 +52,19 @@ describe('a cluster under another name', () => {
   });
 
   test.each<[string, DesiredCluster, string, readonly string[]]>([
-    ['is not called as no cluster may be', named('cp'), 'New', [expect.stringContaining('cluster New: must be a DNS-1123 label')]],
+    ['is refused if the new name is invalid', named('cp'), 'New', [expect.stringContaining('cluster New: must be a DNS-1123 label')]],
     [
-      'has no owner whose Machines would have no name',
+      "is refused if an owner's name would be too long for its Machines",
       named('cp', 'demo-a'.padEnd(45, 'a')),
       'new-and-longer',
       [expect.stringMatching(/^MachineDeployment new-and-longer-aa*: has 55 characters/)],
     ],
-    ['has no two owners of one name', named('cp', 'demo-md', 'new-md'), 'new', ['two MachineDeployments would be called new-md']],
+    [
+      'is refused if two owners would get the same name',
+      named('cp', 'demo-md', 'new-md'),
+      'new',
+      ['two MachineDeployments would be called new-md'],
+    ],
   ])('%s', (_what, cluster, name, expected) => {
     expect(nameProblems(cluster, name)).toEqual(expected);
   });

@@ -151,15 +151,15 @@ describe('which Machine an alert belongs to', () => {
   const address = machine('w-2').address;
 
   test.each<readonly [string, Readonly<Record<string, string>>, string | undefined]>([
-    ['by node, whose alert kube-state-metrics made', { node: 'w-2', instance: '10.244.0.7:8443' }, 'w-2'],
-    ['by instance, where that is a Node', { instance: 'w-3' }, 'w-3'],
-    ['by instance, where that is an address with a port', { instance: `${address}:9100` }, 'w-2'],
-    ['by exported_node, for node is where kube-state-metrics runs', { node: 'w-1', exported_node: 'w-2' }, 'w-2'],
-    ['in the cluster that is named', { cluster: 'other', instance: `${machine('w-1').address}:9100` }, 'w-4'],
-    ['in no other cluster', { cluster: 'elsewhere', node: 'w-1' }, undefined],
-    ['not by guessing among several', { instance: `${machine('w-1').address}:9100` }, undefined],
-    ['not by another label where node names somebody else’s', { node: 'theirs', instance: 'w-1' }, undefined],
-    ['of none', { job: 'kubelet' }, undefined],
+    ['by the label node, as kube-state-metrics sets it', { node: 'w-2', instance: '10.244.0.7:8443' }, 'w-2'],
+    ["by the label instance, if it is a Node's name", { instance: 'w-3' }, 'w-3'],
+    ['by the label instance, if it is an address with a port', { instance: `${address}:9100` }, 'w-2'],
+    ['by exported_node, because node then names where kube-state-metrics runs', { node: 'w-1', exported_node: 'w-2' }, 'w-2'],
+    ['only in the cluster that its label names', { cluster: 'other', instance: `${machine('w-1').address}:9100` }, 'w-4'],
+    ['none in another cluster', { cluster: 'elsewhere', node: 'w-1' }, undefined],
+    ['none if several Machines match', { instance: `${machine('w-1').address}:9100` }, undefined],
+    ['none if the label node names an unknown Node, whatever other labels say', { node: 'theirs', instance: 'w-1' }, undefined],
+    ['none without a matching label', { job: 'kubelet' }, undefined],
   ])('%s', (_how, labels, name) => {
     expect(find(labels)?.machine.name).toBe(name);
   });

@@ -69,19 +69,25 @@ const operationOf = (id: string): Operation => ({
 
 describe('decideRemediation', () => {
   test.each<readonly [string, Partial<ClusterState>, string, string, RegExp]>([
-    ['one that was switched off is started', { health: stopped('w-1') }, 'w-1', 'restart', /is stopped/],
-    ['one whose kubelet is silent is restarted', { health: tells('Ready=Unknown', 'w-1') }, 'w-1', 'restart', /Ready=Unknown/],
-    ['what is gone is replaced', { health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } }, 'w-1', 'reprovision', /gone/],
-    ['a deleted Node: a restart would lack what kubeadm gave it', { health: tells('NodeGone', 'w-1') }, 'w-1', 'reprovision', /NodeGone/],
+    ['starts a Machine that was switched off', { health: stopped('w-1') }, 'w-1', 'restart', /is stopped/],
+    ['restarts a Machine whose kubelet is silent', { health: tells('Ready=Unknown', 'w-1') }, 'w-1', 'restart', /Ready=Unknown/],
+    ['replaces a Machine that is gone', { health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } }, 'w-1', 'reprovision', /gone/],
     [
-      'a file system that takes no writes is a person’s',
+      'replaces a Machine whose Node was deleted, because a restart would not restore its labels',
+      { health: tells('NodeGone', 'w-1') },
+      'w-1',
+      'reprovision',
+      /NodeGone/,
+    ],
+    [
+      'sets a Machine with a read-only file system aside for a person',
       { health: tells('ReadonlyFilesystem=True', 'w-1') },
       'w-1',
       'breakfix',
       /Readonly/,
     ],
-    ['a condition that passes by itself', { health: tells('MemoryPressure=True', 'w-1') }, 'w-1', 'none', /./],
-    ['one that is well', {}, 'w-1', 'none', /./],
+    ['ignores a condition that passes by itself', { health: tells('MemoryPressure=True', 'w-1') }, 'w-1', 'none', /./],
+    ['does nothing for a healthy Machine', {}, 'w-1', 'none', /./],
   ])('%s', (_what, facts, name, action, reason) => {
     const decision = decide({ ...atRest, ...facts }, name);
     expect(decision.action).toBe(action);
@@ -185,31 +191,31 @@ describe('nothing is repaired', () => {
 
   test.each<readonly [string, ClusterState, string, RegExp]>([
     [
-      'where more of a pool are not well than a repair of Machines could explain',
+      'if more than 40 % of a pool are unhealthy',
       { ...atRest, health: tells('Ready=Unknown', 'w-1', 'w-2', 'w-3') },
       'w-1',
       /3 of 5 Machines .* unhealthy/,
     ],
     [
-      'where more are not well than the manifest allows',
+      'if more Machines are unhealthy than the manifest allows',
       { ...checked({ maxUnhealthy: 1 }), health: tells('Ready=Unknown', 'w-1', 'w-2') },
       'w-1',
       /up to 1 at once/,
     ],
     [
-      'outside of the range that the manifest names',
+      "outside the manifest's range of unhealthy Machines",
       { ...checked({ unhealthyRange: { min: 3, max: 4 } }), health: tells('Ready=Unknown', 'w-1', 'w-2') },
       'w-1',
       /from 3 up to 4/,
     ],
     [
-      'where Machines that leave or come are too many together with those that are not well',
+      'if leaving, joining and unhealthy Machines together exceed the limit',
       { ...withPhases({ 'w-1': 'Deleting', 'w-2': 'Provisioned' }), health: tells('NodeGone', 'w-3') },
       'w-3',
       /3 of 5 Machines .* \(2 of them leaving or not Ready yet\), .* up to 2/,
     ],
     [
-      'where a health check allows too few, counted over all Machines that it selects',
+      "if a health check's limit is exceeded over all Machines that it selects",
       {
         ...checked({ maxUnhealthy: 1, owners: [poolOwner, controlPlaneOwner] }),
         health: { ...stopped('cp-1'), ...tellsNodes('Ready=Unknown', 'w-1') },
@@ -218,31 +224,26 @@ describe('nothing is repaired', () => {
       /2 of 8 Machines of MachineHealthCheck check .* up to 1/,
     ],
     [
-      'for machines that are gone either, where a health check does not allow it',
+      'even for Machines that are gone, if a health check does not allow it',
       { ...checked({ maxUnhealthy: 1 }), health: { lost: ['w-1', 'w-2'].map((name) => ({ name, state: 'absent', since: now })) } },
       'w-1',
       /2 of 5 .* up to 1/,
     ],
+    ['if maxInFlight is 0, not even a Machine that is off', { ...inFlight(0), health: stopped('w-1') }, 'w-1', /maxInFlight .* is 0/],
     [
-      'where maxInFlight is 0, not even for a Machine that is off',
-      { ...inFlight(0), health: stopped('w-1') },
-      'w-1',
-      /maxInFlight .* is 0/,
-    ],
-    [
-      'where maxInFlight is 0 %',
+      'if maxInFlight is 0 %',
       { ...inFlight('0%'), health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } },
       'w-1',
       /maxInFlight .* is 0%/,
     ],
     [
-      'where the manifest turns it off',
+      'if the manifest turns remediation off',
       { ...atRest, desired: { ...atRest.desired, remediation: { off: true } }, health: stopped('w-1') },
       'w-1',
       /turns remediation off/,
     ],
     [
-      'for a Machine that is to be left alone',
+      'for a Machine with the annotation skip-remediation',
       {
         ...atRest,
         machines: atRest.machines.map((machine) => ({ ...machine, annotations: { 'cluster.x-k8s.io/skip-remediation': '' } })),
@@ -252,7 +253,7 @@ describe('nothing is repaired', () => {
       /skips remediation/,
     ],
     [
-      'but a recovery, where the majority is lost and Machines are gone',
+      "if etcd's majority is lost and Machines are gone, because only a recovery helps",
       {
         ...atRest,
         health: {
@@ -411,9 +412,9 @@ describe('a repair whose restart has not helped', () => {
   const eager = { remediation: { rules: [{ signal: 'Ready=False', rung: 'ignore' as const, afterSeconds: 0 }] } };
 
   test.each<readonly [string, ControlPlaneHealth | undefined, string | undefined]>([
-    ['has recovered once the Node is Ready', undefined, 'Recovered'],
-    ['has not while the API server cannot be asked', { lost: [], unseen: 'no answer' }, 'Waiting'],
-    ['has not while the Node is not Ready, also where no rule asks for that', notAskedFor, 'Waiting'],
+    ['ends as Recovered once the Node is Ready', undefined, 'Recovered'],
+    ['does not end while the API server does not answer', { lost: [], unseen: 'no answer' }, 'Waiting'],
+    ['does not end while the Node is not Ready, even if no rule covers that', notAskedFor, 'Waiting'],
   ])('%s', (_what, health, phase) => {
     const state = {
       ...atRest,
@@ -527,11 +528,11 @@ describe('a Machine that does not become a Node', () => {
   });
 
   test.each<readonly [string, ClusterState, number, readonly string[]]>([
-    ['is replaced after ten minutes, where a MachineHealthCheck selects it', checked(), 10 * minute, ['w-1']],
-    ['is waited for until then', checked(), 10 * minute - 1, []],
-    ['is replaced after what the check says', checked(60), minute, ['w-1']],
-    ['is waited for as long as it takes with 0', checked(0), 100 * minute, []],
-    ['is waited for where there is no check', starting, 100 * minute, []],
+    ['is replaced after ten minutes if a MachineHealthCheck selects it', checked(), 10 * minute, ['w-1']],
+    ['is waited for during the first ten minutes', checked(), 10 * minute - 1, []],
+    ["is replaced after the check's own nodeStartupTimeout", checked(60), minute, ['w-1']],
+    ['is waited for without limit if nodeStartupTimeout is 0', checked(0), 100 * minute, []],
+    ['is waited for without limit if no check selects it', starting, 100 * minute, []],
     ['is not late while it waits for its turn to join', { ...checked(), steps: [] }, 100 * minute, []],
     [
       'is not late while its infrastructure is being created',

@@ -13,19 +13,19 @@ const check = (limit: Partial<MachineHealthCheck>): MachineHealthCheck => ({
 
 test.each<readonly [string, number, Partial<MachineHealthCheck>, RegExp]>([
   [
-    '40 % of one Machine are none',
+    '40 % of one Machine round down to 0',
     1,
     { maxUnhealthy: '40%' },
     /unhealthyLessThanOrEqualTo 40% of the only Machine of machinedeployment\/demo-md-0 rounds down to 0/,
   ],
-  ['40 % of two are none', 2, { maxUnhealthy: '40%' }, /of the 2 Machines/],
-  ['40 % of three are one', 3, { maxUnhealthy: '40%' }, /^$/],
+  ['40 % of two Machines round down to 0', 2, { maxUnhealthy: '40%' }, /of the 2 Machines/],
+  ['40 % of three Machines allow one', 3, { maxUnhealthy: '40%' }, /^$/],
   ['all Machines that the check selects count', 1, { maxUnhealthy: '40%', owners: [poolOwner, controlPlaneOwner] }, /^$/],
-  ['0 is none', 5, { maxUnhealthy: 0 }, /unhealthyLessThanOrEqualTo 0/],
-  ['a range goes before maxUnhealthy', 5, { maxUnhealthy: 0, unhealthyRange: { min: 1, max: 2 } }, /^$/],
+  ['a limit of 0 allows none', 5, { maxUnhealthy: 0 }, /unhealthyLessThanOrEqualTo 0/],
+  ['a range overrides maxUnhealthy', 5, { maxUnhealthy: 0, unhealthyRange: { min: 1, max: 2 } }, /^$/],
   ['no limit allows all', 1, {}, /^$/],
-  ['a pool without Machines has none to repair', 0, { maxUnhealthy: '40%' }, /^$/],
-])('%s', (_what, workers, limit, warning) => {
+  ['a pool without Machines causes no warning', 0, { maxUnhealthy: '40%' }, /^$/],
+])('warns if maxUnhealthy allows no remediation: %s', (_what, workers, limit, warning) => {
   const warnings = warnOfLimits({ ...desired(3, workers), remediation: { healthChecks: [check(limit)] } });
   expect(warnings.join('\n')).toMatch(warning);
 });

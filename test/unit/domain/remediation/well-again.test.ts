@@ -59,8 +59,8 @@ const withNew = (name: string, state: ClusterState): ClusterState => {
 test.each<readonly [string, ClusterState, readonly string[]]>([
   ['no host is free', withoutHost(replacing()), []],
   ['its drain is Blocked', blockedAt('drain', replacing()), ['UncordonNode w-1']],
-  ['another worker has come', withNew('w-4', replacing()), ['RemoveMachine w-4']],
-  ['another control plane has come', withNew('cp-4', replacing('APIServerDown', 'cp-1')), ['RemoveMachine cp-4']],
+  ['a new worker has already joined', withNew('w-4', replacing()), ['RemoveMachine w-4']],
+  ['a new control plane has already joined', withNew('cp-4', replacing('APIServerDown', 'cp-1')), ['RemoveMachine cp-4']],
 ])('a Machine that recovers stays, and its operation continues, when %s', (_when, before, steps) => {
   const state = afterLook(before);
   expect(state.remediations).toMatchObject([{ phase: 'Recovered' }]);

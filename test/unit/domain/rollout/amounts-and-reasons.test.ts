@@ -45,31 +45,36 @@ const made = { version: newer, template: 'aaaa', createdAt: now - day };
 
 describe('why a Machine is replaced', () => {
   const rows: readonly (readonly [why: string, made: object, wanted: Partial<OutdatedBy>, reasons: readonly string[]])[] = [
-    ['it is as wanted', made, {}, []],
-    ['another version', { ...made, version: older }, {}, [`version ${older} → ${newer}`]],
-    ['another template', { ...made, template: 'bbbb' }, {}, ['template bbbb → aaaa']],
-    ['a template of before they were remembered', { version: newer }, {}, []],
+    ['it is not, if it is up to date', made, {}, []],
+    ['its version differs', { ...made, version: older }, {}, [`version ${older} → ${newer}`]],
+    ['its template differs', { ...made, template: 'bbbb' }, {}, ['template bbbb → aaaa']],
+    ['it is from before templates were recorded', { version: newer }, {}, []],
     [
-      'the same, of another image',
+      'it is from before templates were recorded, and its image differs',
       { version: newer },
       { infrastructure: { extraMounts: [], customImage: 'b' } },
       ['its infrastructure template has changed'],
     ],
     [
-      'all from some moment on',
+      'it was created before rollout.after',
       made,
       { rollout: { after: now } },
       ['created before 2026-11-20 12:00:00 UTC, the time after which all older Machines are replaced'],
     ],
-    ['that moment is yet to come', made, { rollout: { after: now + 1 } }, []],
-    ['it was made after it', { ...made, createdAt: now }, { rollout: { after: now } }, []],
+    ['it is not, if rollout.after is in the future', made, { rollout: { after: now + 1 } }, []],
+    ['it is not, if it was created after rollout.after', { ...made, createdAt: now }, { rollout: { after: now } }, []],
     [
-      'certificates that expire',
+      'its certificates expire soon',
       { ...made, createdAt: now - 351 * day },
       { rollout: { certificatesExpiryDays: 14 } },
       ['its certificates expire within 14 days'],
     ],
-    ['certificates that do not yet', { ...made, createdAt: now - 350 * day }, { rollout: { certificatesExpiryDays: 14 } }, []],
+    [
+      'it is not, if its certificates are valid for long enough',
+      { ...made, createdAt: now - 350 * day },
+      { rollout: { certificatesExpiryDays: 14 } },
+      [],
+    ],
   ];
   test.each(rows)('%s', (_why, facts, changeRequest, reasons) => {
     expect(outdatedReasons(machine('w-1', 'Running', facts), by(changeRequest))).toEqual(reasons);

@@ -112,23 +112,23 @@ describe('number of control planes during a rollout', () => {
   const none = upgrading(surge0);
   const rest = worldOf(wanted(3, [], surge0)).state;
   test.each<readonly [string, ClusterState, number, number]>([
-    ['nothing outdated', worldOf(wanted(3, [])).state, 3, 0],
-    ['all outdated: one more is made', up, 3, 1],
-    ['it is coming: four are kept, no fifth is made', joined(up, 'cp-4', 'Provisioned'), 4, 0],
-    ['it has joined: one is too many', joined(up, 'cp-4', 'Joined'), 3, 0],
-    ['the removal of an old one has stopped: no other is made before it goes on', leaving(joined(up, 'cp-4'), 'Blocked'), 3, 0],
-    ['an old one is being removed: the next one is made meanwhile', leaving(joined(up, 'cp-4')), 3, 1],
-    ['and waits its turn', joined(leaving(joined(up, 'cp-4')), 'cp-5', 'Provisioned'), 4, 0],
-    ['the last old one is being removed: no other is made', leaving(joined(replaced(up), 'cp-7'), 'Running', 'cp-4'), 3, 0],
-    ['it is gone: the next one is made', without(joined(up, 'cp-4'), 'cp-1'), 3, 1],
-    ['one was asked to go: it is dealt with first', change(up, 'cp-1', { deletion }), 3, 0],
-    ['paused: none is made', also(up, { kind: 'pause', owner: controlPlane }), 3, 0],
-    ['without surge one goes first', none, 2, 0],
-    ['without surge: while it goes', change(none, 'cp-1', { phase: 'Deleting' }), 2, 0],
-    ['without surge: its successor is coming', joined(without(none, 'cp-1'), 'cp-4', 'Provisioned'), 3, 0],
-    ['without surge: it has joined, and the next one goes', joined(without(none, 'cp-1'), 'cp-4'), 2, 0],
-    ['without surge and nothing outdated: one that was asked to go makes room for its successor', change(rest, 'cp-1', { deletion }), 2, 0],
-    ['without surge: paused', also(none, { kind: 'pause', owner: controlPlane }), 3, 0],
+    ['stays as it is if none is outdated', worldOf(wanted(3, [])).state, 3, 0],
+    ['grows by one if all are outdated', up, 3, 1],
+    ['stays at four while the new one joins', joined(up, 'cp-4', 'Provisioned'), 4, 0],
+    ['is one too many when the new one has joined', joined(up, 'cp-4', 'Joined'), 3, 0],
+    ['does not grow while the removal of an old one has stopped', leaving(joined(up, 'cp-4'), 'Blocked'), 3, 0],
+    ['includes the next new one while an old one is being removed', leaving(joined(up, 'cp-4')), 3, 1],
+    ['includes the next new one while it waits to join', joined(leaving(joined(up, 'cp-4')), 'cp-5', 'Provisioned'), 4, 0],
+    ['does not grow while the last old one is being removed', leaving(joined(replaced(up), 'cp-7'), 'Running', 'cp-4'), 3, 0],
+    ['grows again when the old one is gone', without(joined(up, 'cp-4'), 'cp-1'), 3, 1],
+    ['does not grow until a requested removal is done', change(up, 'cp-1', { deletion }), 3, 0],
+    ['does not grow while the rollout is paused', also(up, { kind: 'pause', owner: controlPlane }), 3, 0],
+    ['shrinks by one first without surge', none, 2, 0],
+    ['stays reduced without surge while the old one is being removed', change(none, 'cp-1', { phase: 'Deleting' }), 2, 0],
+    ['is restored without surge while the successor joins', joined(without(none, 'cp-1'), 'cp-4', 'Provisioned'), 3, 0],
+    ['shrinks again without surge when the successor has joined', joined(without(none, 'cp-1'), 'cp-4'), 2, 0],
+    ['shrinks first without surge for a requested removal, even if none is outdated', change(rest, 'cp-1', { deletion }), 2, 0],
+    ['stays as it is without surge while the rollout is paused', also(none, { kind: 'pause', owner: controlPlane }), 3, 0],
   ])('%s', (_moment, state, target, surge) => {
     expect(counts(state)).toEqual({ target, surge });
   });
@@ -162,15 +162,15 @@ describe('scaling a control plane whose rollout is paused', () => {
   const oneNew = joined(without(upgrading(), 'cp-1'), 'cp-4');
 
   test.each<readonly [string, ClusterState, readonly string[]]>([
-    ['paused: the last one of the older minor version stays', paused(twoNew), ['cp-4', 'cp-5']],
-    ['others of it go by age', paused(oneNew), ['cp-2', 'cp-4']],
-    ['waiting for approval', behindGate(twoNew), ['cp-4', 'cp-5']],
+    ['keeps the last Machine of the older minor version', paused(twoNew), ['cp-4', 'cp-5']],
+    ['removes other Machines of the older version by age', paused(oneNew), ['cp-2', 'cp-4']],
+    ['keeps the last old Machine while the rollout waits for approval', behindGate(twoNew), ['cp-4', 'cp-5']],
     [
-      'even where it is marked to be removed first',
+      'keeps the last old Machine even if it is marked to be removed first',
       change(paused(twoNew), 'cp-3', { annotations: { 'cluster.x-k8s.io/delete-machine': '' } }),
       ['cp-4', 'cp-5'],
     ],
-    ['not where somebody wants that very Machine to go', change(paused(twoNew), 'cp-3', { deletion }), ['cp-3', 'cp-4']],
+    ['removes the last old Machine if a user deletes it by name', change(paused(twoNew), 'cp-3', { deletion }), ['cp-3', 'cp-4']],
   ])('%s', (_moment, state, names) => {
     expect(shrink(scaled(state))).toEqual(names);
   });
@@ -207,9 +207,9 @@ describe('while an old control plane is being removed', () => {
   });
 
   test.each<readonly [string, PlanFacts, boolean]>([
-    ['the next one is made', facts, true],
-    ['also when the member of the leaving one has stopped', unhealthy('cp-1'), true],
-    ['but not where it could not join afterwards', unhealthy('cp-2'), false],
+    ['the next new one is created', facts, true],
+    ["the next new one is created even if the old one's member has stopped", unhealthy('cp-1'), true],
+    ['no new one is created if it could not join afterwards', unhealthy('cp-2'), false],
   ])('%s', (_moment, seen, isMade) => {
     const { start, surge = [] } = planSteps(backedUp, seen);
     expect(surge.map(({ role, count, ahead }) => [role, count, ahead])).toEqual(isMade ? [['control-plane', 1, true]] : []);
@@ -240,12 +240,16 @@ test('the member of a Machine that is gone is removed first, because etcd accept
 
 describe('before a control plane with a newer etcd joins', () => {
   test.each<readonly [string, ClusterState, readonly string[]]>([
-    ['all that is there is looked at', unseen().state, ['cp-1', 'cp-2', 'cp-3']],
+    ['all existing members are checked', unseen().state, ['cp-1', 'cp-2', 'cp-3']],
     ['once', upgrading(), []],
-    ['not where the minor version of Kubernetes and its etcd stay', unseen({}, withControlPlane({ version: 'v1.33.14' })).state, []],
-    ['not where only the template changes', unseen({}, withControlPlane(image('b'))).state, []],
-    ['also where the tag alone changes', unseen({}, tagged('3.6.5-0')).state, ['cp-1', 'cp-2', 'cp-3']],
-    ['not where the tag stays with 3.5', unseen({}, tagged('3.5.40-0')).state, []],
+    [
+      'nothing is checked if the minor versions of Kubernetes and etcd stay',
+      unseen({}, withControlPlane({ version: 'v1.33.14' })).state,
+      [],
+    ],
+    ['nothing is checked if only the template changes', unseen({}, withControlPlane(image('b'))).state, []],
+    ['the members are checked if only the etcd tag changes', unseen({}, tagged('3.6.5-0')).state, ['cp-1', 'cp-2', 'cp-3']],
+    ['nothing is checked if the tag stays at 3.5', unseen({}, tagged('3.5.40-0')).state, []],
   ])('%s', (_moment, state, names) => {
     expect(namesOf(etcdToBeSeen(state))).toEqual(names);
   });
@@ -390,16 +394,20 @@ describe('order of a rollout, pauses and gates', () => {
   const up = upgrading();
 
   test.each<readonly [string, ClusterState, readonly string[]]>([
-    ['nothing has changed', worldOf(wanted(3, [{ replicas: 2 }])).state, []],
-    ['the control plane first', up, ['control plane demo-control-plane is replaced first']],
+    ['nothing is rolled out if nothing has changed', worldOf(wanted(3, [{ replicas: 2 }])).state, []],
+    ['the control plane goes first', up, ['control plane demo-control-plane is replaced first']],
     [
-      'also while the last old one is being removed',
+      'pools still wait while the last old control plane is being removed',
       leaving(change(joined(replaced(up), 'cp-1'), 'cp-1', { version: older })),
       ['control plane demo-control-plane is replaced first'],
     ],
-    ['then the pools', uploaded(replaced(up)), []],
-    ['a paused control plane holds up those that need its version', paused(up), ['control plane demo-control-plane is replaced first']],
-    ['and nobody else', paused(upgrading({}, (before) => withPools(image('b'))(withControlPlane({ version: newer })(before)))), []],
+    ['pools follow the control plane', uploaded(replaced(up)), []],
+    ['a paused control plane holds up pools that need its version', paused(up), ['control plane demo-control-plane is replaced first']],
+    [
+      'a paused control plane holds up no other pools',
+      paused(upgrading({}, (before) => withPools(image('b'))(withControlPlane({ version: newer })(before)))),
+      [],
+    ],
   ])('%s', (_moment, state, reasons) => {
     expect(turn(state)).toEqual(reasons);
   });

@@ -136,7 +136,7 @@ describe('rolloutConditions', () => {
 
   test.each([
     ['nothing is outdated', older, 'controlPlane', []],
-    ['it is under way', rolling, 'controlPlane', ['RollingOut True RollingOut']],
+    ['it is running', rolling, 'controlPlane', ['RollingOut True RollingOut']],
     [
       'a person has paused it',
       accepted(pauseRollout(rolling, { owner: controlPlaneOwner, paused: true, actor: 'ada' }, now)),
@@ -161,7 +161,7 @@ describe('rolloutConditions', () => {
       'controlPlane',
       ['RollingOut True HeldUp'],
     ],
-  ] as const)('%s', (_what, state, owner, expected) => {
+  ] as const)('returns the conditions of a rollout when %s', (_what, state, owner, expected) => {
     expect(conditionsOf(state, owner)).toEqual(expected);
   });
 

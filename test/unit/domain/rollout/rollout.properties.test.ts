@@ -136,7 +136,7 @@ describe('stories that random seeds have found', () => {
       0,
     ],
     [
-      'who asks for a Machine to be replaced goes on with an upgrade that was cancelled, and another with its control plane (seed 534454540)',
+      'a requested replacement resumes a cancelled upgrade, and a second one that of its control plane (seed 534454540)',
       { controlPlanes: 1, pools: [{ ...empty, replicas: 1, minReadySeconds: 0 }], surge: 0 },
       [
         { kind: 'want', what: 'upgrade', desired: upgraded },

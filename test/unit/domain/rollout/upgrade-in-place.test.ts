@@ -140,7 +140,7 @@ describe('the way of each Machine', () => {
     ],
     ['a restart of the pool', {}, { pool: { rollout: { after: now + day } } }, 0, [inPlace, noHost], ['RemoveMachine', 'rollout.after']],
     [
-      'certificates that are due',
+      'certificates that expire soon',
       { lone: true, controlPlane: { rollout: { certificatesExpiryDays: 30 } } },
       {},
       0,
@@ -148,7 +148,7 @@ describe('the way of each Machine', () => {
       [inPlace, noHost],
     ],
     ['an adopted cluster', { adopted: true }, {}, 0, ['RemoveMachine', 'has not installed'], ['RemoveMachine', 'has not installed']],
-  ])('with %s', (_what, shape, change, free, ...ways) => {
+  ])('chooses between replacing and upgrading in place for %s', (_what, shape, change, free, ...ways) => {
     const state = onHosts(shape);
     const steps = planOf(upgraded(state, change), free).filter(
       ({ from: before, machine }) => before !== undefined && !machine?.includes('new'),
@@ -285,7 +285,7 @@ describe('the way back', () => {
     ['the second of three control planes, in kubeadm', { controlPlanes: 3 }, 2, inKubeadm, 'accept'],
     ['the last of three control planes, before kubeadm', { controlPlanes: 3 }, 3, beforeKubeadm, 'accept'],
     ['the last of three control planes, in kubeadm', { controlPlanes: 3 }, 3, inKubeadm, 'refuse'],
-  ])('from an upgrade that is blocked at %s', (_what, shape, count, phases, action) => {
+  ])('decides whether an abort is possible for an upgrade that is Blocked at %s', (_what, shape, count, phases, action) => {
     const before = onHosts(shape);
     const state = end(untilUpgrade(upgraded(before), count), blocked, phases);
     const decision = resume(state, { how: 'abort', actor }, later);
@@ -316,11 +316,11 @@ describe('remediation', () => {
 
   test.each<readonly [string, ClusterState, number, boolean, string]>([
     ['a Machine that is being upgraded', running, 0, false, 'is being upgraded'],
-    ['another control plane meanwhile', running, 1, false, 'is being upgraded'],
-    ['a worker meanwhile', running, 3, false, 'is not held'],
+    ['another control plane', running, 1, false, 'is being upgraded'],
+    ['a worker', running, 3, false, 'is not held'],
     ['a Machine whose upgrade has stopped halfway', halfway, 0, false, 'has stopped halfway'],
-    ['the same Machine if a person asks', halfway, 0, true, 'is not held'],
-  ])('of %s', (_what, state, index, asked, reason) => {
+    ['that Machine if a person asks for it', halfway, 0, true, 'is not held'],
+  ])('during an upgrade in place, decides whether to hold the remediation of %s', (_what, state, index, asked, reason) => {
     const holds = state.machines.map((machine) => findHold(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later));
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });

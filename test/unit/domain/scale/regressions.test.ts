@@ -352,7 +352,7 @@ describe('faults of etcd and of machines', () => {
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember' },
     ],
     [
-      'a member is down, then 3 → 1: the dead one first',
+      'a member is down, then 3 → 1: the dead one is removed first',
       view(running(3), { members: [leading, member('cp-2'), dead('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember', after: { voters: 2, unhealthy: 0 } },
@@ -364,7 +364,7 @@ describe('faults of etcd and of machines', () => {
       { action: 'wait' },
     ],
     [
-      "the leader's Machine goes: the leader is moved first",
+      "the leader's Machine is removed: the leadership moves first",
       view([controlPlane('cp-1', 'Running', { deleteFirst: true }), cp2, cp3], { members: [leading, member('cp-2'), member('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-1', stage: 'moveLeader' },
@@ -382,7 +382,7 @@ describe('faults of etcd and of machines', () => {
       { action: 'stop' },
     ],
     [
-      'a learner never catches up, and 5 is no longer wanted: it goes, and nobody else',
+      'a learner never catches up, and 5 is no longer wanted: only the learner is removed',
       view([...running(3), controlPlane('cp-4', 'Bootstrapping')], {
         members: [leading, member('cp-2'), member('cp-3'), learner('cp-4', { healthy: true })],
       }),
@@ -401,8 +401,13 @@ describe('faults of etcd and of machines', () => {
       3,
       { action: 'wait' },
     ],
-    ['a number that no quorum wants', view(running(3)), 2, { action: 'stop' }],
-    ['nothing to do', view(running(3), { members: [leading, member('cp-2'), member('cp-3')] }), 3, { action: 'done' }],
+    ['an even number of replicas is refused', view(running(3)), 2, { action: 'stop' }],
+    [
+      'a healthy control plane of the wanted size needs no step',
+      view(running(3), { members: [leading, member('cp-2'), member('cp-3')] }),
+      3,
+      { action: 'done' },
+    ],
   ];
   test.each(rows)('%s', (_moment, observed, replicas, decision) => {
     expect(next(observed, replicas)).toMatchObject(decision);

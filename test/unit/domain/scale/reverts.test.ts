@@ -15,8 +15,8 @@ describe.each([
   const moments = Array.from({ length: 40 }, (_, index) => index).filter((moment) => isFull || moment % 3 === 0);
 
   test.each([
-    ['its step goes on', false],
-    ['its step is given up', true],
+    ['the running step continues', false],
+    ['the running step is stopped', true],
   ])("keeps etcd's majority whenever the scale is reverted, and reaches the wanted size: %s", (_name, isGivenUp) => {
     for (const moment of moments) {
       const majorities: boolean[] = [];

@@ -32,10 +32,10 @@ function placed(...places: readonly (string | undefined)[]): readonly ControlPla
 
 describe('which control-plane Machine is removed', () => {
   test.each<readonly [string, ControlPlaneView, readonly string[]]>([
-    ['none of none', view([]), []],
-    ['of equals the oldest', view(running(3)), ['cp-1', 'all Machines are equal', 'the oldest']],
+    ['none if there are no Machines', view([]), []],
+    ['the oldest, if all else is equal', view(running(3)), ['cp-1', 'all Machines are equal', 'the oldest']],
     [
-      'the leader is not spared',
+      "the oldest, even if it is etcd's leader",
       view(running(3), { members: [member('cp-1', { leader: true }), member('cp-2'), member('cp-3')] }),
       ['cp-1', 'all Machines are equal', 'the oldest'],
     ],
@@ -51,7 +51,7 @@ describe('which control-plane Machine is removed', () => {
       ['cp-3', 'it is outdated and not all its components are healthy', 'the oldest'],
     ],
     [
-      'a marked one before these',
+      'a marked one before an outdated and broken one',
       view(trio({ 'cp-1': { ...broken, ...outdated }, 'cp-3': marked })),
       ['cp-3', 'it is marked to be removed first', 'the oldest'],
     ],
@@ -66,19 +66,19 @@ describe('which control-plane Machine is removed', () => {
       ['cp-3', 'its etcd member is lost, and must be removed before any other change', 'the oldest'],
     ],
     [
-      'one whose learner never started before that',
+      'one whose learner never started before one whose member is dead',
       view([...trio({}), controlPlane('cp-4', 'Bootstrapping')], {
         members: [member('cp-1'), member('cp-2'), dead('cp-3'), unstarted('cp-4')],
       }),
       ['cp-4', 'its join has not finished and it does not vote', 'the oldest'],
     ],
     [
-      'the newest of those that kubeadm has not touched before all',
+      'before all others, the newest on which kubeadm has not run',
       view([...trio({}), controlPlane('cp-4', 'Bootstrapping'), controlPlane('cp-5', 'Pending'), controlPlane('cp-6', 'Pending')]),
       ['cp-6', 'kubeadm has not run on it', 'the newest'],
     ],
     [
-      'where etcd is not seen, nobody’s member is lost',
+      'no member counts as lost if etcd could not be observed',
       view(trio({ 'cp-2': marked }), { etcd: { known: false, reason: '', at: now } }),
       ['cp-2', 'it is marked to be removed first', 'the oldest'],
     ],
@@ -88,20 +88,20 @@ describe('which control-plane Machine is removed', () => {
 
   test.each<readonly [string, readonly ControlPlaneMachine[], string, string]>([
     [
-      'the oldest of the fullest',
+      'the oldest in the domain with the most Machines',
       placed('a', 'b', 'b', 'c', 'b'),
       'cp-2',
       'the oldest Machine in failure domain b, which has the most Machines',
     ],
     [
-      'of equally full ones the first as listed',
+      'from the first listed domain if several have equally many',
       placed('c', 'b', 'a'),
       'cp-3',
       'the oldest Machine in failure domain a, which has the most Machines',
     ],
-    ['one in none', placed('a', 'a', undefined), 'cp-3', 'is in no failure domain; the oldest there'],
+    ['a Machine without a failure domain first', placed('a', 'a', undefined), 'cp-3', 'is in no failure domain; the oldest there'],
     [
-      'one in a failure domain that is no more',
+      'a Machine in a domain that no longer exists first',
       placed('a', 'a', 'z'),
       'cp-3',
       'is in failure domain z, which the cluster does not have; the oldest there',
@@ -125,12 +125,12 @@ describe('which control-plane Machine is removed', () => {
 describe('nextFailureDomain', () => {
   test.each<readonly [string, readonly ControlPlaneMachine[], string | undefined]>([
     [
-      'into the emptiest',
+      'returns the domain with the fewest Machines',
       [controlPlane('cp-1', 'Running', { failureDomain: 'a' }), controlPlane('cp-2', 'Running', { failureDomain: 'c' })],
       'b',
     ],
     [
-      'Machines on their way out do not count',
+      'does not count Machines that are being removed',
       [
         controlPlane('cp-1', 'Running', { failureDomain: 'a' }),
         controlPlane('cp-2', 'Deleting', { failureDomain: 'b' }),
@@ -139,11 +139,11 @@ describe('nextFailureDomain', () => {
       'b',
     ],
     [
-      'nor do outdated ones; of equals the one with nothing at all',
+      'does not count outdated Machines, and on a tie prefers an empty domain',
       [controlPlane('cp-1', 'Running', { failureDomain: 'a', outdated: true })],
       'b',
     ],
-    ['into the first where all are equal', [], 'a'],
+    ['returns the first domain if all are equal', [], 'a'],
   ])('%s', (_name, machines, expected) => {
     expect(nextFailureDomain(domains, machines).failureDomain).toBe(expected);
   });

@@ -27,12 +27,15 @@ function available({ conditions: [first] }: ReturnType<typeof clusterConditions>
 describe('summarize', () => {
   test.each([
     ['all True', [yes, yes], 'True'],
-    ['one False', [yes, no, unsure], 'False'],
-    ['one Unknown, none False', [yes, unsure], 'Unknown'],
+    ['partly False', [yes, no, unsure], 'False'],
+    ['partly Unknown, and none False', [yes, unsure], 'Unknown'],
     ['nothing', [], 'True'],
-  ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])('%s', (_, parts, status) => {
-    expect(summarize('Ready', parts).status).toBe(status);
-  });
+  ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])(
+    'summarizes conditions that are %s',
+    (_, parts, status) => {
+      expect(summarize('Ready', parts).status).toBe(status);
+    },
+  );
 
   it('names the conditions that are not True, each message once, and takes the newest time', () => {
     const other = condition('D', 'False', { reason: 'Worse', message: 'it broke', since: 5 });

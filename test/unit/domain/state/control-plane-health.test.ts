@@ -27,7 +27,7 @@ const stopped = (...names: readonly (string | undefined)[]) => names.map((name) 
 
 describe('judgeControlPlane', () => {
   const cases: readonly (readonly [string, WatchedFacts, HealthReport, object])[] = [
-    ['all is well', { infrastructure: running(), apiServer: seen(true) }, well, { lost: [], quorumLost: undefined }],
+    ['all Machines are healthy', { infrastructure: running(), apiServer: seen(true) }, well, { lost: [], quorumLost: undefined }],
     [
       'one of three is stopped, and the API still answers',
       { infrastructure: running(b), apiServer: seen(true) },
@@ -35,13 +35,13 @@ describe('judgeControlPlane', () => {
       { lost: stopped(b), quorumLost: undefined },
     ],
     [
-      'one is gone',
+      'one Machine is gone',
       { infrastructure: seen(machines.slice(1).map(({ name }) => ({ name, state: 'running' as const }))), apiServer: seen(true) },
       well,
       { lost: [{ name: a, state: 'absent' }] },
     ],
     [
-      'etcd answers, and says so',
+      'etcd answers and reports its own state',
       { infrastructure: running(), apiServer: seen(false), etcd: { members: members(b, c), refused: [] } },
       well,
       { quorumLost: expect.stringContaining('majority') },
@@ -65,19 +65,19 @@ describe('judgeControlPlane', () => {
       { lost: [], quorumLost: expect.stringContaining('3 of 3 members do not answer') },
     ],
     [
-      'two could not be asked: nothing is known',
+      'two Machines could not be asked, so nothing is known',
       { infrastructure: running(), apiServer: unknown, etcd: { refused: [a ?? ''] } },
       well,
       { quorumLost: undefined },
     ],
     [
-      'two could not be asked: what was lost stays lost',
+      'two Machines could not be asked, so an earlier loss still counts',
       { infrastructure: unknown, apiServer: unknown, etcd: { refused: [] } },
       { uid, lost: [{ name: a ?? '', state: 'absent' }], quorumLost: 'before' },
       { lost: [{ name: a, state: 'absent' }], quorumLost: 'before' },
     ],
   ];
-  test.each(cases)('%s', (_, facts, before, expected) => {
+  test.each(cases)("reports the control plane's health when %s", (_, facts, before, expected) => {
     expect({ quorumLost: undefined, ...judgeControlPlane(clusterOf(machines), facts, before) }).toMatchObject(expected);
   });
 

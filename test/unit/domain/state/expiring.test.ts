@@ -13,15 +13,15 @@ const machine = (days: number): CertificateEnd => ({ kind: 'machine', name: 'cp-
 
 describe('findExpiring', () => {
   test.for<readonly [string, CertificateEnd, object, boolean]>([
-    ['an authority in 364 days', authority(364), {}, true],
-    ['an authority in a year', authority(365), {}, false],
-    ['a Machine in 59 days', machine(59), {}, true],
-    ['a Machine in 60 days', machine(60), {}, false],
-    ['one that is replaced 30 days before', machine(29), { certificatesExpiryDays: 30 }, false],
-    ['one that should have been replaced by then', machine(14), { certificatesExpiryDays: 30 }, true],
-    ['one whose certificates are valid for only 30 days, new', machine(30), { certificateDays: 30 }, false],
-    ['what has ended', authority(-1), {}, true],
-  ])('%s', ([, end, facts, isNews]) => {
+    ['a certificate authority that expires in 364 days', authority(364), {}, true],
+    ['a certificate authority that expires in a year', authority(365), {}, false],
+    ["a Machine's certificates that expire in 59 days", machine(59), {}, true],
+    ["a Machine's certificates that expire in 60 days", machine(60), {}, false],
+    ['a Machine that is replaced 30 days before its certificates expire', machine(29), { certificatesExpiryDays: 30 }, false],
+    ['a Machine that should already have been replaced', machine(14), { certificatesExpiryDays: 30 }, true],
+    ['a new Machine whose certificates are valid for only 30 days', machine(30), { certificateDays: 30 }, false],
+    ['certificates that have expired', authority(-1), {}, true],
+  ])('decides whether to warn of %s', ([, end, facts, isNews]) => {
     expect(findExpiring([end], { now, ...facts })).toEqual(isNews ? [end] : []);
   });
 

@@ -15,12 +15,15 @@ const end = (state: ClusterState, name: string) =>
 
 describe('changes that the store must record at once', () => {
   test.each<[string, ClusterState]>([
-    ['a step that has begun, with its number', recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-3', reasons: [] }, now)],
-    ['the same step, begun again', recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-1', reasons: [] }, now)],
-    ['a Machine that was named', addMachines(recorded, [machine('w-3', 'Pending')])],
-    ['what is wanted now', { ...recorded, revision: recorded.revision + 1 }],
+    [
+      'a step that has begun, with its attempt number',
+      recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-3', reasons: [] }, now),
+    ],
+    ['a step that has begun again', recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-1', reasons: [] }, now)],
+    ["a new Machine's name", addMachines(recorded, [machine('w-3', 'Pending')])],
+    ['a new specification', { ...recorded, revision: recorded.revision + 1 }],
     ['a pause', { ...recorded, paused: { actor: 'ada@laptop', at: now } }],
-    ['how it stands when nothing runs any more', end(end(recorded, 'w-1'), 'w-2')],
+    ['the final state when no step runs any more', end(end(recorded, 'w-1'), 'w-2')],
   ])('%s', (_what, state) => {
     expect(mustBeRecorded(state, recorded)).toBe(true);
   });

@@ -130,7 +130,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     /still asks for the rest/,
     'resumed apply',
   ],
-  ['a gate that a person opens', gated, /change of kubeadmcontrolplane/, /approval: control-plane/, 'resumed approve'],
+  ['an approval gate', gated, /change of kubeadmcontrolplane/, /approval: control-plane/, 'resumed approve'],
   ['a paused rollout', pausedRollout, /change of machinedeployment/, /paused by ada/, 'resumed pauseRollout'],
   [
     'a check that a control plane does not pass',
@@ -140,7 +140,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'show',
   ],
   [
-    'the same, where its Machine does not run',
+    'a failed check of a control plane whose Machine does not run',
     {
       ...rollTo(whole, withVersion(whole.desired, 'v1.34.5')),
       holdUps: [memberSilent],
@@ -166,15 +166,21 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'started remediate',
   ],
   [
-    'repairs of more Machines than may be sick at once',
+    'remediations of more Machines than may be unhealthy at once',
     { ...whole, ...silent('w-1', 'w-2', 'w-3') },
     /remediation of 3 Machines: w-1, w-2, w-3$/,
     /3 of 5 Machines of machinedeployment\/demo-md-0 are unhealthy, and remediations begin up to 2 at once$/,
     'started remediate',
   ],
-  ['the remediation of what is left of a storm', storm, /remediation of Machine w-1/, /unhealthy a moment ago/, 'started remediate'],
   [
-    'a repair after four that failed',
+    'the remediation of a Machine that stays unhealthy after a mass failure',
+    storm,
+    /remediation of Machine w-1/,
+    /unhealthy a moment ago/,
+    'started remediate',
+  ],
+  [
+    'a remediation after four failed replacements',
     {
       ...whole,
       remediations: [replacedBefore(4)],
@@ -211,7 +217,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'started replace',
   ],
   [
-    'the remediation of what a person has changed, behind an operation that is Blocked',
+    'drift that waits for a Blocked operation',
     {
       ...blockNewest(rollTo(whole, withVersion(whole.desired, 'v1.34.5')), evidence),
       health: { lost: [], drift: [{ part: 'endpoint', reason: 'the load balancer is gone' }] },
@@ -233,7 +239,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ['a worker in breakfix', { ...whole, ...inBreakfix('w-9') }, /Machine w-9, in breakfix/, /takes no writes/, 'started breakfix'],
   ['a control plane in breakfix', { ...whole, ...inBreakfix('cp-9') }, /Machine cp-9, in breakfix/, /takes no writes/, 'started breakfix'],
   [
-    "the cluster's own workflow",
+    'a cluster workflow that fails',
     { ...whole, failures: [{ chore: 'plan', since: now, evidence }] },
     /the cluster's own workflow/,
     /next steps cannot be decided/,
@@ -264,7 +270,7 @@ describe('findWaits', () => {
 
   test.each([
     ['too many unhealthy Machines', { ...whole, ...silent('w-1', 'w-2', 'w-3') }, /^at most 2 of 5 Machines .* to be unhealthy$/, false],
-    ['what is left of a storm', storm, /^the other Machines to recover by themselves$/, false],
+    ['a Machine that stays unhealthy after a mass failure', storm, /^the other Machines to recover by themselves$/, false],
     ['repairs that the manifest turns off', { ...whole, ...silent('w-1'), desired: off }, /^a manifest that turns remediation on$/, true],
     ['a paused cluster', { ...whole, ...silent('w-1'), paused: { actor: 'ada@laptop', at: now } }, /^$/, true],
   ])('a held repair says what has to happen first, and whether a person is needed: %s', (_name, state, waitsFor, person) => {

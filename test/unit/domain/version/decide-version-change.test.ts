@@ -114,22 +114,27 @@ describe('decideClusterVersions', () => {
   ];
   test.for<Row>([
     ['a new cluster', cluster('v1.33.13', 'v1.33.13'), {}, 'keep'],
-    ['one of a release that set-up can build', cluster('v1.34.1', 'v1.33.2'), {}, 'keep'],
+    ['a new cluster of a release that set-up can build', cluster('v1.34.1', 'v1.33.2'), {}, 'keep'],
     [
-      'one of an unknown version',
+      'a new cluster of an unknown version',
       cluster('v1.40.0', 'v1.40.0'),
       {},
       'refuse',
       [says(/^KubeadmControlPlane.*does not know Kubernetes v1\.40\.0/), says(/^MachineDeployment.*does not know Kubernetes v1\.40\.0/)],
     ],
-    ['an image of its own', cluster('v1.40.0', 'v1.40.0', { customImage: 'mine/node:v1.40.0' }), {}, 'keep'],
-    ['a simulated one', cluster('v1.40.0', 'v1.40.0', { inMemory: {} }), {}, 'keep'],
+    ['a cluster with a custom image', cluster('v1.40.0', 'v1.40.0', { customImage: 'mine/node:v1.40.0' }), {}, 'keep'],
+    ['a simulated cluster', cluster('v1.40.0', 'v1.40.0', { inMemory: {} }), {}, 'keep'],
     ['an upgrade', cluster('v1.34.4', 'v1.34.4'), { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' }, 'upgrade'],
-    ['one that is half done, again', cluster('v1.34.4', 'v1.34.4'), { 'cp-1': 'v1.33.13', 'cp-2': 'v1.34.4' }, 'upgrade'],
+    ['a half-done upgrade that is applied again', cluster('v1.34.4', 'v1.34.4'), { 'cp-1': 'v1.33.13', 'cp-2': 'v1.34.4' }, 'upgrade'],
     ['workers that stay behind', cluster('v1.34.4', 'v1.33.13'), { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' }, 'upgrade'],
-    ['simulated, several minors', cluster('v1.36.0', 'v1.36.0', { inMemory: {} }), { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' }, 'chain'],
     [
-      'several minors in one image',
+      'a simulated upgrade over several minor versions',
+      cluster('v1.36.0', 'v1.36.0', { inMemory: {} }),
+      { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' },
+      'chain',
+    ],
+    [
+      'an upgrade over several minor versions with one custom image',
       cluster('v1.36.0', 'v1.36.0', { customImage: 'mine/node:1' }),
       { 'cp-1': 'v1.33.13' },
       'refuse',
@@ -145,21 +150,26 @@ describe('decideClusterVersions', () => {
       ],
     ],
     [
-      'workers that go back',
+      'a downgrade of workers',
       cluster('v1.34.4', 'v1.33.13'),
       { 'cp-1': 'v1.34.4', 'w-1': 'v1.34.4' },
       'refuse',
       [`${DEPLOYMENT}: v1.33.13 is older than v1.34.4: workers go back by slipway rollout undo machinedeployment/demo-md-0`],
     ],
     [
-      'half an upgrade that goes back by apply',
+      'a half-done upgrade that an apply takes back',
       cluster('v1.33.13', 'v1.33.13'),
       { 'cp-1': 'v1.33.13', 'cp-2': 'v1.34.4' },
       'refuse',
       [says(/^KubeadmControlPlane.*v1\.33\.13 is older than v1\.34\.4.*rollout undo/)],
     ],
-    ['a version that is not built any more, as it is', cluster('v1.30.1', 'v1.30.1'), { 'cp-1': 'v1.30.1', 'w-1': 'v1.30.1' }, 'keep'],
-  ])('%s', ([, wanted, versions, action, reasons]) => {
+    [
+      'an unchanged cluster whose version is no longer built',
+      cluster('v1.30.1', 'v1.30.1'),
+      { 'cp-1': 'v1.30.1', 'w-1': 'v1.30.1' },
+      'keep',
+    ],
+  ])('accepts or refuses the versions of %s', ([, wanted, versions, action, reasons]) => {
     const change = decideClusterVersions({ desired: wanted, machines: machines(versions), known: REAL });
     expect(change).toMatchObject({ action, reasons: reasons ?? change.reasons });
   });

@@ -33,7 +33,7 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     [/^host rack-5: 10\.0\.0\.5:22 cannot/, /^Node node-5 \(10\.0\.0\.5\) is on no host/],
   ],
   [
-    'a host of another cluster here',
+    'a host of another cluster of this installation',
     withHosts(claimedBy('other')),
     [/^host rack-4 is Machine node-4 of cluster lab, which is under management$/],
   ],
@@ -43,9 +43,9 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     { hosts: [{ name: 'rack-1', seen: { otherTools: [], kubeletFlags: {} } }] },
     [/^host rack-1 belongs to no cluster/],
   ],
-  ['workers alone', { hosts: [sampleHost(4), sampleHost(5)] }, [/^none of the hosts is a control plane/]],
+  ['a list of hosts without a control plane', { hosts: [sampleHost(4), sampleHost(5)] }, [/^none of the hosts is a control plane/]],
   [
-    'an API server that is away',
+    'an API server that is down',
     { hosts: [sampleHost(1)], unanswered: 'host rack-1: connection refused' },
     [/^the API server does not answer: host rack-1: connection refused$/],
   ],
@@ -55,44 +55,44 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     [/^the hosts belong to 2 clusters.*: rack-1, rack-2, rack-3, rack-4 \| rack-5$/],
   ],
   [
-    'a Node whose host nobody has lent',
+    'a Node whose host is not in the inventory',
     { ...sampleFacts, hosts: sampleFacts.hosts.slice(0, 4) },
     [/^Node node-5 \(10\.0\.0\.5\) is on no host of the inventory$/],
   ],
   ['a Node that is not ready', withNodes(sampleNode(4, { isReady: false })), [/^Node node-4 is not ready/]],
   [
-    'Cluster API',
+    'management by Cluster API',
     withNodes(sampleNode(1, { clusterApi: 'prod' }), sampleNode(4, { clusterApi: 'prod' })),
     [/^Cluster API manages its Nodes, as cluster prod/],
   ],
   [
-    'authorities without their keys',
+    'certificate authorities without their keys',
     withHosts(controlPlane(1, { missingKeys: ['ca.key', 'etcd/ca.key'] }), controlPlane(2, { missingKeys: ['ca.key'] })),
     [/host rack-1 lacks ca\.key, etcd\/ca\.key; host rack-2 lacks ca\.key$/],
   ],
   [
-    'other keys of service accounts',
+    'differing service-account keys',
     withHosts(controlPlane(3, { serviceAccounts: 'other' })),
     [/different service-account keys \(sa\.pub\)$/],
   ],
   ['two control planes', withCluster({ nodes: nodes.slice(1), members: members.slice(1) }), [/^it has 2 control planes: an even number/]],
   [
-    'no configuration',
+    'a missing kubeadm-config',
     withCluster({ configuration: {} }),
     [/^its configuration is not in the cluster/, /^it has 3 control planes and no endpoint/],
   ],
   [
-    'administrators without rights',
+    "an administrators' group without permissions",
     withCluster({ hasAdministrators: false }),
     [/^the group kubeadm:cluster-admins, .* has no permissions/],
   ],
   [
-    'certificates elsewhere',
+    'a custom certificates folder',
     withCluster({ configuration: { ...configuration, certificatesDir: '/srv/pki' } }),
     [/^its certificatesDir is \/srv\/pki/],
   ],
   [
-    "etcd's data elsewhere",
+    'a custom etcd data folder',
     withCluster({ configuration: { ...configuration, etcd: { local: { dataDir: '/data/etcd' } } } }),
     [/^its dataDir is \/data\/etcd/],
   ],
@@ -102,18 +102,18 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     [/^its etcd is not on its control planes/],
   ],
   [
-    'a member that is away',
+    'an etcd member that is down',
     withCluster({ members: members.map((member) => ({ ...member, healthy: member.name !== 'node-2' })) }),
     [/^etcd's member node-2 is not healthy$/],
   ],
   [
-    'a member of a control plane that is gone',
+    'the etcd member of a removed control plane',
     withCluster({ members: [...members, { id: 'dead', name: 'node-9', peerUrls: [], learner: false, healthy: false }] }),
     [/^etcd has a member node-9 that belongs to none of the control planes$/],
   ],
-  ['an upgrade half-way', withNodes(sampleNode(1, { version: 'v1.34.5' })), [/^its control planes are at v1\.34\.4 and v1\.34\.5/]],
+  ['an unfinished upgrade', withNodes(sampleNode(1, { version: 'v1.34.5' })), [/^its control planes are at v1\.34\.4 and v1\.34\.5/]],
   [
-    'a minor version that is not known',
+    'an unknown minor version',
     withCluster({ nodes: nodes.map((node) => ({ ...node, version: 'v1.31.2' })) }),
     [/^Slipway does not know Kubernetes v1\.31\.2/],
   ],
@@ -123,17 +123,17 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     [/^Node node-5 is at v1\.34\.9: it must not be newer/],
   ],
   [
-    'no endpoint',
+    'several control planes without an endpoint',
     withCluster({ configuration: { ...configuration, controlPlaneEndpoint: '' } }),
     [/^it has 3 control planes and no endpoint/],
   ],
   [
-    "one machine's address for three",
+    "one machine's address as the endpoint of three",
     withCluster({ configuration: { ...configuration, controlPlaneEndpoint: '10.0.0.2:6443' } }),
     [/^its endpoint, 10\.0\.0\.2:6443, is the address of node-2 only/],
   ],
-  ['an endpoint that is not reached', { ...sampleFacts, isReached: false }, [/^its endpoint, api\.lab\.example:6443, cannot be reached/]],
-])('reports %s as an obstacle', (_, facts, expected) => {
+  ['an unreachable endpoint', { ...sampleFacts, isReached: false }, [/^its endpoint, api\.lab\.example:6443, cannot be reached/]],
+])('reports %s as an obstacle to a take-over', (_, facts, expected) => {
   expect(messages(facts)).toEqual(expected.map((message) => expect.stringMatching(message)));
 });
 
