@@ -169,12 +169,7 @@ test('the commands that describe suggests end a pause, and recover a cluster wit
   await succeed(`${recover} --yes --detach`);
   await paste(installed(), await run('describe cluster in-memory'), slipway('resume cluster in-memory'));
   await succeed('watch cluster in-memory');
-});
-
-test('the command that status suggests starts a simulator that has ended', async () => {
-  await killProcess(requireProcess(installed().home, 'simulator'));
-  await paste(installed(), await run('status'), slipway('up --simulator'));
-  await succeed('describe cluster in-memory');
+  expect((await getCluster(installed(), 'in-memory')).operation).toMatchObject({ verb: 'recover', phase: 'Succeeded' });
 });
 
 test.each([
@@ -184,7 +179,7 @@ test.each([
   await killProcess(requireProcess(installed().home, 'worker'));
   await chmod(join(installed().home.root, path), mode);
   await paste(installed(), await run('up'), command);
-  await succeed('up');
+  expect(await run('up')).toMatchObject({ code: 0 });
 });
 
 test('the suggested kill frees a port whose process has lost its folder', async () => {
@@ -199,7 +194,7 @@ test('the suggested kill frees a port whose process has lost its folder', async 
   const ended = once(holder, 'exit');
   await paste(installed(), await run('up'), new RegExp(`kill ${holder.pid}(?= )`));
   await ended;
-  await succeed('up');
+  expect(await run('up')).toMatchObject({ code: 0 });
 });
 
 test.each(['worker', 'temporal'] as const)('without the process "%s", the suggested commands bring it back', async (name) => {
@@ -221,6 +216,12 @@ test('a delete without a terminal suggests the command that deletes', async () =
   const [command = ''] = await suggestedBy('delete cluster in-memory');
   await succeed(command);
   expect(await succeed('get machines -o name')).toBe('');
+});
+
+test('the command that status suggests starts a simulator that has ended', async () => {
+  await killProcess(requireProcess(installed().home, 'simulator'));
+  await paste(installed(), await run('status'), slipway('up --simulator'));
+  expect(await succeed('status')).toMatch(/^simulator +yes/m);
 });
 
 test('a worker of another store is replaced by the suggested commands', async () => {
