@@ -5,7 +5,7 @@ type Defined<Fields> = { readonly [Key in keyof Fields as undefined extends Fiel
 /** Returns the fields whose value is not undefined, so that optional fields without a value are neither stored nor compared. */
 export function defined<Fields extends object>(fields: Fields): Defined<Fields>;
 export function defined(fields: object): object {
-  // A plain loop for speed: plans and manifests call this thousands of times.
+  // Uses a plain loop for speed: plans and manifests call this thousands of times.
   const kept: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) if (value !== undefined) kept[name] = value;
   return kept;

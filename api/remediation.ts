@@ -84,7 +84,7 @@ export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'MachineStopped', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'MachineGone', rung: 'reprovision', afterSeconds: seconds.atOnce },
   { signal: 'NodeGone', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  // Short, because Kubernetes waits 50 s before it sets this condition.
+  // The wait is short, because Kubernetes already waits 50 s before it sets this condition.
   { signal: 'Ready=Unknown', rung: 'restart', afterSeconds: seconds.short },
   { signal: 'Ready=False', rung: 'restart', afterSeconds: seconds.lasting },
   { signal: 'APIServerDown', rung: 'restart', afterSeconds: seconds.while },

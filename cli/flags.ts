@@ -11,7 +11,7 @@ export const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
 export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure };
 
-/** `yes`: do not ask, even if a cluster of that name exists and would change. */
+/** With `yes`, create does not ask, even if a cluster of that name exists and would change. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
 
 /** Flags of an apply that shows its plan first. */

@@ -24,7 +24,10 @@ export async function receiveAlerts(
   {
     address: { host, port },
     tokenFile,
-  }: { readonly address: ListenAddress; /** Read for each message, so that users can replace the token. */ readonly tokenFile: string },
+  }: {
+    readonly address: ListenAddress;
+    /** Reads the token file for each message, so that users can replace the token. */ readonly tokenFile: string;
+  },
   { take, failed }: { readonly take: AlertTaker; readonly failed: (reason: string) => void },
 ): Promise<Server> {
   const token = async (): Promise<string> => {

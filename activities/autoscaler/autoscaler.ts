@@ -133,7 +133,7 @@ export function createAutoscaler(deps: {
    */
   const findState = async ({ uid, name }: ClusterIdentity, own: Followed): Promise<ClusterState | undefined> => {
     const { version, deletedAt } = { version: undefined, deletedAt: undefined, ...(await deps.records.load(uid)) };
-    // Deleted clusters are no longer watched, so `meet` is not called for them.
+    // Stops watching deleted clusters, so the callback `meet` is not called for them.
     if (deletedAt !== undefined) leave(uid);
     if (own.seen !== undefined && own.seen.version === version && unfinishedOperations(own.seen.state).length === 0) return own.seen.state;
     const state = await deps.findCluster(name);

@@ -71,7 +71,7 @@ function upgradeInput({ format: written, ...input }: StoredInput): AutoscalerInp
   return isUnlimited ? { ...input, settings: { ...settings, coresTotal: DEFAULT_SETTINGS.coresTotal } } : input;
 }
 
-/** A short check is enough, because only `add` writes these values. */
+/** A shallow validation is enough, because only `add` writes these values. */
 function isInput(value: unknown): value is StoredInput {
   return typeof value === 'object' && value !== null && 'nodeGroups' in value && 'memory' in value;
 }

@@ -14,7 +14,7 @@ export type DestinationConfig =
       readonly kind: 's3';
       readonly bucket: string;
       readonly prefix: string;
-      /** If undefined, AWS's settings and the bucket's own answer decide. */ readonly region?: string;
+      /** Region of the bucket. If undefined, AWS's settings and the bucket's own answer decide. */ readonly region?: string;
       /** URL of an S3-compatible server that is not Amazon's. */ readonly endpoint?: string;
     };
 

@@ -11,7 +11,7 @@ type LimitsRequest = { readonly image: string; readonly labels: Labels; readonly
 
 const probeTimeoutMs = 60_000;
 
-/** Each attempt discovers one thing that the engine's host lacks. There are three such things. */
+/** Limit on probes: each attempt discovers one of three features that the engine's host may lack. */
 const maxAttempts = 5;
 
 /**

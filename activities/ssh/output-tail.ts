@@ -17,7 +17,7 @@ export function createOutputTail(limit = OUTPUT_LIMIT): OutputTail {
     const whole = Buffer.concat(chunks, length);
     const tail = whole.subarray(Math.max(0, whole.length - limit));
     cut ||= tail.length < whole.length;
-    // Copied, because the subarray would keep the whole buffer in memory.
+    // Copies the bytes, because a subarray would keep the whole buffer in memory.
     chunks = [Buffer.from(tail)];
     length = tail.length;
     return tail;

@@ -17,7 +17,7 @@ type WaitForSshRequest = {
   readonly target: SshTarget;
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
-  /** Called once for each new thing that the Machine lacks. */
+  /** Called once each time the Machine is found to lack something else. */
   readonly onProgress: (waitingFor: string) => void;
 };
 

@@ -26,7 +26,7 @@ export type ClusterRecord = {
   readonly standing?: Standing;
   /** When the cluster was created, in epoch milliseconds of workflow time. */
   readonly createdAt: number;
-  /** Epoch milliseconds. Always read from the tombstone; a saved value is ignored. */
+  /** Deletion time in epoch milliseconds. Always read from the cluster's tombstone; a saved value is ignored. */
   readonly deletedAt?: number;
 };
 

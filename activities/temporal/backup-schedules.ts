@@ -90,7 +90,7 @@ export function createBackupSchedules(deps: {
         });
       } catch (error) {
         if (!(error instanceof ScheduleAlreadyRunning)) throw error;
-        // Nothing has changed, so a pause or resumption by the user stays.
+        // The wanted schedule has not changed, so a pause or resume by the user stays.
         if (await startsAs(handleOf(cluster.name), { input, taskQueue: start.taskQueue })) return;
         await handleOf(cluster.name).update((before) => {
           const last = readInput(before);

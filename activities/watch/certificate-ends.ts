@@ -53,7 +53,7 @@ export function createCertificateEnds(deps: {
       const ends = await read(request, AbortSignal.any([signal, AbortSignal.timeout(patienceMs)]));
       known.set(uid, { at: deps.now(), of, ends });
     } catch {
-      // No Machine answered. The next call starts another read.
+      // No Machine answered with its certificate dates. The next call starts another read.
     } finally {
       underWay.delete(uid);
     }

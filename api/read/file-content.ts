@@ -15,7 +15,7 @@ export const decodeContent = (bytes: Uint8Array, encoding: Encoding): Uint8Array
 
 const unpack = (bytes: Uint8Array): Uint8Array | undefined => {
   try {
-    // Large chunks, because joining many small ones would take longer than the unpacking.
+    // Unpacks in large chunks, because joining many small ones would take longer than the unpacking.
     const { buffer, byteOffset, length } = gunzipSync(bytes, { maxOutputLength: LIMITS.clusterBytes, chunkSize: 256 * 1024 });
     return new Uint8Array(buffer, byteOffset, length);
   } catch {

@@ -93,7 +93,7 @@ const BETWEEN = /^(\s*|#.*)$/;
  */
 const findJsonInARow = (): ((lexeme: string) => boolean) => {
   let depth = 0;
-  // 'start': at the start of a document. 'behind': after a complete JSON object.
+  // Position of the lexer: 'start' at the start of a document, 'behind' after a complete JSON object.
   let place: 'start' | 'json' | 'behind' | 'other' = 'start';
   return (lexeme) => {
     if (lexeme === SEPARATOR || lexeme === '...' || lexeme === '\u0002') place = 'start';

@@ -7,7 +7,7 @@ import { checkConditionType } from '../validation/signals.ts';
 import { addWrong, integer, list, object, text } from './fields.ts';
 
 const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/;
-/** Restricted, because the source becomes part of a file name. */
+/** Only these characters are allowed, because a monitor's source becomes part of a file name. */
 const SOURCE = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const LONGEST = 1024;
 

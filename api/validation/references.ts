@@ -121,7 +121,7 @@ const checkNamespaces = (resources: readonly Resource[]): readonly ManifestProbl
     referencesOf(resource).flatMap(({ path }) => {
       const { document } = resource;
       const named = valueAt(document, [...path, 'namespace']);
-      // Compared with the object's own namespace only; whether that one is correct is checked above.
+      // Compares the reference only with the object's own namespace; whether that one is correct is checked above.
       if (typeof named !== 'string' || named === owner.namespace) return [];
       const wrong = {
         message: 'must be the namespace of the object itself',

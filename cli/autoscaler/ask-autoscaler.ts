@@ -4,7 +4,7 @@ import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
-/** Long, because the worker may first have to list all objects of a large cluster. */
+/** The timeout is long, because the worker may first have to list all objects of a large cluster. */
 const timeoutMs = 90_000;
 
 export async function askAutoscaler(

@@ -47,7 +47,7 @@ async function fetchWhole(location: BackupLocation, path: string): Promise<void>
     try {
       for await (const chunk of await source(location)) {
         received += chunk.length;
-        // More data than the backup has, perhaps endless, so this stops.
+        // Stops the download if it brings more bytes than the backup has, because it might be endless.
         if (received > location.bytes) break;
         await file.writeFile(chunk);
       }

@@ -13,7 +13,7 @@ type GetFlags = KubeconfigFlags & {
   readonly blocked?: true;
   readonly timeout?: number;
   readonly reason?: string;
-  /** Set by --no-headers, under the name that commander uses. */
+  /** False with --no-headers; commander stores the flag under this name. */
   readonly headers: boolean;
 };
 

@@ -23,7 +23,7 @@ export function register(command: Command): void {
     .addOption(
       new Option('--action <action>', 'action to begin with (default: the next one that has not been tried)').choices(REMEDIATION_ACTIONS),
     )
-    // The older name of --action.
+    // --rung is the older name of --action.
     .addOption(new Option('--rung <action>').choices(REMEDIATION_ACTIONS).conflicts('action').hideHelp())
     .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of the machine')

@@ -98,7 +98,7 @@ function pick(views: readonly View[], { question, answers }: { readonly question
   const found = names.map((name) => {
     const view = views.find((candidate) => nameOfView(candidate) === name);
     if (view !== undefined) return view;
-    // If the whole cluster does not exist, that is the better message.
+    // If the whole cluster does not exist, reports that instead of the missing object.
     const answer = ofMachines.includes(kind) ? undefined : answers.get(clusterOf(kind, name));
     return answer instanceof NotFoundError
       ? answer

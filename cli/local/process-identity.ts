@@ -24,7 +24,7 @@ function linuxIdentity(pid: number): string | undefined {
 }
 
 function psIdentity(pid: number): string | undefined {
-  // Loaded here, because Linux does not need it and loading it would delay every command.
+  // Imports the module lazily, because Linux does not need it and loading it would delay every command.
   const { execFileSync } = process.getBuiltinModule('node:child_process');
   try {
     const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8', timeout: 5_000 }).trim();

@@ -54,7 +54,7 @@ export async function openSession(
   const refusal = isDirect ? await tryConnection(target.address) : undefined;
   if (refusal !== undefined) throw unreachable(target, refusal);
   const startedAt = performance.now();
-  // Loaded here, because it is large and commands that send nothing do not need it.
+  // Imports Temporal's client lazily, because it is large and commands that send nothing do not need it.
   const { Connection, WorkflowClient } = await import('@temporalio/client');
   const connection = Connection.lazy({
     ...target.connection,

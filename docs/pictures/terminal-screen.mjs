@@ -31,7 +31,7 @@ export function screenHtml(written) {
       column += 1;
     }
   }
-  // A row that the cursor only passed has no cells.
+  // A terminal row that the cursor has only moved across has no characters.
   const lines = Array.from(rows, (/** @type {Cell[] | undefined} */ cells) =>
     (cells ?? []).map(({ text, style: css }) => `<span style="${css}">${escape(text)}</span>`).join(''),
   );

@@ -44,7 +44,7 @@ test("clusters keep running without Temporal's database, their names stay reserv
     return machine !== undefined && (await listKubeadmRuns(machine))[0]?.verdict === 'running' ? machine : undefined;
   });
   const firstGeneration = await latestGeneration(halfMade.machine);
-  // The Machine now knows a later attempt than the first one of a new workflow.
+  // The Machine has now seen a higher attempt number than a new workflow starts with.
   await signalInside(halfMade.machine, 'KILL', await listSshSessions(halfMade.machine));
   await untilTrue('the next attempt to attach', async () => (await latestGeneration(halfMade.machine)) > firstGeneration);
   const sound = await expectSound(installation, cluster);

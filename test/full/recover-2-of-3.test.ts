@@ -98,7 +98,7 @@ test('another worker can join the recovered cluster, and the old kubeconfig stil
   await expectServing();
 });
 
-/** Moments between and during the steps of a recovery. */
+/** Points at which the worker is killed, between and during the steps of a recovery. */
 const moments: readonly Omit<Interruption, 'signal' | 'afterMs'>[] = [
   { type: 'stopControlPlane', place: 'after' },
   { type: 'deliverSnapshot', place: 'during' },

@@ -6,7 +6,7 @@ import { anyPlacement } from './any-placement.ts';
 import { often, seldom, sometimes } from './chance.ts';
 import { anyBound, anyKinds, anyMadeByHand, makeStorage, type Mount, volumesOf } from './storage.ts';
 
-/** The question on which Nodes a Pod fits. Its objects have the API server's format, which scheduler/main.go reads as well. */
+/** A test case: on which Nodes does a Pod fit? Its objects have the API server's format, which scheduler/main.go reads as well. */
 export type Question = {
   readonly pod: KubernetesPod;
   readonly nodes: readonly KubernetesNode[];

@@ -51,7 +51,7 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
     const serving = () => world.calls.filter(({ stage }) => stage === 'serve').length;
     const state = await until(name, () => serving() === 2);
     expect(operationOf(state).phase).toBe('Running');
-    // Each call contains the backends before it, so that none is removed again.
+    // Each call that sets the backends includes the earlier ones, so that none is removed again.
     expect(positions(world, 'setBackends')).toHaveLength(3);
     world.hanging.clear();
     await untilEnded(name);

@@ -9,7 +9,7 @@ const kinds = (state: ClusterState) => (state.notices ?? []).map(({ kind, subjec
 
 test('a lost Machine and a lost quorum in a cluster at rest are found by the watch and reported once', async () => {
   await using world = await startSimulation(50);
-  // Automatic repairs are off, so that the faults last until they are reported.
+  // Automatic remediation is off, so that the faults last until they are reported.
   const { identity, machines } = await world.create({ ...simulatedDesired(name, 3, 1), remediation: { off: true } });
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane').map((machine) => machine.name);
   const [first = '', second = ''] = controlPlanes;

@@ -128,7 +128,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, commands, short
     };
     publishStatus(inbox.current());
     remediations.count(inbox.current());
-    // The page is not updated if the next pass follows immediately and changes it again.
+    // Does not update the Web UI's details if the next pass follows immediately and would change them again.
     if (!inbox.signals.isWaiting()) showDetails(inbox.current());
     const ended = endOf(inbox.current());
     if (ended !== undefined) {

@@ -13,7 +13,7 @@ import type { StepReport } from '../../domain/state/step.ts';
 
 type Change = (state: ClusterState) => ClusterState;
 /** A place in the queue. `change` is undefined while the report for this place is still being created. */
-type Place = { change?: Change; /** The report, if the signal came from a step. */ report?: StepReport };
+type Place = { change?: Change; /** The step's report, if the signal came from a step. */ report?: StepReport };
 type Holder = { readonly hasState: () => boolean; readonly current: () => ClusterState; readonly update: (change: Change) => void };
 
 /**

@@ -46,7 +46,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
 const nothing = { changes: [], steps: [], waiting: [] } as const;
 
 async function decideAsAsked(input: PlanInput, state: ClusterState | undefined): Promise<Decision> {
-  // The time limits for the age of Machines are calculated from now.
+  // Sets the plan's clock to the current time, from which limits on the age of Machines are calculated.
   const now = Date.now();
   // The plan does not name the user, because another person may execute it.
   const actor = 'somebody';

@@ -39,7 +39,7 @@ export async function provision(input: StepInput, run: StepRun): Promise<void> {
   }
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));
-  // A control plane gets them later, while its API server starts.
+  // A control plane gets the add-on images later, while its API server starts.
   if (task.machine.role === 'worker') await fetchAddonImages(input, run);
 }
 

@@ -142,7 +142,7 @@ function findOptions(
     const { shared, estimate } = sum(all.estimate.nodes) > most ? estimateWithin(snapshot, all, most, left) : all;
     if (sum(estimate.nodes) === 0) return [];
     for (const { name } of groups) covered.add(name);
-    // The option is named after a group that grows, because not all similar groups do.
+    // Names the scale-up option after a group that actually grows, because not all similar groups do.
     const named = groups.find(({ name }) => (estimate.nodes.get(name) ?? 0) > 0) ?? room;
     const { namespace = '' } = choosable.find(({ view }) => view.group.name === named.name)?.view.group ?? {};
     return [{ groups: shared, estimate, candidate: toCandidate(snapshot, named, namespace, estimate) }];

@@ -15,7 +15,7 @@ export type AutoscalerView = {
   readonly groups: readonly GroupStatus[];
   readonly waiting: readonly WaitingPods[];
   readonly nodes: readonly NodeStatus[];
-  /** `refused`: why the cluster does not accept the change now. */
+  /** `refused` is the reason why the cluster does not accept the autoscaler's change now. */
   readonly changes: readonly (GroupChange & { readonly refused?: string })[];
   /** For a scale-up: all options with the scores of the expanders. */
   readonly options: readonly ScaleUpOption[];

@@ -84,7 +84,7 @@ async function repeat(signal: AbortSignal, everyMs: number, once: () => Promise<
   }
 }
 
-/** `doubts` is the number of checks in a row whose result differs from `serves`. */
+/** `doubts` counts consecutive checks that contradict the current state (`serves`). */
 type Backend = { readonly name: string; readonly address: string; readonly serves: boolean; readonly doubts: number };
 
 const nodesSchema = z.object({

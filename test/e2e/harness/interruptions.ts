@@ -39,7 +39,7 @@ export function parseInterruption(text: string): Interruption {
   return schema.parse(JSON.parse(text));
 }
 
-/** Value for `always` below: kubeadm has the longest effect, and must not run twice. */
+/** For the parameter `always`: the worker is killed during kubeadm, because that runs longest and must not run twice. */
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**

@@ -83,7 +83,7 @@ describe('a connection that drops at any moment', () => {
           { operation, generation, script: `echo run >>/root/${operation}; sleep 0.3; echo done`, timeoutSeconds: 30 },
           { signal: new AbortController().signal, onOutput: () => undefined },
         );
-        // The moments reach from before the handshake to after the end, with more of them near the beginning.
+        // The connection is cut at times from before the SSH handshake to after the command's end, most of them early.
         const delayMs = (trial / trials) ** 2 * 1200;
         const cut = new Promise((resolve) => setTimeout(resolve, delayMs)).then(() =>
           generation === 1 ? machine.look('pkill -KILL -f "sshd: [r]oot"; true') : undefined,

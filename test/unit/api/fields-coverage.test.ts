@@ -35,7 +35,7 @@ const listPaths = (value: unknown, path: string): readonly string[] => {
 /** Returns the paths of all fields of a schema, such as "spec.files[].path". A map with free keys counts as one field. */
 const listSchemaFields = (schema: unknown, path = ''): readonly string[] => {
   if (schema instanceof z.ZodOptional) return listSchemaFields(schema.unwrap(), path);
-  // A pipe removes nulls before it parses a map, or changes the form after it; the fields are those of the parsed side.
+  // A zod pipe removes nulls before it parses a map, or converts the result after it; the fields are those of the side that parses.
   if (schema instanceof z.ZodPipe) {
     return listSchemaFields(schema.in instanceof z.ZodTransform ? schema.out : schema.in, path);
   }

@@ -23,14 +23,14 @@ export const faultSchema = z.object({
 });
 export type Fault = z.output<typeof faultSchema>;
 
-/** Orders to the worker process, one JSON line each. */
+/** Commands that the test sends to the worker process, one JSON line each. */
 export const orderSchema = z.discriminatedUnion('order', [
   z.object({ order: z.literal('arm'), faults: z.array(faultSchema) }),
   z.object({ order: z.literal('lift'), subject: z.string() }),
 ]);
 export type Order = z.output<typeof orderSchema>;
 
-/** Announcements of the worker process, one JSON line each. `obeyed` confirms that an order is in force. */
+/** Messages from the worker process to the test, one JSON line each. `obeyed` confirms that a command is in effect. */
 export const announcementSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('obeyed') }),
   z.object({ event: z.literal('ran'), subject: z.string(), ms: z.number() }),

@@ -11,13 +11,13 @@ const program = fileURLToPath(new URL('faulty-worker.ts', import.meta.url));
 
 /** Runs one worker process, and starts another one whenever a fault has killed it. */
 export type KeptWorker = {
-  /** Faults that have struck since the last `forget`, oldest first. */
+  /** Faults that were triggered since the last `forget`, oldest first. */
   readonly struck: readonly Struck[];
   /** Durations in milliseconds of all activities since the map was cleared, by subject. */
   readonly ran: Map<string, readonly number[]>;
   /** Injected faults that have not been triggered yet. */
   readonly pending: () => readonly Fault[];
-  /** Lasting failures that have struck and were not ended yet. */
+  /** Permanent faults that were triggered and have not been removed yet. */
   readonly lasting: () => readonly Fault[];
   readonly arm: (faults: readonly Fault[]) => Promise<void>;
   /** Removes an injected fault that would otherwise last for ever. */

@@ -16,7 +16,7 @@ import { readHeld, readRecords } from './snapshot.ts';
 import type { ResultOf } from '../../../cli/temporal/run-workflow.ts';
 
 const seed = inject('faultMatrixSeed');
-/** Kinds of faults. After one life for each, every activity was killed in every way. */
+/** Kinds of faults. The scenario runs once for each, so that every activity is killed in every way. */
 const kinds = ['killed before', 'killed during', 'killed after'] as const;
 /** Activities that run when a cluster is made from a backup, but not in an ordinary create. */
 const own = [

@@ -19,7 +19,7 @@ import { untilAnswered } from './until-answered.ts';
 import { anyAnswer } from '../simulator-calls.ts';
 
 const seed = inject('faultMatrixSeed');
-/** Kinds of faults. After one life for each, every activity was killed in every way. */
+/** Kinds of faults. The scenario runs once for each, so that every activity is killed in every way. */
 const kinds = ['killed before', 'killed during', 'killed after'] as const;
 /** Activities that run only in a recovery, or have another task in it. */
 const own = ['stopControlPlane', 'setBackends', 'deliverSnapshot', 'runKubeadm restore', 'waitForApiServer', 'deleteLostNodes'];

@@ -11,7 +11,7 @@ const listed = z.array(z.object({ uid: z.string() }));
 export type LivedLife = {
   /** Activities that ran in each operation. */
   readonly operations: readonly OperationRuns[];
-  /** Subjects whose fault did not strike, because another fault led the cluster along another way. */
+  /** Activities whose fault was not triggered, because another fault led the cluster along another path. */
   readonly missed: readonly string[];
 };
 

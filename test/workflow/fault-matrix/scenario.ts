@@ -35,7 +35,7 @@ export type DrivenCluster = {
   readonly simulate: <O extends Operation>(operation: O, request: (uid: string) => RequestOf<O>) => Promise<void>;
 };
 
-/** A sequence of operations. Over several lives, each activity in it gets every kind of fault. */
+/** A sequence of operations. It runs several times, so that each activity in it gets every kind of fault. */
 export type Scenario = {
   readonly name: ScenarioName;
   /** Returns the specification of the cluster for this size. */

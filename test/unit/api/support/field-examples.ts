@@ -29,7 +29,7 @@ export type FieldExample = {
   readonly kind: string;
   readonly path: readonly (string | number)[];
   readonly value: unknown;
-  /** The last column, whose meaning depends on the group. */
+  /** The last column of a row in manifest-fields.yaml, whose meaning depends on the section. */
   readonly outcome: unknown;
 };
 

@@ -37,7 +37,7 @@ const stories: fc.Arbitrary<readonly Event[]> = fc.array(
   ),
   { minLength: 5, maxLength: 60, size: 'max' },
 );
-/** Last events of each story: all pauses end, then all steps succeed. */
+/** Last events of each random scenario: all pauses end, then all steps succeed. */
 const end: readonly Event[] = [
   { kind: 'unpause', owner: controlPlane },
   { kind: 'unpause', owner: pool },

@@ -40,7 +40,7 @@ test.each([
   expect(currentOperation(inbox.current())?.phase).toBe(phase);
 });
 
-/** A default of the person who applies next must not delete a cluster that is in use and only lacks a worker. */
+/** The default --on-failure of a later apply must not delete a cluster that is in use and only lacks a worker. */
 test.each([
   { said: 'nothing', command: { onFailure: 'undo', onFailureByDefault: true }, kept: 'block' },
   { said: 'undo', command: { onFailure: 'undo' }, kept: 'undo' },
