@@ -10,13 +10,19 @@ const MINUTE = 60_000;
  */
 const patient = { testTimeout: 12 * MINUTE, hookTimeout: 10 * MINUTE, expect: { poll: { timeout: 3 * MINUTE, interval: 50 } } };
 
+/** Node loads the sources itself, as it does for the product, because Vite would transform them again in every run. */
+const native = {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  // Lets the processes of all runs share their compiled code.
+  env: { NODE_COMPILE_CACHE: fileURLToPath(new URL('node_modules/.cache/compiled', import.meta.url)) },
+};
+
 const sharing = {
   // Test files share their modules, because loading them takes longer than most tests.
   isolate: false,
   // More workers than cores, because some tests wait for processes that they start.
   maxWorkers: 3,
-  // Lets these processes share their compiled code.
-  env: { NODE_COMPILE_CACHE: fileURLToPath(new URL('node_modules/.cache/compiled', import.meta.url)) },
+  ...native,
   ...patient,
 };
 
@@ -52,6 +58,7 @@ export default defineConfig({
           pool: 'forks',
           // Test files share Temporal's worker module, because it takes seconds to load.
           isolate: false,
+          ...native,
           ...patient,
         },
       },
@@ -60,6 +67,7 @@ export default defineConfig({
           name: 'e2e',
           include: ['test/contract/**/*.test.ts', 'test/e2e/**/*.test.ts', ...full],
           pool: 'forks',
+          ...native,
           // Each file has an installation of its own. With three at a time, etcd missed kubeadm's timeout of two seconds.
           // `npm test` runs only one, because other tests run beside it.
           maxWorkers: isFull ? installationsAtOnce() : 1,

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import { isGrpcDeadlineError, ServiceError, WithStartWorkflowOperation, type WorkflowHandle } from '@temporalio/client';
 import { Worker, type WorkerOptions } from '@temporalio/worker';
@@ -35,9 +36,7 @@ export function desiredCluster(name: string, controlPlanes: number, workers: num
 }
 
 /** Options of every worker that serves the namespace of a test file. */
-export function workerOptions(
-  env: TestWorkflowEnvironment,
-): Pick<WorkerOptions, 'connection' | 'namespace' | 'shutdownGraceTime' | 'debugMode' | 'buildId'> {
+export function workerOptions(env: TestWorkflowEnvironment): Omit<WorkerOptions, 'taskQueue'> {
   return {
     connection: env.nativeConnection,
     namespace: env.client.options.namespace,
@@ -47,6 +46,9 @@ export function workerOptions(
     debugMode: true,
     // A fixed ID, because each worker would otherwise hash the whole bundle.
     buildId: 'test',
+    // Each test starts four workers, which would open ten polls of each kind.
+    maxConcurrentWorkflowTaskPolls: 4,
+    maxConcurrentActivityTaskPolls: 2,
   };
 }
 
@@ -113,11 +115,13 @@ export async function untilState(
   let [version, changedAt] = [-1, Date.now()];
   for (;;) {
     await first?.();
+    const askedAt = Date.now();
     const state = await clusterHandle(env, name).query(clusterQuery).catch(ignoreLate);
     if (state !== undefined && done(state)) return state;
     if (state !== undefined && state.version !== version) [version, changedAt] = [state.version, Date.now()];
     if (Date.now() - changedAt > quietMs) throw new Error(`cluster ${name} did not get there: ${JSON.stringify(state, undefined, 1)}`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    // A slow answer means a busy machine, on which more queries would take the processor from the work that is awaited.
+    await delay(Math.min(100 + 4 * (Date.now() - askedAt), 1000));
   }
 }
 

@@ -23,8 +23,8 @@ import { composeActivities } from '../../workers/dependencies.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
+import { startSimulator } from '../start-simulator.ts';
 import { hasEnded, runWorkers, untilState, workerOptions } from './cluster-fixture.ts';
-import { startSimulator } from './simulator-process.ts';
 import { anyAnswer, unlessItHangs } from './simulator-calls.ts';
 import { runRequest } from './temporal.ts';
 
@@ -70,7 +70,7 @@ const simulatedCluster = z.looseObject({
 });
 
 /**
- * Starts the simulator's process with a store and the worker's own activities. `beside` gives it an empty store, but
+ * Starts a simulator with a store and the worker's own activities. `beside` gives it an empty store, but
  * the simulator and backups of another world.
  */
 export async function createSimulatedWorld(
@@ -81,7 +81,7 @@ export async function createSimulatedWorld(
   const folder = await mkdtemp(join(tmpdir(), 'slipway-simulated-'));
   const shared = beside?.folder ?? folder;
   const accessFile = join(shared, 'simulator-access.json');
-  if (beside === undefined) onTestFinished((await startSimulator(accessFile, speed)).stop);
+  if (beside === undefined) onTestFinished(await startSimulator(accessFile, speed));
   const client = createSimulatorClient({ accessFile });
   const config = {
     store: directoryAddress(join(folder, 'store')),

@@ -91,6 +91,8 @@ export async function startTemporal({
   readonly namespaces: readonly string[];
 }): Promise<TestWorkflowEnvironment> {
   installRuntime();
+  // The server inherits this. Its heap is small, so that Go would otherwise collect garbage all the time.
+  process.env['GOGC'] = '600';
   return TestWorkflowEnvironment.createLocal({
     plugins: [patience],
     server: {
@@ -98,6 +100,8 @@ export async function startTemporal({
       // The server refuses unknown search attributes.
       extraArgs: [
         ...dynamicConfigArgs,
+        // Each test starts workers, for which the server would load four partitions of each task queue.
+        ...['Read', 'Write'].map((use) => `--dynamic-config-value=matching.numTaskqueue${use}Partitions=1`),
         ...Object.entries(searchAttributes).map(([name, type]) => `--search-attribute=${name}=${type}`),
         ...namespaces.map((namespace) => `--namespace=${namespace}`),
       ],

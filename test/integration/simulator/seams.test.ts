@@ -1,13 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe } from 'vitest';
+import { beforeAll, describe } from 'vitest';
 import { z } from 'zod';
 import { createSimulatorClient } from '../../../activities/simulator/client.ts';
-import { createClock } from '../../../simulator/clock.ts';
-import { writePrivately } from '../../../simulator/saved-state.ts';
-import { createSimulatorServer } from '../../../simulator/server.ts';
-import { Simulator } from '../../../simulator/simulator.ts';
 import { describeAddresses } from '../../contract/provider/addresses.contract.ts';
 import { describeEndpoint } from '../../contract/provider/endpoint.contract.ts';
 import { describeImages } from '../../contract/provider/images.contract.ts';
@@ -15,7 +9,8 @@ import { describeMachines } from '../../contract/provider/machines.contract.ts';
 import { describeRunningCluster } from '../../contract/seams/running-cluster.contract.ts';
 import { describeUpgrade } from '../../contract/seams/upgrade.contract.ts';
 import { createContractWorld } from '../../contract/seams/world.ts';
-import { listen } from '../../listen.ts';
+import { scratchOfFile } from '../../scratch.ts';
+import { startSimulator } from '../../start-simulator.ts';
 import { unlessItHangs } from '../../workflow/simulator-calls.ts';
 
 const texts = z.record(z.string(), z.string());
@@ -28,25 +23,10 @@ const simulatedNode = z.object({
 
 /** test/contract/provider/docker.test.ts and test/full/seams.test.ts run the same suites with real machines. */
 describe('simulated machines', () => {
+  const simulatorAccess = join(scratchOfFile(), 'access.json');
   // A Node still counts as Ready for about 40 s after a reset. With a faster clock, that would be shorter than one
   // step on a busy host.
-  const clock = createClock({ speed: 50, start: Date.now() });
-  const token = 'x'.repeat(64);
-  const server = createSimulatorServer({ simulator: new Simulator(clock), clock, token });
-  let folder = '';
-  let simulatorAccess = '';
-
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'slipway-simulator-'));
-    simulatorAccess = join(folder, 'access.json');
-    const port = await listen(server);
-    writePrivately(simulatorAccess, JSON.stringify({ address: `http://127.0.0.1:${port}`, token, pid: process.pid }));
-  });
-  afterAll(async () => {
-    server.close();
-    server.closeAllConnections();
-    await rm(folder, { recursive: true });
-  });
+  beforeAll(() => startSimulator(simulatorAccess, 50));
 
   const create = async () => {
     const client = createSimulatorClient({ accessFile: simulatorAccess });

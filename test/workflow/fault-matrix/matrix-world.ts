@@ -8,7 +8,7 @@ import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { Store } from '../../../activities/seams/store.ts';
-import { startSimulator } from '../simulator-process.ts';
+import { startSimulator } from '../../start-simulator.ts';
 import { keepWorker, type KeptWorker } from './keep-worker.ts';
 
 /** Factor by which simulated Machines are faster than real time. Events that are seconds apart keep their order. */
@@ -29,7 +29,7 @@ export type MatrixWorld = {
 export async function createMatrixWorld(env: TestWorkflowEnvironment): Promise<MatrixWorld> {
   const folder = await mkdtemp(join(tmpdir(), 'slipway-fault-matrix-'));
   const accessFile = join(folder, 'simulator-access.json');
-  const simulation = await startSimulator(accessFile, speed);
+  const stopSimulator = await startSimulator(accessFile, speed);
   const simulator = createSimulatorClient({ accessFile });
   const worker = await keepWorker({
     folder,
@@ -52,7 +52,7 @@ export async function createMatrixWorld(env: TestWorkflowEnvironment): Promise<M
     remove: async () => {
       await worker.stop();
       simulator.close();
-      await simulation.stop();
+      stopSimulator();
       await rm(folder, { recursive: true, force: true });
     },
   };

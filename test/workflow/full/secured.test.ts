@@ -8,8 +8,8 @@ import { Connection, WorkflowClient } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import { expect, inject, onTestFinished, test } from 'vitest';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
+import { startSimulator } from '../../start-simulator.ts';
 import { namespaceOf } from '../temporal.ts';
-import { startSimulator } from '../simulator-process.ts';
 import { issueCertificate, startGate } from './temporal-gate.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -48,7 +48,7 @@ test('a worker with mutual TLS, a token and encrypted payloads follows their ren
       );
     });
 
-  onTestFinished((await startSimulator(variables.SLIPWAY_SIMULATOR, 100)).stop);
+  onTestFinished(await startSimulator(variables.SLIPWAY_SIMULATOR, 100));
   const worker = spawn(process.execPath, ['workers/main.ts'], { cwd: root, env: variables });
   onTestFinished(() => void worker.kill('SIGKILL'));
   const ended = once(worker, 'close');
