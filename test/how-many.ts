@@ -1,3 +1,5 @@
+import { randomInt } from 'node:crypto';
+
 /** True in `npm run test:full`. */
 export const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 
@@ -11,3 +13,6 @@ const inFull = 50;
 export function howMany(everyday: number, full = everyday * inFull): number {
   return isFull ? full : everyday;
 }
+
+/** Seed for random choices. Tests print it, so that SLIPWAY_TEST_SEED can repeat them. */
+export const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));

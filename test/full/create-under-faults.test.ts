@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createKubectl } from '../../cli/demo/kubectl.ts';
 import { proveNetwork } from '../../cli/demo/prove-network.ts';
 import { describeForeignObjects, makeForeignObjects } from '../e2e/harness/foreign-objects.ts';
-import { installationIds, installationObjects, listEngine, noObjects } from '../e2e/harness/docker.ts';
+import { listIds, installationObjects, listEngine, noObjects } from '../e2e/harness/docker.ts';
 import { expectGone, expectSound, type SoundCluster } from '../e2e/harness/expect-sound.ts';
 import { listOpenWorkflows } from '../e2e/harness/histories.ts';
 import { countUnitStarts, listKubeadmRuns, listSshSessions, signalInside } from '../e2e/harness/inside-machine.ts';
@@ -142,7 +142,7 @@ test('delete removes everything of the cluster, and nothing of others', async ()
   const storeId = await installation.storeId();
   const foreign = await describeForeignObjects(storeId);
   expect(foreign).toHaveLength(4);
-  const made = await installationIds(storeId);
+  const made = await listIds(`dev.slipway.installation=${storeId}`);
   // Two Machines with a volume each, the load balancer and the network.
   expect(made).toHaveLength(2 + 2 + 1 + 1);
 

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { expectGone, expectSound } from '../e2e/harness/expect-sound.ts';
 import { activityTypes, dumpHistories } from '../e2e/harness/histories.ts';
@@ -8,9 +7,9 @@ import { writeManifest } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { walkKills } from '../e2e/harness/walk-kills.ts';
+import { seed } from '../how-many.ts';
 
 const installed = useInstallation('kill-worker-joins');
-const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));
 
 const inJoins = { signal: 'SIGKILL', inWorkflow: '/join' } as const;
 const kills: readonly Interruption[] = [

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { expect, onTestFinished, test } from 'vitest';
 import { runningRecord } from '../../cli/local/process-record.ts';
 import { createUnderKills } from '../e2e/harness/create-under-kills.ts';
@@ -15,10 +14,9 @@ import { startWorkerUnderTest, type Announcement, type Reached, type WorkerUnder
 import { until } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { activityTypes, dumpHistories } from '../e2e/harness/histories.ts';
+import { seed } from '../how-many.ts';
 
 const installed = useInstallation('kill-worker');
-
-const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));
 
 /** Types of activities in every create. */
 const inEveryCreate = [

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
@@ -16,10 +15,10 @@ import { untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../e2e/harness/views.ts';
 import { walkKills } from '../e2e/harness/walk-kills.ts';
+import { seed } from '../how-many.ts';
 
 const MINUTE = 60_000;
 const installed = useInstallation('recover-full');
-const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));
 let cluster = '';
 /** Uses the kubeconfig from before the recovery. */
 let kubectl: Kubectl;

@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -20,10 +19,10 @@ import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../e2e/harness/views.ts';
 import { walkKills } from '../e2e/harness/walk-kills.ts';
 import { applyWorkload } from '../e2e/harness/workload.ts';
+import { seed } from '../how-many.ts';
 
 const MINUTE = 60_000;
 const installed = useInstallation('recover-from');
-const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));
 let old = '';
 let uid = '';
 /** kubectl for the old cluster. */

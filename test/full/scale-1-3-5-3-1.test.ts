@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
@@ -16,10 +15,10 @@ import { until, untilTrue } from '../e2e/harness/until.ts';
 import { getCluster, getMachines } from '../e2e/harness/views.ts';
 import { walkKills } from '../e2e/harness/walk-kills.ts';
 import { writeSequence } from '../e2e/harness/write-sequence.ts';
+import { seed } from '../how-many.ts';
 
 const MINUTE = 60_000;
 const installed = useInstallation('scale-full');
-const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? randomInt(2 ** 31));
 
 type Phase = Omit<Interruption, 'place' | 'signal' | 'afterMs'>;
 

@@ -1,11 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { partDir } from '../../../node-image/tool-paths.mjs';
-import { listen } from '../../listen.ts';
+import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 
 const version = '5.2.5';
 
@@ -26,7 +25,7 @@ export type MotoServer = {
  */
 export async function startMotoServer(): Promise<MotoServer> {
   const python = ensureMoto();
-  const port = await freePort();
+  const [port] = await findFreePorts(1);
   const child = spawn(python, ['-m', 'moto.server', '-H', '127.0.0.1', '-p', String(port)], { stdio: 'ignore' });
   const endpoint = `http://127.0.0.1:${port}`;
   for (let waited = 0; ; waited += 100) {
@@ -104,11 +103,4 @@ async function answers(endpoint: string): Promise<boolean> {
   } catch {
     return false;
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  const port = await listen(server);
-  server.close();
-  return port;
 }

@@ -38,9 +38,9 @@ export function installationObjects(installation: string): Promise<DockerObjects
   return listObjects(`${installationLabel}=${installation}`);
 }
 
-/** Returns the IDs of the installation's containers and networks, and of all volumes in its containers, labelled or not. */
-export async function installationIds(installation: string): Promise<readonly string[]> {
-  const filters = { label: [`${installationLabel}=${installation}`] };
+/** Returns the IDs of the containers and networks with the label, and of all volumes in these containers, labelled or not. */
+export async function listIds(label: string): Promise<readonly string[]> {
+  const filters = { label: [label] };
   const containers = await docker.listContainers({ all: true, filters });
   const networks = await docker.listNetworks({ filters });
   const volumes = containers.flatMap(({ Mounts }) =>

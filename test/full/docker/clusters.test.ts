@@ -9,19 +9,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { listNetworksInUse } from '../../../activities/docker/host-networks.ts';
 import { createDockerInfrastructure } from '../../../activities/docker/infrastructure.ts';
 import { haproxyImage } from '../../../node-image/versions.mjs';
-import { apiServerPort, createTestCluster, listObjects, type TestCluster } from './test-cluster.ts';
+import { listIds } from '../../e2e/harness/docker.ts';
+import { apiServerPort, createTestCluster, listObjects } from './test-cluster.ts';
 import { subnetOf } from '../../../domain/network/cluster-network.ts';
-
-/** Returns the IDs of the cluster's containers and networks, and of all volumes in its containers, labelled or not. */
-async function listIds({ docker, cluster }: TestCluster): Promise<readonly string[]> {
-  const filters = { label: [`dev.slipway.cluster-uid=${cluster.uid}`] };
-  const containers = await docker.listContainers({ all: true, filters });
-  const networks = await docker.listNetworks({ filters });
-  const volumes = containers.flatMap((container) =>
-    container.Mounts.flatMap(({ Type, Name }) => (Type === 'volume' && Name ? [Name] : [])),
-  );
-  return [...containers.map(({ Id }) => Id), ...networks.map(({ Id }) => Id), ...volumes];
-}
 
 /** Returns the IDs of all containers, networks and volumes of the Docker engine. */
 async function listEngine(): Promise<ReadonlySet<string>> {
@@ -38,7 +28,7 @@ test('deleting a cluster removes everything of it, and nothing else', async () =
     provider.endpoint.ensure({ cluster, allocation, apiServerPort }, signal),
     ...[await wantMachine('a'), await wantMachine('b')].map((request) => provider.machines.ensure(request, signal)),
   ]);
-  const made = await listIds(testCluster);
+  const made = await listIds(`dev.slipway.cluster-uid=${testCluster.cluster.uid}`);
   expect(made).toHaveLength(3 + 1 + 2);
   const before = await listEngine();
   expect(made.filter((id) => !before.has(id))).toEqual([]);

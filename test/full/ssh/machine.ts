@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -13,10 +12,10 @@ import type { CommandRunner, SshTarget } from '../../../activities/seams/command
 import { createSshCommandRunner, type SshLimits } from '../../../activities/ssh/command-runner.ts';
 import { waitForSsh } from '../../../activities/ssh/wait-for-ssh.ts';
 import { nodeImage, versions } from '../../../node-image/versions.mjs';
+import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 import { createKeyPair, type KeyPair } from '../../integration/ssh/in-process-server.ts';
 import { missingCapabilities } from '../../../activities/docker/capabilities.ts';
-import { listen } from '../../listen.ts';
 
 /** A real machine with systemd and an SSH server, in a network of its own. */
 export type TestMachine = AsyncDisposable & {
@@ -39,7 +38,7 @@ export async function startMachine(): Promise<TestMachine> {
 
   const network = await docker.createNetwork({ Name: name, Labels: labels });
   // Without a fixed port, Docker would assign another one after a restart.
-  const port = await findFreePort();
+  const [port = 0] = await findFreePorts(1);
   const specification = {
     name,
     Hostname: 'demo-cp-x2f9',
@@ -100,14 +99,6 @@ export async function startMachine(): Promise<TestMachine> {
     await remove();
     throw error;
   }
-}
-
-async function findFreePort(): Promise<number> {
-  const server = createServer();
-  const port = await listen(server);
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 /** Writes the keys before the start, as Slipway does, so that the SSH server finds its host key. */

@@ -2,18 +2,9 @@ import { expect, test } from 'vitest';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import type { Inventory } from '../../../activities/hosts/inventory.ts';
 import type { ClusterIdentity } from '../../../domain/state/identity.ts';
+import { storedFacts as facts } from '../../unit/domain/hosts/example-facts.ts';
 import { openInventory } from './support/open-inventory.ts';
 
-const facts = {
-  at: 0,
-  nodeAddress: '10.0.0.1',
-  system: 'Debian',
-  architecture: 'x86_64',
-  cpus: 2,
-  memoryMiB: 4096,
-  diskMiB: 20_000,
-  machineId: 'x',
-};
 const cluster = (name: string): ClusterIdentity => ({ installation: 'test', name, uid: `uid-${name}` });
 
 async function withHosts(...names: readonly string[]): Promise<Inventory> {

@@ -4,20 +4,10 @@ import { expect, test } from 'vitest';
 import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
+import { storedFacts as facts } from '../../unit/domain/hosts/example-facts.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { openInventory, type OpenInventory } from './support/open-inventory.ts';
-
-const facts = {
-  at: 0,
-  nodeAddress: '192.0.2.1',
-  system: 'Debian',
-  architecture: 'x86_64',
-  cpus: 2,
-  memoryMiB: 4096,
-  diskMiB: 20_000,
-  machineId: 'x',
-};
 
 /** Creates a host that does not answer, with a power switch that is a file. */
 async function openWithSwitch(position: 'on' | 'off') {

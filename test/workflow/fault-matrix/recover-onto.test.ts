@@ -1,19 +1,18 @@
-import { ServiceError } from '@temporalio/client';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { z } from 'zod';
-import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { draw } from '../../../simulator/rules/random.ts';
 import type { RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { until } from '../../e2e/harness/until.ts';
-import { operationEnded, operationOf, untilState } from '../cluster-fixture.ts';
+import { operationEnded, operationOf } from '../cluster-fixture.ts';
 import { applyDesired, simulatedDesired } from '../simulated-world.ts';
 import { useTemporal } from '../temporal.ts';
 import { createMatrixWorld, type MatrixWorld } from './matrix-world.ts';
 import { rowOf } from './rows.ts';
 import { readHeld, readRecords } from './snapshot.ts';
 import type { ResultOf } from '../../../cli/temporal/run-workflow.ts';
+import { untilAnswered } from './until-answered.ts';
 
 const seed = inject('faultMatrixSeed');
 /** Kinds of faults. The scenario runs once for each, so that every activity is killed in every way. */
@@ -38,24 +37,10 @@ let source: ResultOf<'checkSource'>;
 const write = (cluster: string, key: string) =>
   world.simulator.call('control/write', { cluster, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() });
 
-/** Waits for a state of the cluster. Repeats queries that time out while workers are being killed. */
-async function look(cluster: string, done: (state: ClusterState) => boolean): Promise<ClusterState> {
-  const answered = async (): Promise<ClusterState> => {
-    for (;;) {
-      try {
-        return await untilState(env(), cluster, done);
-      } catch (error) {
-        if (!(error instanceof ServiceError)) throw error;
-      }
-    }
-  };
-  return Promise.race([answered(), world.worker.broken]);
-}
-
 beforeAll(async () => {
   world = await createMatrixWorld(env());
   await applyDesired(env(), simulatedDesired(old, 1, 1));
-  const { uid } = (await look(old, operationEnded)).identity;
+  const { uid } = (await untilAnswered(world, old, operationEnded)).identity;
   await write(uid, 'before');
   const { backup } = await ask(workflowTypes.backup, {
     cluster: old,
@@ -70,7 +55,8 @@ afterAll(async () => world.remove());
 async function recoverOnto(name: string): Promise<void> {
   const input: RecoverOntoInput = { name, checked: source.checked, allowClone: true, changes: [], actor: 'tester' };
   const { operationId } = await Promise.race([ask(workflowTypes.recoverOnto, input), world.worker.broken]);
-  const state = await look(
+  const state = await untilAnswered(
+    world,
     name,
     (seen) => operationOf(seen).id === operationId && (operationEnded(seen) || operationOf(seen).phase === 'Blocked'),
   );

@@ -3,6 +3,7 @@ import { groupsOfCluster } from '../../../../domain/autoscaler/read/groups-of-cl
 import { whyNotScaled } from '../../../../domain/commands/autoscale.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
+import { storedFacts as facts } from '../hosts/example-facts.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { now } from '../support/clusters.ts';
 
@@ -37,16 +38,6 @@ describe('groupsOfCluster', () => {
   });
 
   test('a group on SSH hosts can grow by the free hosts that fit, less those that it has already requested', () => {
-    const facts = {
-      at: 0,
-      nodeAddress: '192.0.2.1',
-      system: 'Debian',
-      architecture: 'x86_64',
-      cpus: 2,
-      memoryMiB: 4096,
-      diskMiB: 20_000,
-      machineId: 'x',
-    };
     const hosts = ['lab', 'lab', 'lab', 'other'].map((pool, index) => ({
       host: { name: `h-${index}`, pool, address: `h-${index}`, port: 22, user: 'root', hostKey: '', labels: {}, facts },
     }));

@@ -6,15 +6,13 @@ import { resume } from '../../../../domain/commands/resume.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { deletionPolicy } from '../../../../domain/state/deletion-policy.ts';
-import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { concludeOperation } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
-import { withOperation } from '../../../../domain/state/update-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, clusterWith, desired, machine, now } from '../support/clusters.ts';
-import { newestOperation } from '../support/newest-operation.ts';
+import { newestOperation, inPhase } from '../support/newest-operation.ts';
 import { finish } from '../support/lifecycle.ts';
 
 const pool = { role: 'worker', name: 'demo-md-0' } as const;
@@ -31,15 +29,9 @@ const aborting = (state: ClusterState, operationId?: string) =>
   resume(state, { how: 'abort', actor: 'ada@laptop', ...(operationId === undefined ? {} : { operationId }) }, now + 90);
 const abort = (...of: Parameters<typeof aborting>): ClusterState => accepted(aborting(...of));
 
-function ending(state: ClusterState, phase: OperationPhase): ClusterState {
-  const operation = currentOperation(state);
-  if (operation === undefined) throw new Error('nothing is under way');
-  return withOperation(state, { ...operation, phase });
-}
-
 describe('abort of a cancelled operation', () => {
   test('a cancelled replacement can be aborted, and its Machine stays', () => {
-    const cancelled = ending(replaceMachine(atRest, 'w-1'), 'Cancelled');
+    const cancelled = inPhase(replaceMachine(atRest, 'w-1'), 'Cancelled');
     const back = abort(cancelled);
     expect(back.operations.at(-2)).toMatchObject({ verb: 'replace', phase: 'Cancelled', decisions: [{ how: 'abort' }] });
     expect(back.machines).toEqual(atRest.machines);
@@ -48,34 +40,34 @@ describe('abort of a cancelled operation', () => {
 
   test('refuses to abort a cancelled create and any operation that is running or has succeeded', () => {
     const create = clusterWith([machine('cp-1', 'Bootstrapping')]);
-    expect(resultOf(aborting(ending(create, 'Cancelled')))).toBe('refused');
+    expect(resultOf(aborting(inPhase(create, 'Cancelled')))).toBe('refused');
     expect(
       ['Running', 'Succeeded'].map((phase) =>
-        resultOf(aborting(ending(scaleTo(atRest, 1), phase === 'Running' ? 'Running' : 'Succeeded'))),
+        resultOf(aborting(inPhase(scaleTo(atRest, 1), phase === 'Running' ? 'Running' : 'Succeeded'))),
       ),
     ).toEqual(['refused', 'refused']);
   });
 });
 
 describe('what an abort restores', () => {
-  const scaled = ending(scaleTo(atRest, 1), 'Succeeded');
+  const scaled = inPhase(scaleTo(atRest, 1), 'Succeeded');
 
   test('an abort restores the record of who scaled before, so that a later apply reports the conflict', () => {
     expect(scaled.overrides).toMatchObject([{ at: now + 10 }]);
-    const back = abort(ending(scaleTo(scaled, 5, now + 50), 'Blocked'));
+    const back = abort(inPhase(scaleTo(scaled, 5, now + 50), 'Blocked'));
     expect(back.overrides).toEqual(scaled.overrides);
   });
 
   test('an abort restores the backup schedule that the manifest had replaced, but keeps a newer one', () => {
     const kept = { ...atRest, backupSchedule: schedule('0 3 * * *') };
-    const { backupSchedule: _taken, ...blocked } = ending(scaleTo(kept, 5), 'Blocked');
+    const { backupSchedule: _taken, ...blocked } = inPhase(scaleTo(kept, 5), 'Blocked');
     expect(abort(blocked).backupSchedule).toEqual(kept.backupSchedule);
     expect(abort({ ...blocked, backupSchedule: schedule('0 4 * * *') }).backupSchedule?.schedule.cron).toBe('0 4 * * *');
   });
 });
 
 test('a replacement requested beside an aborted operation is still carried out', () => {
-  const blocked = ending(scaleTo(atRest, 3), 'Blocked');
+  const blocked = inPhase(scaleTo(atRest, 3), 'Blocked');
   const replacing = replaceMachine(blocked, 'w-2', now + 60);
   const back = abort(replacing, currentOperation(blocked)?.id);
   expect(planSteps(back, healthyFacts(back.machines)).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-2' }]);

@@ -1,22 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { withOperation } from '../../../../domain/state/update-state.ts';
-import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { pause } from '../../../../domain/commands/pause.ts';
 import { recover } from '../../../../domain/commands/recover.ts';
 import { backup, recoveredAt, recovering, running } from '../recovery/recoveries.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, desired } from '../support/clusters.ts';
+import { inPhase } from '../support/newest-operation.ts';
 
 const own = { ...backup(), cluster: { name: 'demo', uid: 'uid-demo' } };
 
 const decide = (state: ClusterState, given = own) => recover(state, { backup: given, actor: 'ada@laptop' }, recoveredAt);
-
-function inPhase(state: ClusterState, phase: OperationPhase): ClusterState {
-  const operation = state.operations.at(-1);
-  if (operation === undefined) throw new Error('it has an operation');
-  return withOperation(state, { ...operation, phase });
-}
 
 describe('a recovery is refused', () => {
   test.each<[string, ClusterState, typeof own, 'Conflict' | 'Invalid', string]>([

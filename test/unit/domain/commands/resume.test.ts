@@ -1,23 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { Operation } from '../../../../domain/state/operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { mayLeaveOutBlocked, resume, waitToCut, type ResumeHow } from '../../../../domain/commands/resume.ts';
 import { withOperation } from '../../../../domain/state/update-state.ts';
 import type { SkippedPhase } from '../../../../domain/state/step.ts';
 import { accepted, acceptedCluster, clusterWith, desired, machine, now, step } from '../support/clusters.ts';
-import { blockNewest } from '../support/newest-operation.ts';
+import { blockNewest, newestOperation } from '../support/newest-operation.ts';
 
-const operationOf = (state: ClusterState): Operation => {
-  const operation = currentOperation(state);
-  if (operation === undefined) throw new Error('a cluster in the midst of a create has an operation');
-  return operation;
-};
-const blocked = (state: ClusterState): ClusterState => withOperation(state, { ...operationOf(state), phase: 'Blocked' });
+const blocked = (state: ClusterState): ClusterState => withOperation(state, { ...newestOperation(state), phase: 'Blocked' });
 const ask = (state: ClusterState, how: ResumeHow, running: readonly SkippedPhase[] = []) =>
   resume(state, { how, running, actor: 'eve@desk' }, now + 1);
-const isMeant = (state: ClusterState, leaving?: string) => mayLeaveOutBlocked(state, operationOf(state), leaving);
+const isMeant = (state: ClusterState, leaving?: string) => mayLeaveOutBlocked(state, newestOperation(state), leaving);
 
 test('a retry resumes a create that is Blocked', () => {
   expect(currentOperation(accepted(ask(blocked(clusterWith([machine('cp-1', 'Provisioned')])), 'retry')))).toMatchObject({

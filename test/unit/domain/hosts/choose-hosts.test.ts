@@ -2,17 +2,8 @@ import { array, assert, property, subarray } from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseHosts, type HostRequest } from '../../../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../../../domain/hosts/host.ts';
+import { storedFacts as facts } from './example-facts.ts';
 
-const facts = {
-  at: 0,
-  nodeAddress: '10.0.0.1',
-  system: 'Debian',
-  architecture: 'x86_64',
-  cpus: 2,
-  memoryMiB: 4096,
-  diskMiB: 20_000,
-  machineId: 'x',
-};
 const host = (name: string, more: Partial<Host> = {}): HostEntry => ({
   host: { name, pool: 'default', address: name, port: 22, user: 'root', hostKey: '', labels: {}, facts, ...more },
 });

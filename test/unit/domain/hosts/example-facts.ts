@@ -30,3 +30,15 @@ export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
     ...change,
   };
 }
+
+/** The facts that the inventory keeps of a host. */
+export const storedFacts = {
+  at: 0,
+  nodeAddress: '10.0.0.1',
+  system: 'Debian',
+  architecture: 'x86_64',
+  cpus: 2,
+  memoryMiB: 4096,
+  diskMiB: 20_000,
+  machineId: 'x',
+};

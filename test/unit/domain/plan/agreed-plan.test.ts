@@ -14,6 +14,7 @@ import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { planChanged, compareOrders, describeAgreed, orderOf } from '../../../../domain/plan/agreed-plan.ts';
 import { wantedPublished } from '../../../../domain/rollout/published.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
+import { withVersion } from '../rollout/support/rolling.ts';
 import { accepted, clusterWith, machine, now } from '../support/clusters.ts';
 import { howMany } from '../../../how-many.ts';
 import { blockNewest, followNewest, projectNewest } from '../support/newest-operation.ts';
@@ -28,11 +29,6 @@ function upgrading(): ClusterState {
   const before = { ...succeeded, desired: withVersion(state.desired, 'v1.33.13') };
   const upgrade = { verb: 'apply', desired: withVersion(state.desired, 'v1.34.4') } as const;
   return changeDesired(before, upgrade, { actor: 'ada', onFailure: 'block', changes: [], now });
-}
-
-function withVersion(desired: ClusterState['desired'], version: string): ClusterState['desired'] {
-  const machineDeployments = desired.machineDeployments.map((deployment) => ({ ...deployment, version }));
-  return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
 }
 
 /** Facts in which everything exists and is healthy. */

@@ -1,20 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
-import { happen, runningSteps, settle, type Happening } from './support/happenings.ts';
+import { type Happening, rest } from './support/happenings.ts';
 import { controlPlane, image, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { worldOf, type World } from './support/world.ts';
 
 /** A paused rollout delays no unrelated operation, and continues when the pause ends. */
 
 const want = (desired: Extract<Happening, { kind: 'want' }>['desired']): Happening => ({ kind: 'want', what: '', desired });
-
-/** Ends steps one by one until nothing more begins by itself. */
-function rest(world: World, ...happenings: readonly Happening[]): World {
-  let current = happenings.reduce((before, happening) => settle(happen(before, happening)), world);
-  while (runningSteps(current).length > 0) current = settle(happen(current, { kind: 'step', pick: 0 }));
-  return current;
-}
 
 const stands = ({ state }: World): readonly string[] => state.operations.map(({ verb, phase }) => `${verb} ${phase}`);
 /** Returns the names of the Machines that have the current template. */

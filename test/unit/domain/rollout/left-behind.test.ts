@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { scale as scaleOwner } from '../../../../domain/commands/scale.ts';
 import { accepted } from '../support/clusters.ts';
-import { happen, runningSteps, settle } from './support/happenings.ts';
+import { happen, settle, rest } from './support/happenings.ts';
 import { controlPlane, newer, older, pool, upgraded, wanted } from './support/desired-changes.ts';
 import { worldOf, type World } from './support/world.ts';
 
@@ -18,24 +18,18 @@ function scale(world: World, { name, replicas }: { readonly name: string; readon
   return settle({ ...world, state: accepted(scaleOwner(world.state, { owner, replicas, actor: 'ada@laptop' }, world.now)) });
 }
 
-function finishSteps(world: World): World {
-  let current = world;
-  while (runningSteps(current).length > 0) current = settle(happen(current, { kind: 'step', pick: 0 }));
-  return current;
-}
-
 const operations = ({ state }: World): readonly string[] => state.operations.map(({ verb, phase }) => `${verb} ${phase}`);
 const versions = ({ state }: World): readonly string[] => state.machines.map(({ version }) => version);
 
 test('a scale succeeds with the old version while the upgrade waits for a paused control plane', () => {
-  const scaled = finishSteps(scale(leftBehind(), { name: pool, replicas: 2 }));
+  const scaled = rest(scale(leftBehind(), { name: pool, replicas: 2 }));
   expect(operations(scaled)).toEqual(['create Succeeded', 'scale Succeeded']);
   expect(versions(scaled)).toEqual([older, older, older, older]);
 });
 
 test('resuming the control plane also upgrades the workers that wait for it, during other operations too', () => {
   const scaling = scale(leftBehind(), { name: pool, replicas: 2 });
-  const done = finishSteps(settle(happen(scaling, { kind: 'unpause', owner: controlPlane })));
+  const done = rest(settle(happen(scaling, { kind: 'unpause', owner: controlPlane })));
   expect(operations(done).toSorted()).toEqual(['apply Succeeded', 'create Succeeded', 'scale Succeeded']);
   expect(versions(done)).toEqual([newer, newer, newer, newer]);
 });

@@ -3,9 +3,9 @@ import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
-import type { Operation } from '../../../../domain/state/operation.ts';
+import type { Operation, OperationPhase } from '../../../../domain/state/operation.ts';
 import type { PlannedStep } from '../../../../domain/state/plan-parts.ts';
-import { blockOperation } from '../../../../domain/state/update-state.ts';
+import { blockOperation, withOperation } from '../../../../domain/state/update-state.ts';
 
 /** Returns the newest open operation of a cluster, which most tests are about. */
 export function newestOperation(state: ClusterState): Operation {
@@ -24,4 +24,8 @@ export function projectNewest(state: ClusterState, facts: PlanFacts): ReturnType
 
 export function followNewest(state: ClusterState, start: readonly PlannedStep[]): PlanFollowed {
   return followPlan(state, newestOperation(state).id, start);
+}
+
+export function inPhase(state: ClusterState, phase: OperationPhase): ClusterState {
+  return withOperation(state, { ...newestOperation(state), phase });
 }

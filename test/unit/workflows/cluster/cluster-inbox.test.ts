@@ -1,16 +1,10 @@
 import { expect, test } from 'vitest';
-import { withOperation } from '../../../../domain/state/update-state.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { ClusterInbox } from '../../../../workflows/cluster/cluster-inbox.ts';
 import { acceptedCluster, clusterWith, machine, now, step } from '../../domain/support/clusters.ts';
+import { inPhase } from '../../domain/support/newest-operation.ts';
 
-const inPhase = (state: ClusterState, phase: OperationPhase): ClusterState => {
-  const operation = currentOperation(state);
-  if (operation === undefined) throw new Error('no operation');
-  return withOperation(state, { ...operation, phase });
-};
 const deleting = startOperation(acceptedCluster(), { verb: 'delete', actor: 'ada@laptop', onFailure: 'block', now });
 
 /**

@@ -68,6 +68,13 @@ export function settle(world: World, onLook: (done: Look) => void = () => undefi
   throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
 }
 
+/** Applies the events, and then ends steps one by one until nothing more begins by itself. */
+export function rest(world: World, ...happenings: readonly Happening[]): World {
+  let current = happenings.reduce((before, happening) => settle(happen(before, happening)), world);
+  while (runningSteps(current).length > 0) current = settle(happen(current, { kind: 'step', pick: 0 }));
+  return current;
+}
+
 export function runningSteps({ state }: World): readonly Step[] {
   return state.steps.filter((step) => step.state === 'Running');
 }
