@@ -1,6 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { isMap, isScalar, isSeq, LineCounter, parse, Scalar, YAMLMap, YAMLSeq, type Document, type ParsedNode } from 'yaml';
-import { findRepeatedKey } from './repeated-key.ts';
+import { isMap, isScalar, isSeq, LineCounter, parse, Scalar, visit, YAMLMap, YAMLSeq, type Document, type ParsedNode } from 'yaml';
 import { composeDocuments } from '../../api/read/yaml-stream.ts';
 import { GeneralError } from '../errors.ts';
 import { errnoOf } from '../local/errno.ts';
@@ -192,4 +191,27 @@ function malformed(path: string, why: string): GeneralError {
     unchanged: 'no kubeconfig was changed',
     next: ['fix the file or move it away, or remove it from $KUBECONFIG'],
   });
+}
+
+/**
+ * Returns the offset of a key that a mapping contains twice. Replaces the YAML library's own search, which takes
+ * quadratic time.
+ */
+function findRepeatedKey(document: Document.Parsed): number | undefined {
+  let found: number | undefined;
+  visit(document, {
+    Map: (_, { items }) => {
+      const keys = new Set<unknown>();
+      for (const { key } of items) {
+        const name = isScalar(key) ? key.value : key;
+        if (keys.has(name)) {
+          found = isScalar(key) ? key.range?.[0] : undefined;
+          return visit.BREAK;
+        }
+        keys.add(name);
+      }
+      return undefined;
+    },
+  });
+  return found;
 }
