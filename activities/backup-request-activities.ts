@@ -23,6 +23,7 @@ import type { BackupSchedules } from './seams/backup-schedules.ts';
 import type { ClusterLookup } from './seams/cluster-lookup.ts';
 import type { SecretBox } from './store/secret-box.ts';
 import { findManaged } from './find-managed.ts';
+import { servingHost } from '../domain/state/serving-host.ts';
 
 /** The cluster to back up, as its workflow describes it now. */
 export type BackupSource = {
@@ -73,7 +74,7 @@ export function createBackupRequestActivities(deps: {
   return {
     async findBackupSource(request: { cluster: string; uid?: string }): Promise<BackupSource> {
       const state = await findManaged(clusters, request.cluster);
-      const { identity, host, desired, machines, steps } = state;
+      const { identity, desired, machines, steps } = state;
       // Leaves the schedule that asked for this backup alone, because it may belong to the new cluster by now.
       if (request.uid !== undefined && request.uid !== identity.uid) {
         throw new ClusterNotFoundError(
@@ -85,7 +86,7 @@ export function createBackupRequestActivities(deps: {
       const { files } = desired.controlPlane.bootstrap;
       return {
         identity,
-        host,
+        host: servingHost(state),
         machines: machines.filter(({ role }) => role === 'control-plane'),
         leaving: leavingMachines(steps),
         files: ['/etc/kubernetes', ...files.map(({ path }) => path).filter((path) => !path.startsWith('/etc/kubernetes/'))],

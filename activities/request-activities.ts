@@ -22,6 +22,25 @@ import type { SecretBox } from './store/secret-box.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
+type Admitted = {
+  readonly desired: DesiredCluster;
+  readonly placement: ClusterPlacement;
+  /** True if the cluster is new, and its provider host is one of several. */
+  readonly isPlaced?: true;
+};
+
+/** The answer of a worker about its installation and host. The CLI needs it before it can send secrets. */
+export type InstallationDescription = EngineDescription & {
+  readonly installation: string;
+  /** X25519 public key as base64. The CLI seals secrets of manifests to it with the context "manifest". */
+  readonly sealingKey: string;
+  readonly host: string;
+  readonly workerVersion: string;
+  /** Address of the worker's Docker engine, for example "unix:///var/run/docker.sock" or "tcp://… (context lab)". */
+  readonly dockerEndpoint?: string;
+  /** All provider hosts with the number of their Docker clusters. Undefined: there is only one. */
+  readonly hosts?: readonly { readonly name: string; readonly clusters: number }[];
+};
 
 /** Activities of the short workflows that the CLI starts. Answers with secrets are sealed to the CLI's key. */
 export function createRequestActivities(deps: {
@@ -42,15 +61,16 @@ export function createRequestActivities(deps: {
   return {
     ...createKubeconfigActivities({ credentials }),
 
-    async describeInstallation() {
+    /** `host` names the provider host to describe. Undefined: any. */
+    async describeInstallation(_request?: { readonly host?: string }): Promise<InstallationDescription> {
       return { installation: deps.installation, sealingKey: box.publicKey, host: deps.host, ...(await deps.describe()) };
     },
 
     /**
      * Refuses a manifest that this installation cannot carry out, before anything changes. Replaces sealed secrets by
-     * references to the store.
+     * references to the store. `host` is the provider host that the user wants.
      */
-    async admitCluster(request: { desired: DesiredCluster }): Promise<{ desired: DesiredCluster; placement: ClusterPlacement }> {
+    async admitCluster(request: { desired: DesiredCluster; host?: string }): Promise<Admitted> {
       const { desired } = request;
       const uid = await records.reserveUid(desired.name);
       if ((await records.load(uid)) !== undefined && !(await deps.isManaged(desired.name))) {

@@ -28,7 +28,7 @@ export function createSeedActivities(deps: {
   readonly secrets: Pick<ClusterSecrets, 'restore'>;
   readonly provider: Pick<Provider, 'machines' | 'addresses'>;
 }) {
-  const { host, catalog, keys, records, secrets, provider } = deps;
+  const { host, records, secrets, provider } = deps;
 
   const findRecord = async ({ name, uid }: SeedRequest): Promise<ClusterRecord | undefined> => {
     const live = await records.findByName(name);
@@ -56,12 +56,7 @@ export function createSeedActivities(deps: {
       const { name, uid, id } = request;
       const where = `backup ${id} of cluster ${name}`;
       reportProgress({ phase: `reading and checking ${where}` });
-      const read = await readBackup({
-        where,
-        keys: await keys.list(),
-        object: await catalog.open(name, id, signal),
-        expected: { name, uid, id },
-      });
+      const read = await readSeed(deps, request);
       const existing = await findRecord(request);
       reportProgress({ phase: "storing the backup's contents" });
       await records.takeOver(read.manifest.cluster);
@@ -96,6 +91,20 @@ export function createSeedActivities(deps: {
       };
     },
   };
+}
+
+/** Reads and checks the whole backup. @throws the errors of openBackup */
+export async function readSeed(
+  { catalog, keys }: { readonly catalog: Pick<BackupCatalog, 'open'>; readonly keys: Pick<BackupKeys, 'list'> },
+  { name, uid, id }: SeedRequest,
+): Promise<ReadBackup> {
+  const where = `backup ${id} of cluster ${name}`;
+  return readBackup({
+    where,
+    keys: await keys.list(),
+    object: await catalog.open(name, id, cancellationSignal()),
+    expected: { name, uid, id },
+  });
 }
 
 /** Builds the record from the backup. `host` is this worker's host; addresses and ports stay those of the backup. */

@@ -9,7 +9,7 @@ import { parseDuration } from './render/age.ts';
 export const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
 
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
-export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure };
+export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly host?: string };
 
 /** With `yes`, create does not ask, even if a cluster of that name exists and would change. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
@@ -42,6 +42,7 @@ export function addApplyFlags(command: Command): Command {
         'when retries are used up: block and wait for a person, undo everything, or retain it (default: block on a terminal, undo without one)',
       ).choices(['block', 'undo', 'retain']),
     )
+    .option('--host <name>', 'provider host for a new cluster (default: the one with the fewest clusters that can carry it)')
     .option(...reasonFlag);
 }
 

@@ -60,7 +60,12 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_HOST: {
     for: 'the worker',
     default: 'local',
-    meaning: 'name of this provider host, the same for all workers of a store and namespace',
+    meaning: 'name of this provider host, the same for all workers that use its Docker engine',
+  },
+  SLIPWAY_REPLACE_ENGINE: {
+    for: 'the worker',
+    default: '',
+    meaning: "with a store on PostgreSQL: the Docker engine that this provider host had before, as the worker's refusal names it",
   },
   SLIPWAY_METRICS_ADDRESS: { for: 'the worker', default: '', meaning: '`host:port` at which it serves Prometheus metrics' },
   SLIPWAY_WEBHOOK_URL: {

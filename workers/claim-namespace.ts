@@ -1,4 +1,5 @@
 import type { Connection } from '@temporalio/client';
+import { ForeignHostError } from '../activities/provider-hosts/join.ts';
 import { PayloadKeyError, type PayloadKeys } from '../api/encrypted-payloads.ts';
 import type { OpenStore } from './open-store.ts';
 
@@ -11,12 +12,8 @@ export class ForeignStoreError extends Error {
   override readonly name = 'ForeignStoreError';
 }
 
-export class ForeignHostError extends Error {
-  override readonly name = 'ForeignHostError';
-}
-
 /**
- * Binds a Temporal namespace to one store and one provider host. The first worker writes both into the namespace's
+ * Binds a Temporal namespace to one store and its first provider host. The first worker writes both into the namespace's
  * data, and workers with other ones refuse to start. They would not know the clusters' keys, and would consider
  * Machines on another host's engine lost. A copy of a store has the same ID, so the namespace also records the newest
  * copy that a worker has used, and refuses older ones and the original. It records the newest key of payloads too,
@@ -33,6 +30,8 @@ export async function claimNamespace(request: {
    * database was lost.
    */
   readonly clusterHosts: readonly string[];
+  /** True if the store records its provider hosts, and so decides itself which may join. */
+  readonly admitsHosts?: boolean;
 }): Promise<void> {
   const { connection, namespace, host, clusterHosts, payloadKeys } = request;
   const { id: storeId, copiedAt = 0 } = request.store;
@@ -53,10 +52,10 @@ export async function claimNamespace(request: {
     );
   }
   const owner = claimed[hostKey] || (clusterHosts.includes(host) ? host : (clusterHosts[0] ?? host));
-  if (owner !== host) {
+  if (owner !== host && request.admitsHosts !== true) {
     throw new ForeignHostError(
       `the clusters of Temporal's namespace ${namespace} and of store ${storeId} belong to provider host ${owner}, and this worker is configured for host ${host}. ` +
-        `Nothing was started. Where their machines are, set SLIPWAY_HOST=${owner}; another host needs a store and a namespace of its own.`,
+        `Nothing was started. Where their machines are, set SLIPWAY_HOST=${owner}; another host can join after a worker of host ${owner} has started with a store on PostgreSQL.`,
     );
   }
   const usedKey = claimed[payloadKey] ?? '';
@@ -68,7 +67,7 @@ export async function claimNamespace(request: {
   }
   const keyId = payloadKeys?.current ?? usedKey;
   // Writes only changes, because Temporal's authorizer asks for the role admin.
-  if (claimed[storeKey] === storeId && claimed[hostKey] === host && copiedAt === usedCopy && keyId === usedKey) return;
-  const data = { [storeKey]: storeId, [hostKey]: host, [copyKey]: String(copiedAt), [payloadKey]: keyId };
+  if (claimed[storeKey] === storeId && claimed[hostKey] === owner && copiedAt === usedCopy && keyId === usedKey) return;
+  const data = { [storeKey]: storeId, [hostKey]: owner, [copyKey]: String(copiedAt), [payloadKey]: keyId };
   await connection.workflowService.updateNamespace({ namespace, updateInfo: { data } });
 }

@@ -37,6 +37,7 @@ const schema = z.object({
     .string()
     .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 'must be a DNS label')
     .optional(),
+  SLIPWAY_REPLACE_ENGINE: z.string().optional(),
   SLIPWAY_METRICS_ADDRESS: z.string().optional(),
   SLIPWAY_SIMULATOR: z.string().min(1).optional(),
   SLIPWAY_BACKUPS: z.string().min(1).optional(),
@@ -54,6 +55,8 @@ export type WorkerConfig = {
   readonly payloadKeys?: PayloadKeys;
   /** Name of this provider host. It is a part of the task queue's name. */
   readonly host: string;
+  /** Identity of the Docker engine that this host had before, if the user has confirmed that it is gone. */
+  readonly replacedEngine?: string;
   /** Destination of backups. */
   readonly backups: DestinationConfig;
   readonly identity: string;
@@ -89,7 +92,7 @@ export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
     ...webhookOf(parsed.data),
     ...alertsOf(parsed.data),
     ...(webUi === undefined ? {} : { webUi: webUi.replace(/\/+$/, '') }),
-    ...defined({ metricsAddress: SLIPWAY_METRICS_ADDRESS }),
+    ...defined({ metricsAddress: SLIPWAY_METRICS_ADDRESS, replacedEngine: parsed.data.SLIPWAY_REPLACE_ENGINE }),
   };
 }
 

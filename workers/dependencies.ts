@@ -11,8 +11,8 @@ import { createAdoptKubeadmActivities } from '../activities/adopt-kubeadm-activi
 import { createAutoscalerActivities } from '../activities/autoscaler-activities.ts';
 import { createLedger } from '../activities/autoscaler/ledger.ts';
 import { createBootstrapActivities } from '../activities/bootstrap-activities.ts';
-import { listClaimedHosts } from '../activities/docker/claims.ts';
-import { describeEngine } from '../activities/docker/describe-engine.ts';
+import { countSubnets, listClaimedHosts } from '../activities/docker/claims.ts';
+import { describeEngine, identifyEngine } from '../activities/docker/describe-engine.ts';
 import { byProvider } from '../activities/by-provider.ts';
 import { createDetectorActivities } from '../activities/detector-activities.ts';
 import { createEtcdActivities } from '../activities/etcd-activities.ts';
@@ -31,6 +31,8 @@ import { createNoticeActivities } from '../activities/notice-activities.ts';
 import { createObserveActivities } from '../activities/observe-activities.ts';
 import { createCredentials } from '../activities/pki/cluster-credentials.ts';
 import { createPlanActivities } from '../activities/plan-activities.ts';
+import { createJoinActivities, joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
+import { routeToHosts } from '../activities/provider-hosts/route.ts';
 import { createRecordActivities } from '../activities/record-activities.ts';
 import { createRecoveryActivities } from '../activities/recovery-activities.ts';
 import { createRemovalActivities } from '../activities/removal-activities.ts';
@@ -45,8 +47,10 @@ import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createClusterLookup } from '../activities/temporal/cluster-lookup.ts';
 import { createOlderWorkflows, type TakeOverStart } from '../activities/temporal/older-workflows.ts';
+import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
 import { createStepLookup } from '../activities/temporal/step-lookup.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
+import type { ClusterObservation } from '../domain/state/observation.ts';
 import { describeEndpoint, dockerEndpoint } from '../node-image/docker-endpoint.mjs';
 import { flannelImage, releaseOf, supportedMinors } from '../node-image/versions.mjs';
 import {
@@ -58,7 +62,7 @@ import {
   type AutoscaleInput,
 } from '../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId, alertsSignal } from '../workflows/contracts/messages.ts';
-import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
+import { clusterNameKey, startUnlisted } from '../workflows/contracts/search-attributes.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
 import { createHostAccess } from './hosts.ts';
@@ -102,7 +106,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     now,
   });
 
-  const control = {
+  const local = {
     ...createRecordActivities({
       records,
       secrets,
@@ -138,7 +142,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
         clusterWorkflowId,
         clusterQuery: clusterQuery.name,
       }),
-      observe: (asked) => observing.observeCluster(asked),
+      observe: (asked): Promise<ClusterObservation> => routed.observeCluster(asked),
     }),
     ...createPlanActivities({
       clusters,
@@ -165,6 +169,23 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     }),
     ...createTakeOverActivities({ older: createOlderWorkflows({ client, start: takeOverStart }) }),
   };
+  // Only PostgreSQL can be shared by several provider hosts.
+  const isShared = config.store.kind !== 'directory';
+  const runOn = createRunOnHost(client, {
+    workflowType: workflowTypes.runOnHost,
+    taskQueue: controlTaskQueue,
+    hostQueue: hostTaskQueue,
+    unlisted: startUnlisted,
+  });
+  const routed = routeToHosts(local, {
+    host: config.host,
+    listHosts: async () => (isShared ? listProviderHosts(store) : [config.host]),
+    countClusters: (name) => countSubnets(store, name),
+    runOn,
+    records,
+    clusters,
+    backups,
+  });
   const ledger = createLedger(store);
   const autoscaler = composeAutoscaler({
     client,
@@ -177,6 +198,9 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     now,
   });
   const host = {
+    // For workers of other hosts, which forward these.
+    ...Object.fromEntries(Object.entries(local).filter(([name]) => name in routed)),
+    ...createJoinActivities(backups.destination),
     ...createAutoscalerActivities({ autoscaler, ledger }),
     ...createInfrastructureActivities({ provider: outside, secrets, runner, waitForSsh: outside.waitForSsh }),
     ...createBootstrapActivities({ bootstrapper: outside.bootstrapper, secrets, credentials, etcdImageTag }),
@@ -213,7 +237,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
   });
   const ends = Object.values(providers).flatMap(({ machines }) => machines.ends ?? []);
   return {
-    control,
+    control: { ...local, ...routed },
     host,
     watch,
     ends,
@@ -222,6 +246,21 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     takeAlerts: composeAlerts({ client, records }),
     store,
     clusterHosts: await listClaimedHosts(store),
+    admitsHosts: isShared && (await listProviderHosts(store)).length > 0,
+    join: async () => {
+      if (!isShared) return;
+      const { logger } = Runtime.instance();
+      await joinInstallation({
+        store,
+        host: config.host,
+        engine: await identifyEngine(docker),
+        replacedEngine: config.replacedEngine,
+        destination: backups.destination,
+        runOn,
+        isPolled: (name) => isPolled(client, hostTaskQueue(name)),
+        warn: (message, facts) => logger.warn(message, facts),
+      });
+    },
     close: async () => {
       await autoscaler.close();
       await outside.close();
@@ -264,7 +303,7 @@ async function isRunning(client: Client, workflowId: string): Promise<boolean> {
 const tellWithinMs = 5_000;
 
 /** Creates the function that signals alerts to the clusters' workflows. */
-function composeAlerts({ client, records }: { readonly client: Client; readonly records: Pick<ClusterRecords, 'list'> }): AlertTaker {
+function composeAlerts({ client, records }: { readonly client: Client; readonly records: ClusterRecords }): AlertTaker {
   return createAlertTaker({
     records,
     tell: async (cluster, report) => {

@@ -1,10 +1,22 @@
 import { Worker, type WorkerOptions } from '@temporalio/worker';
-import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from '../workflows/contracts/contracts.ts';
+import { controlTaskQueue, hostTaskQueue, makingTaskQueue, waitingTaskQueue } from '../workflows/contracts/contracts.ts';
 
 /** Maximum number of parallel activities that do work, such as starting containers, running kubeadm and uploading. */
 const atWork = 40;
 /** Maximum number of parallel activities that only wait. They poll occasionally and need few resources. */
 const waiting = 1000;
+
+/**
+ * Creates the Temporal worker of the control queue. It also does all the work of clusters over SSH, which includes
+ * waiting, so it has enough slots for both.
+ */
+export function createControlWorker(
+  common: Omit<WorkerOptions, 'taskQueue'>,
+  { control, host }: { readonly control: object; readonly host: object },
+): Promise<Worker> {
+  const activities = { ...host, ...control };
+  return Worker.create({ ...common, taskQueue: controlTaskQueue, activities, maxConcurrentActivityTaskExecutions: 2 * waiting });
+}
 
 /**
  * Creates the Temporal workers of a provider host. Activities that only wait have a task queue and slots of their own.

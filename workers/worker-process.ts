@@ -1,6 +1,6 @@
 import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
-import { Runtime, Worker, type WorkerOptions } from '@temporalio/worker';
+import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
 import type { AlertTaker } from '../activities/alerts/take-alerts.ts';
 import { listenForEnds } from '../activities/watch/listen-for-ends.ts';
@@ -12,7 +12,7 @@ import { ActivityGuard } from './activity-interceptor.ts';
 import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
-import { createHostWorkers } from './host-workers.ts';
+import { createControlWorker, createHostWorkers } from './host-workers.ts';
 import { createLogger } from './logger.ts';
 import { countClusters } from './metrics.ts';
 import type { OpenStore } from './open-store.ts';
@@ -35,6 +35,10 @@ export type HostedActivities = {
   readonly store: Pick<OpenStore, 'id' | 'copiedAt'>;
   /** Provider hosts of the store's clusters. */
   readonly clusterHosts: readonly string[];
+  /** True if the store is shared and has a first provider host. */
+  readonly admitsHosts: boolean;
+  /** Records this provider host in a shared store. @throws ForeignHostError */
+  readonly join: () => Promise<void>;
   readonly close: () => Promise<void> | void;
 };
 
@@ -61,7 +65,9 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     payloadKeys: config.payloadKeys,
     host: config.host,
     clusterHosts: activities.clusterHosts,
+    admitsHosts: activities.admitsHosts,
   });
+  await activities.join();
 
   const alerts =
     config.alerts === undefined
@@ -92,7 +98,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     // the process. The SDK's types lack this option.
     isolateExecutionTimeout: '1 minute',
   };
-  const control = await Worker.create({ ...common, ...workflows, taskQueue: controlTaskQueue, activities: activities.control });
+  const control = await createControlWorker({ ...common, ...workflows }, activities);
   const host = await createHostWorkers(common, { ...workflows, host: config.host, activities: activities.host });
 
   await client.workflow.start(workflowTypes.takeOver, {

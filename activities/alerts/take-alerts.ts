@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { alertedMachines } from '../../domain/remediation/find-alerted.ts';
+import { alertedMachines, readAlertLabels } from '../../domain/remediation/find-alerted.ts';
 import { rulesOf } from '../../domain/remediation/rules.ts';
 import { alertKey, type AlertReport, type MachineAlert } from '../../domain/state/alert.ts';
 import { ownerOf } from '../../domain/state/owner.ts';
@@ -10,6 +10,8 @@ import type { SentAlert } from './alert-message.ts';
 
 /** Maximum characters kept of an alert's own text. */
 const longestMessage = 300;
+/** Labels may have any text, and the store refuses keys with other characters. */
+const clusterName = /^[a-z0-9][a-z0-9-]{0,62}$/;
 /** Maximum number of alert names remembered as already logged. */
 const mostNames = 1000;
 /** Milliseconds after which a repeated alert is passed on again, because the cluster's workflow lets alerts expire. */
@@ -28,7 +30,7 @@ type Change = { readonly alert: MachineAlert; readonly status: SentAlert['status
  * workflow already knows are sent again only after `renewMs`.
  */
 export function createAlertTaker(deps: {
-  readonly records: Pick<ClusterRecords, 'list'>;
+  readonly records: Pick<ClusterRecords, 'list' | 'listAlerted' | 'findByName' | 'load'>;
   /** Sends the report to the cluster's workflow. Returns 'absent' if that does not run. */
   readonly tell: (cluster: string, report: AlertReport) => Promise<'told' | 'absent'>;
   readonly log: (message: string, facts: Readonly<Record<string, string>>) => void;
@@ -55,8 +57,28 @@ export function createAlertTaker(deps: {
     for (const change of changes) told.set(change.key, { ...change, at: Date.now() });
   };
 
+  /** Loads the clusters that the alerts name or that have alerts already. An alert without a cluster may be of any. */
+  const loadConcerned = async (alerts: readonly SentAlert[]): Promise<readonly ClusterRecord[]> => {
+    const { records } = deps;
+    const named = alerts.map(({ labels }) => readAlertLabels(labels)).filter(({ place }) => place !== '');
+    const names = new Set(named.map(({ cluster }) => cluster));
+    if (names.has('')) return records.list();
+    const uids = new Set([...told.keys()].map((key) => key.slice(0, key.indexOf('/'))));
+    const found = await Promise.all([
+      ...[...names].filter((name) => clusterName.test(name)).map((name) => records.findByName(name)),
+      ...[...uids].map((uid) => records.load(uid)),
+      records.listAlerted(),
+    ]);
+    const live = found
+      .flat()
+      .filter((record) => record !== undefined)
+      .filter(({ deletedAt }) => deletedAt === undefined);
+    return [...new Map(live.map((record) => [record.identity.uid, record])).values()];
+  };
+
   return async (alerts, group) => {
-    const clusters = (await deps.records.list()).filter(({ deletedAt }) => deletedAt === undefined);
+    for (const [key, { status, at }] of told) if (status === 'resolved' && Date.now() - at >= renewMs) told.delete(key);
+    const clusters = await loadConcerned(alerts);
     forgetGone(told, clusters);
     const find = alertedMachines(clusters);
     const changes = new Map<ClusterRecord, readonly Change[]>();

@@ -28,6 +28,11 @@ export async function listClaimedHosts(store: Pick<Store, 'list'>): Promise<read
   return [...new Set(keys.flatMap((key) => key.split('/')[2] ?? []))];
 }
 
+/** Returns the number of claimed subnets on a provider host. Each Docker cluster has one. */
+export async function countSubnets(store: Store, host: string): Promise<number> {
+  return (await store.list(`${folder({ store, kind: 'subnets', host })}/`)).length;
+}
+
 /**
  * Claims a value for a cluster under a name. Returns true if the cluster now has it under that name, also if it had it
  * before, so that repeated and parallel attempts get the same answer.

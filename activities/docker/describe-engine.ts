@@ -1,4 +1,5 @@
 import type Dockerode from 'dockerode';
+import { z } from 'zod';
 import { callEngine } from './engine.ts';
 import { DockerPermissionError, DockerUnreachableError } from './errors.ts';
 import { listNodeVersions } from './check-images.ts';
@@ -14,6 +15,22 @@ export type EngineDescription = {
   /** Kubernetes versions for which the engine has a Machine image. */
   readonly kubernetesVersions: readonly string[];
 };
+
+/**
+ * Returns a text that differs between engines, "lab-1/PFEF:4USW:…". It has the host's name too, because cloned virtual
+ * machines share their engine's ID. Undefined: no engine answers.
+ */
+export async function identifyEngine(docker: Dockerode): Promise<string | undefined> {
+  try {
+    const { Name, ID } = z
+      .object({ Name: z.string(), ID: z.string() })
+      .parse(await callEngine('ask Docker for its ID', undefined, () => docker.info()));
+    return `${Name}/${ID}`;
+  } catch (error) {
+    if (error instanceof DockerUnreachableError || error instanceof DockerPermissionError) return undefined;
+    throw error;
+  }
+}
 
 /**
  * Returns the engine's version and Machine images. If the engine does not answer, says so in `dockerProblem` instead of

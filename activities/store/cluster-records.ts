@@ -13,7 +13,7 @@ import { RecordConflictError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
-import { markDeleted, readDeletedAt } from './tombstones.ts';
+import { markDeleted, readDeletedAt, tombstoneKey } from './tombstones.ts';
 
 export type ClusterRecords = {
   /**
@@ -28,8 +28,10 @@ export type ClusterRecords = {
   findByName(name: string): Promise<ClusterRecord | undefined>;
   /** Lists all clusters that ever had this name, newest first. Leaves out UIDs that were reserved but never recorded. */
   listByName(name: string): Promise<readonly ClusterIncarnation[]>;
-  /** Lists all recorded clusters, including deleted ones, sorted by UID. */
+  /** Lists the live clusters, sorted by UID. Reads only the records that have changed since this process last read them. */
   list(): Promise<readonly ClusterRecord[]>;
+  /** Lists the live clusters whose records have alerts, without reading the others. */
+  listAlerted(): Promise<readonly ClusterRecord[]>;
   /** Returns the UID of this name, and reserves a new one if there is none; see cluster-names.ts. */
   reserveUid(name: string): Promise<string>;
   /** Assigns the name to a cluster whose UID was generated elsewhere. No other live cluster may have this name. */
@@ -50,6 +52,8 @@ export type ClusterRecords = {
 };
 
 const VERSION_DIGITS = 12;
+/** Prefix of an empty value for each cluster whose record has or had alerts. */
+const ALERTED = 'alerted/';
 const RECORD_KEY = /^clusters\/([a-z0-9-]+)\/records\/\d+\.json$/;
 
 /**
@@ -90,8 +94,11 @@ export function createClusterRecords(store: Store): ClusterRecords {
   };
 
   const list = async (): Promise<readonly ClusterRecord[]> => {
-    const uids = new Set((await store.list('clusters/')).flatMap((key) => RECORD_KEY.exec(key)?.[1] ?? []));
-    const records = await Promise.all([...uids].toSorted().map(load));
+    const keys = new Set(await store.list('clusters/'));
+    // Keys are sorted, so the newest version of each cluster stays in the map.
+    const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
+    const live = [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)));
+    const records = await Promise.all(live.map(async ([uid, key]) => (known.get(uid)?.key === key ? known.get(uid)?.record : load(uid))));
     return records.filter((record) => record !== undefined);
   };
 
@@ -108,10 +115,20 @@ export function createClusterRecords(store: Store): ClusterRecords {
       const key = clusterKey(uid, 'records', `${digits(record.version)}.json`);
       const bytes = encodeJson(record);
       if (!(await store.createIfAbsent(key, bytes))) await assertSameContent({ store, key, bytes });
+      if ((record.standing?.alerts ?? []).length > 0) await store.createIfAbsent(`${ALERTED}${uid}`, new Uint8Array());
       return settle({ store, keys: await versionKeys(uid), saved: key });
     },
     load,
     list,
+    async listAlerted() {
+      const found = (await store.list(ALERTED)).map(async (key) => {
+        const record = await load(key.slice(ALERTED.length));
+        if (record?.deletedAt === undefined && (record?.standing?.alerts ?? []).length > 0) return record;
+        await store.delete(key);
+        return undefined;
+      });
+      return (await Promise.all(found)).filter((record) => record !== undefined);
+    },
     async findByName(name) {
       // A cluster that is being restored from a backup has only a seed entry until it claims its name, so this reads seeds before
       // names.

@@ -30,6 +30,6 @@ export async function assertNotDeleted(store: Store, uid: string): Promise<void>
   );
 }
 
-function tombstoneKey(uid: string): string {
+export function tombstoneKey(uid: string): string {
   return clusterKey(uid, 'deleted.json');
 }

@@ -10,6 +10,7 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 import type { ControlPlaneLook } from './look-at-control-plane.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
+import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 
 /** Milliseconds between two checks of a cluster. A difference must be confirmed by a second check before it is reported. */
 const lookEveryMs = 20_000;
@@ -84,7 +85,7 @@ export function createControlPlaneWatch(deps: {
     const seen = before?.uid === uid ? before.seen : undefined;
     // Until a cluster is created, its workflow steps notice problems themselves.
     if (state !== undefined && state.phase !== 'Provisioned') return undefined;
-    const met = state === undefined || state.host !== host ? undefined : { uid, told, ...defined({ seen }) };
+    const met = state === undefined || ![host, anyHost].includes(servingHost(state)) ? undefined : { uid, told, ...defined({ seen }) };
     if (state !== undefined) watched.set(name, met);
     return met;
   };

@@ -9,11 +9,12 @@ import { fetchCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
+import { servingHost } from '../../domain/state/serving-host.ts';
 
 export async function showHistory(cluster: string, { output }: { readonly output: 'table' | 'json' | 'yaml' }): Promise<void> {
   const entries = await withTemporal(async (session) => {
     const state = await fetchCluster(session, cluster);
-    const input = { host: state.host, cluster: state.identity };
+    const input = { host: servingHost(state), cluster: state.identity };
     const ledger = await runWorkflow(session, {
       type: 'readAutoscalerLedger',
       idPrefix: `${clusterWorkflowId(cluster)}/autoscaler-ledger`,

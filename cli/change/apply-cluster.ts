@@ -18,7 +18,7 @@ import { followAnswer } from './send-command.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { deliverToCluster } from '../temporal/deliver-update.ts';
 import { isManaged } from '../temporal/clusters.ts';
-import { requestMetadata, runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
+import { requestMetadata, runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory } from '../terminal.ts';
 import { providerOf } from '../../api/provider-name.ts';
@@ -137,7 +137,8 @@ async function carryOut(
   },
 ): Promise<CommandAccepted> {
   const { desired, flags, changeRequest, drifted = false } = request;
-  const admitted = await admit(session, desired);
+  const admitted = await admit(session, { desired, ...defined({ host: flags.host }) });
+  if (admitted.isPlaced === true) writeStory(describePlace(admitted, flags));
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
   // Prints no "unchanged" message if Machines are missing, because the plan has already reported them.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
@@ -146,8 +147,14 @@ async function carryOut(
   return accepted;
 }
 
-async function admit(session: TemporalSession, desired: DesiredCluster): Promise<ResultOf<'admitCluster'>> {
-  const input = { desired };
+function describePlace({ desired, placement: { host } }: ResultOf<'admitCluster'>, flags: ApplyFlags): string {
+  const why = flags.host === undefined ? ': it has the fewest clusters of the hosts that can carry it' : '';
+  const reach = providerOf(desired.controlPlane.infrastructure) === 'docker' ? '. kubectl and slipway ssh reach it from that host' : '';
+  return `cluster ${desired.name} goes to provider host ${host}${why}${reach}`;
+}
+
+async function admit(session: TemporalSession, input: InputOf<'admitCluster'>): Promise<ResultOf<'admitCluster'>> {
+  const { desired } = input;
   return runWorkflow(session, {
     type: 'admitCluster',
     idPrefix: `${clusterWorkflowId(desired.name)}/admission`,

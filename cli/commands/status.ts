@@ -35,6 +35,7 @@ function nextStep({ components }: LocalStatus): string {
     const chosen = process.env['DOCKER_HOST'];
     return chosen === undefined || chosen === '' ? 'slipway setup' : `start the Docker engine at ${chosen}   (DOCKER_HOST names it)`;
   }
+  if (failing.every((name) => name.startsWith('host/'))) return `slipway up   (on ${failing.join(', ')})`;
   return failing.includes('simulator') ? 'slipway up --simulator' : 'slipway up';
 }
 

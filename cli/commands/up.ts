@@ -65,6 +65,9 @@ export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
       }
       const { installation } = worker;
       tellDocker(installation);
+      if (installation.hosts !== undefined) {
+        writeStory(`  provider host ${installation.host}, one of ${installation.hosts.map(({ name }) => name).join(', ')}`);
+      }
       return { installation, webUi: server?.record.webUi };
     } finally {
       await session.connection.close();

@@ -8,11 +8,24 @@ import { removalWaits } from './removal-waits.ts';
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   return [
     ...nextForLost(progress),
-    ...removalWaits(progress).flatMap(({ subject, next }) => next.map((command) => ({ subject, command }))),
+    ...[...hostWaits(progress), ...removalWaits(progress)].flatMap(({ subject, next }) => next.map((command) => ({ subject, command }))),
   ];
 }
 
 /** Returns everything in a cluster that is waiting, including waits of running steps. */
 export function allWaits(progress: Progress): readonly Waiting[] {
-  return [...findWaits(progress, progress.at), ...removalWaits(progress)];
+  return [...hostWaits(progress), ...findWaits(progress, progress.at), ...removalWaits(progress)];
+}
+
+export function hostWaits({ awayHost: host }: Progress): readonly Waiting[] {
+  if (host === undefined) return [];
+  return [
+    {
+      kind: 'HostAway',
+      subject: `host/${host}`,
+      what: "everything that needs the cluster's machines",
+      why: [`provider host ${host} is away: none of its workers polls Temporal`],
+      next: [`slipway up   (on provider host ${host})`],
+    },
+  ];
 }

@@ -7,6 +7,9 @@ import type { PhaseRecord, Step, StepView } from '../../domain/state/step.ts';
 import { clusterWorkflowId, stepQuery } from '../../workflows/contracts/messages.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
+import { hasWorker } from '../temporal/run-workflow.ts';
+import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
+import { hostTaskQueue } from '../../workflows/contracts/contracts.ts';
 
 const STEP_CALL_MS = 3_000;
 /**
@@ -14,6 +17,9 @@ const STEP_CALL_MS = 3_000;
  * cost the worker more.
  */
 const STEP_REST_MS = 1_400;
+
+/** Milliseconds between two checks of whether the cluster's provider host has a worker. */
+const HOST_REST_MS = 5_000;
 
 /** Details in the heartbeats of activities. */
 export type HeartbeatDetails = { readonly phase: string; readonly waitingFor?: string; readonly detail?: string };
@@ -53,6 +59,8 @@ export type Progress = {
   readonly infrastructure?: ClusterObservation['machines'];
   /** Condition BackupsHealthy; undefined if it was not fetched. */
   readonly backups?: Condition;
+  /** Name of the cluster's provider host if none of its workers polls. */
+  readonly awayHost?: string;
 };
 
 /**
@@ -67,13 +75,16 @@ export async function fetchProgress(session: TemporalSession, name: string, befo
   const pending = running.some(isOfCluster)
     ? orElse(fetchActivities(session, clusterWorkflowId(name)), undefined)
     : Promise.resolve(undefined);
+  const host = servingHost(state);
+  const isAsked = before === undefined || before.awayHost !== undefined || Math.floor(Date.now() / HOST_REST_MS) > before.at / HOST_REST_MS;
+  const isServed = host !== anyHost && isAsked ? orElse(hasWorker(session, undefined, hostTaskQueue(host)), true) : true;
   const answers = await Promise.all(
     running.map(async (step) => {
       const earlier = before?.steps[step.id];
       return [step.id, isOfCluster(step) ? progressOf(step, await pending, earlier) : await fetchStep(session, step, earlier)] as const;
     }),
   );
-  return { state, steps: Object.fromEntries(answers), at: Date.now() };
+  return { state, steps: Object.fromEntries(answers), at: Date.now(), ...((await isServed) ? {} : { awayHost: host }) };
 }
 
 /**

@@ -6,7 +6,7 @@ import { describeChanges } from './operation-lines.ts';
 import { renderOperationTree } from './operation-tree.ts';
 import type { Progress } from './progress.ts';
 import { describeSilence, SilenceLines, type Silence } from './silence.ts';
-import { nextForWaiting } from '../describe/waiting-next.ts';
+import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { WaitLines } from './wait-lines.ts';
 
 /** Shows the progress of an operation. */
@@ -41,7 +41,7 @@ function createLiveView(): ProgressView {
   return {
     show: (progress) => {
       last = progress;
-      draw();
+      draw(hostWaits(progress)[0]?.why.join('; '));
     },
     silent: (silence) => draw(describeSilence(silence)),
     end: () => {

@@ -4,7 +4,7 @@ import { asTyped } from '../render/next.ts';
 import { stepLabel } from '../render/step-label.ts';
 import { describeWaits } from './activity-text.ts';
 import type { Progress } from './progress.ts';
-import { nextForWaiting } from '../describe/waiting-next.ts';
+import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { describePause } from '../../domain/state/pause-cluster.ts';
 
 /** Milliseconds after which a wait is reported. Most waits end sooner. */
@@ -43,6 +43,7 @@ function waitsOf(progress: Progress): readonly (readonly [subject: string, text:
     ...(paused === undefined
       ? []
       : [[operation.id, `cluster ${describePause(paused)}; slipway resume cluster ${state.identity.name} resumes it`] as const]),
+    ...hostWaits(progress).map(({ why }) => [operation.id, `waits: ${why.join('; ')}`] as const),
     ...holdUps.map(({ subject, reasons }) => [subject, `held up: ${reasons.join('; ')}`] as const),
     ...state.steps
       .filter((step) => step.state === 'Running')

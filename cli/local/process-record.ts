@@ -27,6 +27,8 @@ export type ProcessRecord = {
   readonly generation?: number;
   /** Address of the worker's store, without a password. Workers before generation 11 do not record it. */
   readonly store?: string;
+  /** Provider host of the worker. Workers before generation 12 do not record it. */
+  readonly host?: string;
 };
 
 function recordPath(home: LocalHome, name: LocalProcessName): string {

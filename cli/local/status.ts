@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
-import { CliError } from '../errors.ts';
+import { CliError, NoWorkerError } from '../errors.ts';
 import { findFullDisk } from './full-disk.ts';
 import { otherEngineHere } from './other-engine.ts';
 import { openSession } from '../temporal/session.ts';
@@ -9,6 +9,9 @@ import { shownStore, type LocalHome } from './home.ts';
 import { hasStuckDatabase } from './stuck-database.ts';
 import { readRecord, isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
 import { describeInstallation } from './worker.ts';
+
+/** Longer than a worker waits for one of another provider host. */
+const WORKER_TIMEOUT_MS = 12_000;
 
 export type ComponentStatus = {
   readonly name: string;
@@ -84,13 +87,32 @@ async function webUiStatus(address: string): Promise<ComponentStatus> {
 async function workerStatus(home: LocalHome, session: Session): Promise<readonly ComponentStatus[]> {
   const facts = processFacts(home, 'worker');
   try {
-    const installation = await describeInstallation(session, 10_000);
+    const installation = await describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host);
     return [
       { ...facts, name: 'worker', healthy: true, state: 'answers', version: installation.workerVersion },
       dockerStatus(installation, otherEngineHere(installation, facts.pid !== undefined)),
+      ...(await Promise.all((installation.hosts ?? []).map((host) => hostStatus(session, host)))).flat(),
     ];
   } catch (error) {
     return [{ ...facts, name: 'worker', healthy: false, state: reasonOf(error) }];
+  }
+}
+
+/** Returns the row of one of several provider hosts. A host that is away and has no Docker clusters gets none, so that it can leave for good. */
+async function hostStatus(
+  session: Session,
+  { name: host, clusters }: NonNullable<InstallationDescription['hosts']>[number],
+): Promise<readonly ComponentStatus[]> {
+  const [name, carries] = [`host/${host}`, `${clusters} Docker ${clusters === 1 ? 'cluster' : 'clusters'}`];
+  try {
+    const described = await describeInstallation(session, WORKER_TIMEOUT_MS, host);
+    const docker = dockerStatus(described, undefined);
+    return [
+      { name, healthy: docker.healthy || clusters === 0, state: `${carries}; Docker: ${docker.state}`, version: described.workerVersion },
+    ];
+  } catch (error) {
+    if (!(error instanceof NoWorkerError)) throw error;
+    return clusters === 0 ? [] : [{ name, healthy: false, state: `${carries}; away: none of its workers answers` }];
   }
 }
 

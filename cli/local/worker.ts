@@ -1,7 +1,7 @@
 import { join, dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { readVariable } from '../../node-image/environment.mjs';
+import { readVariable, variables } from '../../node-image/environment.mjs';
 import { takeOverWorkflowId, workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
 import { ConflictError, SetupError } from '../errors.ts';
@@ -16,6 +16,7 @@ import { isRunning, runningRecord, writeRecord, type ProcessRecord } from './pro
 import { lastLogLines, START_LIMIT_MS, startProcess, type StartedProcess } from './start-process.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
 import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
+import { defined } from '../../api/defined.ts';
 
 const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
 
@@ -76,13 +77,14 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
 }
 
 /**
- * Asks a worker to describe the installation.
+ * Asks a worker of that provider host, or of any, to describe the installation.
  * @throws NoWorkerError, or the error of the worker's own checks
  */
-export async function describeInstallation(session: TemporalSession, timeoutMs: number): Promise<InstallationDescription> {
+export async function describeInstallation(session: TemporalSession, timeoutMs: number, host?: string): Promise<InstallationDescription> {
   return runWorkflow(session, {
     type: 'describeInstallation',
     idPrefix: 'installation/describe',
+    input: defined({ host }),
     timeoutMs,
     unchanged: 'nothing was changed',
   });
@@ -123,6 +125,7 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
     version: cliVersion(),
     generation: workflowGeneration,
     store: shownStore(home),
+    host: readVariable('SLIPWAY_HOST') ?? variables.SLIPWAY_HOST.default,
   };
   writeRecord(home, record);
   const installation = await untilAnswering({ session, started, record });
@@ -168,7 +171,7 @@ async function answerWhenPolling(session: TemporalSession, record: ProcessRecord
   const { pid, log } = record;
   const deadline = Date.now() + START_LIMIT_MS;
   while (Date.now() < deadline) {
-    if (await hasWorker(session, pid)) return describeInstallation(session, deadline - Date.now());
+    if (await hasWorker(session, pid)) return describeInstallation(session, deadline - Date.now(), record.host);
     const isGone = !isRunning(record);
     // Waits a little if the process has ended, so that the function that started it can report how.
     await delay(isGone ? 1_000 : 200);

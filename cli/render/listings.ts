@@ -8,7 +8,7 @@ export type ListingOptions = { readonly wide: boolean; readonly now: number };
 
 export function renderClusters(clusters: readonly ClusterView[], { wide, now }: ListingOptions): string {
   return renderTable({
-    header: ['NAME', 'PHASE', 'VERSION', 'CONTROL PLANE', 'WORKERS', 'AGE', ...(wide ? ['OPERATION', 'ENDPOINT', 'UID'] : [])],
+    header: ['NAME', 'PHASE', 'VERSION', 'CONTROL PLANE', 'WORKERS', 'AGE', ...(wide ? ['OPERATION', 'ENDPOINT', 'UID', 'HOST'] : [])],
     rows: clusters.map((cluster) => [
       cluster.name,
       phaseOf(cluster),
@@ -23,6 +23,7 @@ export function renderClusters(clusters: readonly ClusterView[], { wide, now }: 
               .join(', '),
             cluster.endpoint === null ? '-' : `https://${cluster.endpoint.host}:${cluster.endpoint.port}`,
             cluster.uid,
+            cluster.host,
           ]
         : []),
     ]),

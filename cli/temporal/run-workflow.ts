@@ -114,15 +114,15 @@ async function failWithoutWorker(session: TemporalSession, attempt: Omit<Attempt
 }
 
 /**
- * Returns whether a worker has polled the control queue within about the last minute. With `pid`, only that process
+ * Returns whether a worker has polled the queue within about the last minute. With `pid`, only that process
  * counts, because the identity of a worker ends with its process ID.
  * @throws TemporalUnreachableError
  */
-export async function hasWorker(session: TemporalSession, pid?: number): Promise<boolean> {
+export async function hasWorker(session: TemporalSession, pid?: number, queue = controlTaskQueue): Promise<boolean> {
   const answer = await withDeadline(session, () =>
     session.connection.workflowService.describeTaskQueue({
       namespace: session.target.namespace,
-      taskQueue: { name: controlTaskQueue },
+      taskQueue: { name: queue },
     }),
   ).catch((error: unknown) => {
     throw unreachable(session.target, error);

@@ -21,10 +21,14 @@ export function alertedMachines<Cluster extends Named>(
     }
   }
   return (labels) => {
-    const own = (name: string): string | undefined => labels[`exported_${name}`] || labels[name];
-    const place = (own('node') || own('instance') || '').replace(/:\d+$/, '');
-    const cluster = own('cluster');
+    const { place, cluster } = readAlertLabels(labels);
     const found = (byPlace.get(place) ?? []).filter(({ cluster: { identity } }) => !cluster || identity.name === cluster);
     return found.length === 1 ? found[0] : undefined;
   };
+}
+
+/** Returns the Node and the cluster that an alert's labels name, each "" if they name none. */
+export function readAlertLabels(labels: Readonly<Record<string, string>>): { readonly place: string; readonly cluster: string } {
+  const own = (name: string): string => labels[`exported_${name}`] || labels[name] || '';
+  return { place: (own('node') || own('instance')).replace(/:\d+$/, ''), cluster: own('cluster') };
 }

@@ -10,6 +10,7 @@ import { isOpen, type Operation } from '../state/operation.ts';
 import { remediationsUnderWay } from '../state/remediation.ts';
 import { describePart } from '../state/scope.ts';
 import { machinesDown } from './machines-down.ts';
+import { servingHost } from '../state/serving-host.ts';
 
 /** A cluster as `-o json` and `-o yaml` print it. Its keys are a stable interface. Times are ISO 8601. */
 export type ClusterView = {
@@ -18,6 +19,8 @@ export type ClusterView = {
   readonly namespace: string;
   readonly uid: string;
   readonly installation: string;
+  /** Provider host that carries the cluster, or "*" if every host serves it. */
+  readonly host: string;
   readonly phase: string;
   readonly revision: number;
   readonly createdAt: string;
@@ -100,6 +103,7 @@ export function viewCluster(state: ClusterState): ClusterView {
     namespace: desired.namespace,
     uid: identity.uid,
     installation: identity.installation,
+    host: servingHost(state),
     phase: state.phase,
     revision: state.revision,
     createdAt: isoTime(state.createdAt),

@@ -13,6 +13,7 @@ export const patienceMs = 5 * 60_000;
  * RepairHeld  a Machine is unhealthy, and its remediation does not begin yet
  * Breakfix    a Machine was taken out of service for a person to examine
  * NotManaged  the cluster workflow cannot do its own work
+ * HostAway    no worker of the cluster's provider host runs
  * Draining    a removal waits for Pods or volumes
  */
 export type WaitingKind =
@@ -25,6 +26,7 @@ export type WaitingKind =
   | 'RepairHeld'
   | 'Breakfix'
   | 'NotManaged'
+  | 'HostAway'
   | 'Draining';
 
 /** A part of the cluster that is waiting now. Times are epoch milliseconds. */

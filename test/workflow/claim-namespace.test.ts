@@ -5,9 +5,10 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { msToTs } from '@temporalio/common/time';
 import { expect, test } from 'vitest';
+import { ForeignHostError } from '../../activities/provider-hosts/join.ts';
 import { openFileStore } from '../../activities/store/file-store.ts';
 import { parsePayloadKeys, PayloadKeyError } from '../../api/encrypted-payloads.ts';
-import { claimNamespace, ForeignHostError, ForeignStoreError } from '../../workers/claim-namespace.ts';
+import { claimNamespace, ForeignStoreError } from '../../workers/claim-namespace.ts';
 import { temporaryDirectory } from '../integration/store/temporary-directory.ts';
 import { useTemporal } from './temporal.ts';
 

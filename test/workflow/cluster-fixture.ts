@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import { isGrpcDeadlineError, ServiceError, WithStartWorkflowOperation, type WorkflowHandle } from '@temporalio/client';
-import { Worker, type WorkerOptions } from '@temporalio/worker';
+import type { WorkerOptions } from '@temporalio/worker';
 import { expect } from 'vitest';
 import { createStepLookup } from '../../activities/temporal/step-lookup.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
@@ -12,7 +12,7 @@ import type { MachineRole } from '../../domain/state/machine.ts';
 import { isOpen, type OnFailure, type Operation } from '../../domain/state/operation.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import type { clusterWorkflow } from '../../workflows/cluster/cluster.ts';
-import { createHostWorkers } from '../../workers/host-workers.ts';
+import { createControlWorker, createHostWorkers } from '../../workers/host-workers.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import type { CommandAccepted, RefusalType } from '../../domain/commands/command.ts';
 import { clusterQuery, clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
@@ -72,7 +72,7 @@ export async function runWorkers<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const workflows = { workflowBundle: workflowBundle() };
-  const control = await Worker.create({ ...common, ...workflows, taskQueue: controlTaskQueue, activities: activities.control });
+  const control = await createControlWorker({ ...common, ...workflows }, activities);
   const host = await createHostWorkers(common, { ...workflows, host: 'local', activities: activities.host });
   return [control, ...host].reduce((inner, worker) => () => worker.runUntil(inner), work)();
 }

@@ -22,6 +22,7 @@ import { isFailure } from '../steps/repeat-kubeadm.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { onHost } from '../contracts/host-activities.ts';
+import { servingHost } from '../../domain/state/serving-host.ts';
 
 /**
  * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. This is
@@ -97,10 +98,10 @@ export async function nameReplacements(inbox: ClusterInbox): Promise<void> {
 
 /** Allocates everything that a new cluster needs in one activity. */
 async function allocateAll(inbox: ClusterInbox): Promise<void> {
-  const { identity, desired, host, machines } = inbox.current();
+  const { identity, desired, machines } = inbox.current();
   const { podCIDR, serviceCIDR, apiServerPort } = desired.network;
   const missing = nameMissingMachines({ desired, existing: machines, newUid: uuid4 });
-  const { places, ...allocation } = await onHost(host, {
+  const { places, ...allocation } = await onHost(servingHost(inbox.current()), {
     summary: `subnet, endpoint and ${missing.length} SSH ports`,
   }).quick.allocateNewCluster({
     cluster: identity,
@@ -119,7 +120,7 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
 }
 
 async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, surge: readonly PlannedSurge[] = []): Promise<void> {
-  const { allocation, machines, identity, host, claimsUnsure } = inbox.current();
+  const { allocation, machines, identity, claimsUnsure } = inbox.current();
   const existing = existingMachines(inbox.current());
   const missing = nameMissingMachines({
     desired,
@@ -130,7 +131,7 @@ async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, su
   });
   if (allocation === undefined || (missing.length === 0 && claimsUnsure !== true)) return;
   const names = missing.map((machine) => machine.name);
-  const places = await onHost(host, { summary: `SSH ports of ${names.length} Machines` }).quick.claimPlaces({
+  const places = await onHost(servingHost(inbox.current()), { summary: `SSH ports of ${names.length} Machines` }).quick.claimPlaces({
     cluster: identity,
     names,
     others: existing.map(({ name }) => name),

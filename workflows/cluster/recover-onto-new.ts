@@ -44,7 +44,7 @@ async function seedState({ name, checked, allowClone, changes, actor, reason }: 
   const keys = keysFor({ allowClone });
   const { desired, placement, backupSchedule, patchSchedule } = await seedNewCluster({ name, uid, of: cluster, id: backup.id, keys });
   return recoveredCluster({
-    placement,
+    placement: { ...placement, host: checked.host },
     restorable: { ...restorable, desired },
     ...defined({ backupSchedule, patchSchedule }),
     from: { cluster, endpoint: source.endpoint, keys },

@@ -17,6 +17,7 @@ import { askToStop, askToTell, startWhenFree, type StepHandle } from './start-wh
 import type { Machine } from '../../domain/state/machine.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { skipSignal } from '../contracts/messages.ts';
+import { servingHost } from '../../domain/state/serving-host.ts';
 
 const { lookUpSteps } = proxyActivities<ReturnType<typeof createRecordActivities>>({
   ...chore,
@@ -51,7 +52,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     stepId: id,
     generation: step.generation,
     identity: state.identity,
-    host: state.host,
+    host: servingHost(state),
     desired: state.desired,
     machines: machinesFor(state.machines, planned),
     ...defined({ allocation: state.allocation, machine: planned.machine }),

@@ -20,6 +20,7 @@ export const finalErrors: readonly string[] = [
   'HostNotClaimedError',
   'HostRefusedError',
   'NoHostError',
+  'HostAwayError',
   'VersionNotAvailableError',
   'EngineNotSuitableError',
   'ClusterDeletedError',

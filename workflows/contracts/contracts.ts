@@ -7,6 +7,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Notice } from '../../domain/state/notice.ts';
 import type { Recovery } from '../../domain/state/recovery.ts';
 import type { AnsweredUpdate } from './messages.ts';
+import { anyHost } from '../../domain/state/serving-host.ts';
 
 /** Names of queues, workflow types and inputs that workflows and workers share. */
 
@@ -21,14 +22,15 @@ export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
 /**
  * Returns the task queue of a provider host. Steps and activities that need its Docker engine or networks run there.
+ * Work that any host can do uses the control queue, here and in the two functions below.
  */
 export function hostTaskQueue(host: string): string {
-  return `${controlTaskQueue}-host-${host}`;
+  return host === anyHost ? controlTaskQueue : `${controlTaskQueue}-host-${host}`;
 }
 
 /** Returns the queue for activities that create Machines and wait until these answer. */
 export function makingTaskQueue(host: string): string {
-  return `${waitingTaskQueue(host)}-machines`;
+  return host === anyHost ? controlTaskQueue : `${waitingTaskQueue(host)}-machines`;
 }
 
 /**
@@ -36,7 +38,7 @@ export function makingTaskQueue(host: string): string {
  * must not change, because monitoring of workers refers to it.
  */
 export function waitingTaskQueue(host: string): string {
-  return `slipway-host-${host}`;
+  return host === anyHost ? controlTaskQueue : `slipway-host-${host}`;
 }
 
 /**
@@ -125,4 +127,5 @@ export const workflowTypes = {
   autoscale: 'autoscaleCluster',
   acceptReaders: 'acceptReaders',
   answerReader: 'answerReader',
+  runOnHost: 'runOnHost',
 } as const;

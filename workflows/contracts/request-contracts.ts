@@ -1,3 +1,4 @@
+import type { InstallationDescription as Described } from '../../activities/request-activities.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -6,24 +7,8 @@ import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.t
 
 /** Inputs and results of the short workflows that the CLI starts to read something or to have something issued. */
 
-/** Result of `describeInstallation`. The CLI needs it before it can send secrets. */
-export type InstallationDescription = {
-  readonly installation: string;
-  /** X25519 public key as base64. The CLI seals secrets of manifests to it with the context "manifest". */
-  readonly sealingKey: string;
-  readonly host: string;
-  readonly workerVersion: string;
-  /** Version of the Docker engine. Undefined: none answers; `dockerProblem` says why and what to do. */
-  readonly dockerVersion?: string;
-  readonly dockerProblem?: string;
-  /**
-   * Address of the Docker engine that the worker uses, for example "unix:///var/run/docker.sock" or "tcp://… (context
-   * lab)".
-   */
-  readonly dockerEndpoint?: string;
-  /** Kubernetes versions for which this installation has a machine image. */
-  readonly kubernetesVersions: readonly string[];
-};
+/** Result of `describeInstallation`. */
+export type InstallationDescription = Described;
 
 /**
  * Input of `planCluster`, which returns what a command would do without changing anything. For an apply, the worker

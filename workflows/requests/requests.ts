@@ -1,4 +1,4 @@
-import { proxyActivities } from '@temporalio/workflow';
+import { proxyActivities, scheduleActivity } from '@temporalio/workflow';
 import type { createBackupRequestActivities } from '../../activities/backup-request-activities.ts';
 import type { createBackupScheduleActivities } from '../../activities/backup-schedule-activities.ts';
 import type { createHistoryActivities } from '../../activities/history-activities.ts';
@@ -9,6 +9,7 @@ import type { createRecoveryRequestActivities } from '../../activities/recovery-
 import type { createRequestActivities } from '../../activities/request-activities.ts';
 import type { createSupportActivities } from '../../activities/support-activities.ts';
 import { admission, interactive, once, quick, survey, transferOnce } from '../contracts/activity-options.ts';
+import { waitingTaskQueue } from '../contracts/contracts.ts';
 import { onHost, type HostActivities } from '../contracts/host-activities.ts';
 
 /**
@@ -74,4 +75,18 @@ export async function simulateAutoscaling({ host, ...request }: OnHost<'simulate
 
 export async function readAutoscalerLedger({ host, cluster }: OnHost<'readAutoscalerLedger'>) {
   return onHost(host, { summary: 'read the ledger' }).brief.readAutoscalerLedger({ cluster });
+}
+
+/** Runs an activity on a provider host for a worker of another host (ADR 29). The calling activity does the retries. */
+export async function runOnHost(call: {
+  readonly host: string;
+  readonly activity: string;
+  readonly input: unknown;
+  readonly timeoutMs: number;
+  /** Milliseconds after which the host counts as away. */
+  readonly startWithinMs: number;
+}): Promise<unknown> {
+  const { host, activity, input, timeoutMs: startToCloseTimeout, startWithinMs: scheduleToStartTimeout } = call;
+  // This queue always has free slots, so only a missing worker delays the start.
+  return scheduleActivity(activity, [input], { ...once, taskQueue: waitingTaskQueue(host), startToCloseTimeout, scheduleToStartTimeout });
 }

@@ -29,6 +29,8 @@ export type CliOptions = {
   /** Path of another `slipway` than the one in this checkout. */
   readonly command?: string;
   readonly cwd?: string;
+  /** Program and arguments that run the command, such as nsenter. */
+  readonly enter?: readonly string[];
   /** Milliseconds without output after which the command gets SIGKILL, however long it has run. Its exit code is then 137. */
   readonly silenceMs?: number;
 };
@@ -36,7 +38,8 @@ export type CliOptions = {
 /** Starts the product's command line as a separate process, with no other environment than `env`. */
 export function startCli(env: NodeJS.ProcessEnv, args: readonly string[], options: CliOptions = {}): RunningCli {
   const { stdin, command = bin, cwd = process.cwd(), silenceMs = 600_000 } = options;
-  const child = spawn(process.execPath, [command, ...args], { env, cwd, stdio: ['pipe', 'pipe', 'pipe'] });
+  const [program, ...before] = [...(options.enter ?? []), process.execPath];
+  const child = spawn(program, [...before, command, ...args], { env, cwd, stdio: ['pipe', 'pipe', 'pipe'] });
   // If a command ends before it has read all its input, only its exit code matters.
   child.stdin.on('error', () => undefined);
   child.stdin.end(stdin ?? '');

@@ -100,13 +100,25 @@ test('finds the existing cluster with a name, not the deleted ones', async () =>
   await create('else', 'demo-2');
   expect((await records.findByName('demo'))?.identity.uid).toBe('new');
   expect(await records.findByName('nobody')).toBeUndefined();
-  expect((await records.list()).map((record) => [record.identity.uid, record.deletedAt])).toEqual([
-    ['else', undefined],
-    ['new', undefined],
-    ['old', 5_000],
-  ]);
+  expect((await records.list()).map(({ identity }) => identity.uid)).toEqual(['else', 'new']);
   await create('twin');
   await expect(records.findByName('demo')).rejects.toThrow('2 live clusters named demo (UIDs new, twin)');
+});
+
+test('lists read no unchanged record again, and the list of alerted clusters reads no other', async () => {
+  const { records, store, installation } = await openRecords();
+  const alerts = [{ machine: 'a', signal: 'alert/Down', id: '1', message: 'down', since: 0 }] as const;
+  await records.save(sampleRecord({ installation, version: 1, uid: 'quiet' }));
+  await records.save({ ...sampleRecord({ installation, version: 1, uid: 'alerted' }), standing: { alerts } });
+  const get = vi.spyOn(store, 'get');
+  expect(await records.listAlerted()).toMatchObject([{ identity: { uid: 'alerted' } }]);
+  expect(get.mock.calls.join()).not.toContain('quiet');
+  await records.list();
+  await records.save(sampleRecord({ installation, version: 2, uid: 'alerted' }));
+  get.mockClear();
+  expect((await records.list()).map(({ version }) => version)).toEqual([2, 1]);
+  expect(get.mock.calls.join()).not.toContain('quiet');
+  expect([await records.listAlerted(), await store.list('alerted/')]).toEqual([[], []]);
 });
 
 test('finds a cluster that was made from a backup before it has taken its name', async () => {

@@ -55,8 +55,14 @@ async function listen(answers: { readonly tell?: () => Promise<'told' | 'absent'
   const standing = defined({ alerts: answers.alerts });
   const record: ClusterRecord = { schemaVersion: 1, version: 1, revision: 1, createdAt: 0, identity, desired, machines, standing };
   const [told, logged, failures]: [(readonly [string, AlertReport])[], string[], string[]] = [[], [], []];
+  const list = vi.fn<() => Promise<ClusterRecord[]>>(async () => [record]);
   const take = createAlertTaker({
-    records: { list: async () => [{ ...record, identity: { ...identity, uid: 'before' }, deletedAt: 1 }, record] },
+    records: {
+      list,
+      listAlerted: async () => (answers.alerts === undefined ? [] : [record]),
+      findByName: async (name) => (name === identity.name ? record : undefined),
+      load: async () => record,
+    },
     tell: async (cluster, report) => {
       const answer = await (answers.tell?.() ?? 'told');
       told.push([cluster, report]);
@@ -75,10 +81,11 @@ async function listen(answers: { readonly tell?: () => Promise<'told' | 'absent'
   const url = `http://127.0.0.1:${address.port}/alerts`;
   const post = async (body: RequestInit['body'], authorization = 'Bearer s3cret-of-alerts'): Promise<number> =>
     (await fetch(url, { method: 'POST', headers: { authorization }, body: body ?? null, duplex: 'half' })).status;
-  return { url, post, told, logged, failures };
+  return { url, post, told, logged, failures, list };
 }
 
 const notReady = (node: string, more: Partial<Sent> = {}): Sent => ({ labels: { alertname: 'KubeNodeNotReady', node }, ...more });
+const of = (cluster: string, node = 'w-1'): Sent => ({ labels: { ...notReady(node).labels, cluster } });
 
 describe('messages from Alertmanager', () => {
   test('each firing or resolved alert is sent to its cluster once', async () => {
@@ -137,6 +144,17 @@ describe('messages from Alertmanager', () => {
     const { post, told } = await listen({ alerts: before.told[0]?.[1].firing ?? [] });
     await post(message(notReady('w-2')));
     expect(told).toMatchObject([['demo', { firing: [{ machine: 'w-2' }], resolved: [{ machine: 'w-1' }] }]]);
+  });
+
+  test('alerts that name their cluster load no list of all clusters, and still resolve those of other clusters', async () => {
+    const before = await listen();
+    await before.post(message(of('demo'), of('No/Name'), { labels: { alertname: 'Watchdog' } }));
+    const after = await listen({ alerts: before.told[0]?.[1].firing ?? [] });
+    for (const { post, told, list } of [before, after]) {
+      expect(await post(message(of('other', 'theirs')))).toBe(200);
+      expect(told.at(-1)).toMatchObject(['demo', { resolved: [{ machine: 'w-1' }] }]);
+      expect(list).not.toHaveBeenCalled();
+    }
   });
 
   test('accepts alerts for unknown clusters, and logs each name once', async () => {

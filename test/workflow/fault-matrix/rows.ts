@@ -40,6 +40,7 @@ const asked = { not: 'answers somebody at a terminal, who asks again; changes no
  */
 export const rows: Readonly<Record<Subject, Row>> = {
   admitCluster: everywhere,
+  findBackupProbe: { not: 'answers a worker of another host as it starts: test/full/two-engines.test.ts' },
   recordCluster: everywhere,
   observePlanFacts: { ...everywhere, endless: true },
   markClusterDeleted: everywhere,

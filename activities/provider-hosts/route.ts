@@ -1,0 +1,171 @@
+import { Context } from '@temporalio/activity';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
+import type { createAdoptActivities } from '../adopt-activities.ts';
+import type { BackupCatalog } from '../backup/backup-catalog.ts';
+import type { BackupKeys } from '../backup/backup-keys.ts';
+import type { createObserveActivities } from '../observe-activities.ts';
+import type { createPlanActivities } from '../plan-activities.ts';
+import { cancellationSignal } from '../progress.ts';
+import type { createRecoverOntoActivities } from '../recover-onto-activities.ts';
+import type { createRequestActivities } from '../request-activities.ts';
+import { AdmissionRefusedError } from '../request-errors.ts';
+import type { ClusterLookup } from '../seams/cluster-lookup.ts';
+import { readSeed, type createSeedActivities } from '../seed-activities.ts';
+import type { ClusterRecords } from '../store/cluster-records.ts';
+import type { createSupportActivities } from '../support-activities.ts';
+import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
+
+type Activities = Pick<ReturnType<typeof createRequestActivities>, 'describeInstallation' | 'admitCluster' | 'readMachineLogs'> &
+  Pick<ReturnType<typeof createPlanActivities>, 'observePlanFacts' | 'findNodeDrift' | 'previewManifest'> &
+  Pick<ReturnType<typeof createRecoverOntoActivities>, 'checkSource'> &
+  ReturnType<typeof createObserveActivities> &
+  ReturnType<typeof createAdoptActivities> &
+  ReturnType<typeof createSeedActivities> &
+  ReturnType<typeof createSupportActivities>;
+type Name = keyof Activities;
+type Input<N extends Name> = Parameters<Activities[N]>[0];
+type Result<N extends Name> = Awaited<ReturnType<Activities[N]>>;
+
+/** Activities of the control queue that use the Docker engine or the loopback of the worker that runs them. */
+type EngineActivities = { readonly [N in Name]: (input: Input<N>) => Promise<Result<N>> };
+
+type Deps = {
+  /** This worker's provider host. */
+  readonly host: string;
+  readonly listHosts: () => Promise<readonly string[]>;
+  /** Returns the number of Docker clusters on a host. */
+  readonly countClusters: (host: string) => Promise<number>;
+  readonly runOn: RunOnHost;
+  readonly records: Pick<ClusterRecords, 'load' | 'findByName'>;
+  readonly clusters: ClusterLookup;
+  readonly backups: { readonly catalog: Pick<BackupCatalog, 'ownerOf' | 'open'>; readonly keys: Pick<BackupKeys, 'list'> };
+};
+
+/**
+ * Returns the activities so that each runs on the provider host of its cluster: in this worker if that is its host, else
+ * in a worker of that host (ADR 29). Also chooses the host of a new cluster.
+ */
+export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivities {
+  const { host: own, listHosts, records, backups } = deps;
+
+  const on = <N extends Name>(host: string | undefined, activity: N, input: Input<N>): Promise<Result<N>> => {
+    if (host === undefined || host === own || host === anyHost) return local[activity](input);
+    return deps.runOn({ host, activity, input }, { signal: cancellationSignal(), timeoutMs: Context.current().info.startToCloseTimeoutMs });
+  };
+
+  const hostAt = async ({ uid }: ClusterIdentity, { host }: ClusterAllocation): Promise<string> => {
+    const record = host === own ? undefined : await records.load(uid);
+    return record === undefined ? host : servingHost({ host, desired: record.desired });
+  };
+
+  /** Returns the host of the cluster with this name. Undefined: there is no such cluster. */
+  const hostOf = async (name: string): Promise<string | undefined> => {
+    const record = await records.findByName(name);
+    if (record === undefined) return undefined;
+    const host = record.allocation?.host ?? (await deps.clusters.find(name))?.host;
+    return host === undefined ? undefined : servingHost({ host, desired: record.desired });
+  };
+
+  const hasOthers = async (): Promise<boolean> => (await listHosts()).some((host) => host !== own);
+
+  /** Lists the hosts, the one with the fewest Docker clusters first. */
+  const countHosts = async () => {
+    const hosts = await Promise.all((await listHosts()).map(async (name) => ({ name, clusters: await deps.countClusters(name) })));
+    return hosts.toSorted((a, b) => a.clusters - b.clusters);
+  };
+
+  /** Runs the activity on the first host on which it succeeds. Throws the reasons of all hosts if there is none. */
+  const onEmptiest = async <N extends Name>(activity: N, input: Input<N>): Promise<Result<N>> => {
+    const errors: Error[] = [];
+    for (const { name: host } of await countHosts()) {
+      try {
+        return await on(host, activity, input);
+      } catch (error) {
+        if (!(error instanceof Error) || cancellationSignal().aborted) throw error;
+        errors.push(host === own ? Object.assign(new Error(`on provider host ${own}: ${error.message}`), { name: error.name }) : error);
+      }
+    }
+    const { name } = errors.find((error) => !(error instanceof HostAwayError)) ?? new Error();
+    throw Object.assign(new Error(errors.map(({ message }) => message).join('\n')), { name });
+  };
+
+  /** Checks that the other hosts have the software for a cluster over SSH, because any of them may install it. */
+  const checkOthers = async (desired: DesiredCluster): Promise<void> => {
+    const others = (await listHosts()).filter((host) => host !== own);
+    await Promise.all(others.map((host) => on(host, 'previewManifest', { desired }).catch(ignoreAway)));
+  };
+
+  return {
+    async describeInstallation(request) {
+      if (!(await hasOthers())) return local.describeInstallation(request);
+      return { ...(await on(request?.host, 'describeInstallation', request)), hosts: await countHosts() };
+    },
+
+    async admitCluster(request) {
+      const { desired, host: wanted } = request;
+      const hosts = await listHosts();
+      if (wanted !== undefined && !hosts.includes(wanted)) throw refused(`there is no provider host ${wanted}, only ${hosts.join(', ')}`);
+      if (isOverSsh(desired)) {
+        if (wanted !== undefined) throw refused(`the workers of all provider hosts serve cluster ${desired.name}; leave out --host`);
+        await checkOthers(desired);
+        return local.admitCluster(request);
+      }
+      if (hosts.length === 1) return local.admitCluster(request);
+      const present = await hostOf(desired.name);
+      if (present === undefined) {
+        const admitted = await (wanted === undefined ? onEmptiest('admitCluster', request) : on(wanted, 'admitCluster', request));
+        return { ...admitted, isPlaced: true };
+      }
+      if (wanted !== undefined && wanted !== present) {
+        throw refused(`cluster ${desired.name} is on provider host ${present}, and cannot move to ${wanted}`);
+      }
+      return on(present, 'admitCluster', request);
+    },
+
+    async previewManifest(request) {
+      if (isOverSsh(request.desired) || !(await hasOthers())) return local.previewManifest(request);
+      const present = await hostOf(request.desired.name);
+      return present === undefined ? onEmptiest('previewManifest', request) : on(present, 'previewManifest', request);
+    },
+
+    /** Prefers the host of the backed-up cluster, because only there can a worker see whether that cluster still serves. */
+    async checkSource(request) {
+      if (!(await hasOthers())) return local.checkSource(request);
+      const source = await hostOf(request.from ?? (await backups.catalog.ownerOf(request.id ?? '', cancellationSignal())));
+      const checked = source === undefined ? undefined : await on(source, 'checkSource', request).catch(ignoreAway);
+      return checked ?? onEmptiest('checkSource', request);
+    },
+
+    async seedCluster(request) {
+      if (!(await hasOthers())) return local.seedCluster(request);
+      const host = (await hostOf(request.name)) ?? (await readSeed(backups, request)).manifest.allocation.host;
+      return on((await listHosts()).includes(host) ? host : own, 'seedCluster', request);
+    },
+
+    async collectSupport(request) {
+      const needsMachines = ['kubernetes', 'etcd', 'machine'].includes(request.part.kind) && (await hasOthers());
+      return on(needsMachines ? await hostOf(request.name) : own, 'collectSupport', request);
+    },
+
+    findAdoptableCluster: async (request) => on((await hasOthers()) ? await hostOf(request.name) : own, 'findAdoptableCluster', request),
+    observePlanFacts: async (request) => on(await hostAt(request.cluster, request.allocation), 'observePlanFacts', request),
+    findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
+    observeCluster: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'observeCluster', request),
+    readMachineLogs: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'readMachineLogs', request),
+  };
+}
+
+function isOverSsh(desired: DesiredCluster): boolean {
+  return servingHost({ host: '', desired }) === anyHost;
+}
+
+function ignoreAway(error: unknown): undefined {
+  if (!(error instanceof HostAwayError)) throw error;
+}
+
+function refused(reason: string): AdmissionRefusedError {
+  return new AdmissionRefusedError(`${reason}. Nothing was changed.`);
+}

@@ -1,0 +1,76 @@
+import { randomUUID } from 'node:crypto';
+import { WorkflowFailedError, type Client } from '@temporalio/client';
+import { ActivityFailure, ApplicationFailure, TimeoutFailure, TimeoutType, type SearchAttributePair } from '@temporalio/common';
+
+/** No worker of a provider host took a task. */
+export class HostAwayError extends Error {
+  override readonly name = 'HostAwayError';
+
+  constructor(host: string) {
+    super(`provider host ${host} is away: none of its workers answers. Its clusters wait until one is started there: slipway up`);
+  }
+}
+
+type Call = { readonly host: string; readonly activity: string; readonly input: unknown };
+
+/**
+ * Runs an activity once on a worker of a provider host.
+ * @throws HostAwayError, or an error with the name and message of the activity's own
+ */
+export type RunOnHost = <Result>(call: Call, limits: { readonly signal: AbortSignal; readonly timeoutMs: number }) => Promise<Result>;
+
+/** Milliseconds in which a worker must take the activity, by whether one has polled the host's queue lately. */
+const startWithinMs = { polled: 8_000, silent: 1_000 };
+/** Milliseconds after which a poller counts as gone. A poll lasts up to a minute. */
+const pollerGoneMs = 75_000;
+
+/** Returns whether a worker has polled the queue lately. It may have died since. */
+export async function isPolled({ workflowService, options: { namespace } }: Client, name: string): Promise<boolean> {
+  const { pollers } = await workflowService.describeTaskQueue({ namespace, taskQueue: { name } });
+  return pollers.some(({ lastAccessTime }) => Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < pollerGoneMs);
+}
+
+/** Runs activities on other hosts through a short workflow, because a client cannot start an activity. */
+export function createRunOnHost(
+  client: Client,
+  start: {
+    readonly workflowType: string;
+    readonly taskQueue: string;
+    readonly hostQueue: (host: string) => string;
+    /** Starts a workflow outside of Temporal's list (ADR 26). */
+    readonly unlisted: <Handle>(begin: (attributes: SearchAttributePair[]) => Promise<Handle>) => Promise<Handle>;
+  },
+): RunOnHost {
+  return async <Result>(call: Call, { signal, timeoutMs }: Parameters<RunOnHost>[1]) => {
+    const input = {
+      ...call,
+      timeoutMs,
+      startWithinMs: startWithinMs[(await isPolled(client, start.hostQueue(call.host))) ? 'polled' : 'silent'],
+    };
+    const begin = (typedSearchAttributes: SearchAttributePair[]) =>
+      client.workflow.start<(input: unknown) => Promise<Result>>(start.workflowType, {
+        workflowId: `provider-host/${call.host}/${call.activity}-${randomUUID()}`,
+        taskQueue: start.taskQueue,
+        args: [input],
+        workflowExecutionTimeout: timeoutMs,
+        typedSearchAttributes,
+      });
+    const handle = await start.unlisted(begin);
+    try {
+      return await client.withAbortSignal(signal, () => handle.result());
+    } catch (error) {
+      if (error instanceof WorkflowFailedError) throw translate(call.host, error.cause);
+      // If this fails, the workflow's timeout ends it.
+      await handle.terminate('the caller has gone').catch(() => undefined);
+      throw error;
+    }
+  };
+}
+
+/** Keeps the name of the activity's error, because retries and exit codes depend on it. */
+function translate(host: string, failure: Error | undefined): Error {
+  const cause = failure instanceof ActivityFailure ? failure.cause : failure;
+  if (cause instanceof TimeoutFailure && cause.timeoutType === TimeoutType.SCHEDULE_TO_START) return new HostAwayError(host);
+  const name = cause instanceof ApplicationFailure ? (cause.type ?? 'Error') : 'Error';
+  return Object.assign(new Error(`on provider host ${host}: ${cause?.message}`), { name });
+}

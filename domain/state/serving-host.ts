@@ -1,0 +1,13 @@
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { providerOf } from '../../api/provider-name.ts';
+
+/** Stands for all provider hosts. It is no valid name of a host. */
+export const anyHost = '*';
+
+/**
+ * Returns the provider host whose workers reach the cluster's machines. Every worker reaches machines over SSH, so such
+ * a cluster is not tied to the host that admitted it.
+ */
+export function servingHost({ host, desired }: { readonly host: string; readonly desired: DesiredCluster }): string {
+  return providerOf(desired.controlPlane.infrastructure) === 'ssh' ? anyHost : host;
+}

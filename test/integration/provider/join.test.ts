@@ -1,0 +1,55 @@
+import { join } from 'node:path';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import { expect, test, vi } from 'vitest';
+import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
+import { createJoinActivities, joinInstallation, listProviderHosts } from '../../../activities/provider-hosts/join.ts';
+import { openFileStore } from '../../../activities/store/file-store.ts';
+import { HostAwayError } from '../../../activities/temporal/run-on-host.ts';
+import { temporaryDirectory } from '../store/temporary-directory.ts';
+
+type Joining = Parameters<typeof joinInstallation>[0];
+
+/** Returns an installation that host "a" has joined, with the engine "first" and the backups "shared". */
+async function installation() {
+  const folder = await temporaryDirectory();
+  const store = await openFileStore(join(folder, 'store'));
+  const backups = (name: string) => createDirectoryDestination({ path: join(folder, name), create: true });
+  const other = createJoinActivities(backups('shared'));
+  const warn = vi.fn<Joining['warn']>();
+  const start = (host: string, engine: string | undefined, more: Partial<Joining> = {}) =>
+    joinInstallation({
+      store,
+      host,
+      engine,
+      warn,
+      replacedEngine: undefined,
+      destination: backups('shared'),
+      isPolled: async () => true,
+      runOn: ({ input }) => new MockActivityEnvironment().run(() => other.findBackupProbe({ key: String(Object(input).key) })),
+      ...more,
+    });
+  await start('a', 'first');
+  return { store, backups, start, warn };
+}
+
+test('a name belongs to one engine until the user confirms its replacement', async () => {
+  const { store, start } = await installation();
+  await expect(start('a', 'second')).rejects.toThrow('SLIPWAY_REPLACE_ENGINE=first');
+  await expect(start('a', undefined)).rejects.toThrow('start Docker');
+  await expect(start('b', 'first')).rejects.toThrow('Set SLIPWAY_HOST=a');
+  await start('a', 'second', { replacedEngine: 'first' });
+  await expect(start('a', 'first')).rejects.toThrow('SLIPWAY_REPLACE_ENGINE=second');
+  expect(await listProviderHosts(store)).toEqual(['a']);
+});
+
+test('a new host joins only if the running hosts see its backups, and a known one also if they do not answer', async () => {
+  const { store, backups, start, warn } = await installation();
+  const unanswered = { runOn: () => Promise.reject(new HostAwayError('a')) };
+  await expect(start('b', 'second', { destination: backups('own') })).rejects.toThrow('does not see what this worker writes');
+  await expect(start('b', 'second', unanswered)).rejects.toThrow('could not check');
+  await start('b', 'second');
+  await start('b', 'second', unanswered);
+  await start('c', 'third', { ...unanswered, isPolled: async () => false });
+  expect(warn).toHaveBeenCalledOnce();
+  expect([await listProviderHosts(store), await backups('shared').list('', AbortSignal.timeout(60_000))]).toEqual([['a', 'b', 'c'], []]);
+});
