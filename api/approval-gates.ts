@@ -18,7 +18,7 @@ const listWords = (text: string): readonly string[] =>
     .map((word) => word.trim())
     .filter((word) => word !== '');
 
-/** Returns the gates of a Cluster in the order of {@link APPROVAL_GATES}. Validation refuses unknown gates before. */
+/** Returns the approval gates in a Cluster's annotation, in the order of {@link APPROVAL_GATES}. Validation has refused unknown ones. */
 export const approvalGates = ({ annotations }: Metadata): readonly ApprovalGate[] => {
   const words = listWords(annotations[APPROVE_BEFORE_ANNOTATION] ?? '');
   return APPROVAL_GATES.filter((gate) => words.includes(gate));

@@ -31,9 +31,9 @@ export const DEFAULT_BACKUP_SCHEDULE = {
 } as const satisfies Omit<BackupSchedule, 'name'>;
 
 /**
- * Returns the limits, in milliseconds, of a schedule that sets none. They follow from the longest pause of its cron
- * expression: a backup counts as late some time after the next one should exist, and a missed backup is made up for
- * until the next one.
+ * Returns the default maximum backup age and catch-up window for a cron expression, in milliseconds. Both follow from its
+ * longest interval: the newest backup counts as too old shortly after the next one should exist, and a missed backup can be
+ * made until the next one.
  */
 export const usualLimits = (cron: string): Pick<BackupSchedule, 'maxAgeMs' | 'catchupWindowMs'> => {
   const pause = findLongestPause(cron);

@@ -27,7 +27,7 @@ export const findLongestPause = (cron: string): number => {
   let before: number | undefined;
   for (let day = FIRST_DAY; day < FIRST_DAY + DAYS * DAY; day += DAY) {
     if (!isDue.some((isOn) => isOn(new Date(day)))) continue;
-    // The pauses within a day are the same on all days, so only the first day is searched for them.
+    // The cron expression runs at the same times on every matching day, so intervals within a day are measured only on the first.
     for (const time of before === undefined ? times : times.slice(0, 1)) {
       longest = Math.max(longest, day + time - (before ?? day + time));
       before = day + time;

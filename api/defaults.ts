@@ -1,9 +1,6 @@
 import type { ClusterNetwork } from './desired-cluster.ts';
 
-/**
- * Network of a Cluster that names none: kubeadm's default for Services, and for Pods, where kubeadm has no default,
- * that of Cluster API's templates for Docker.
- */
+/** Default network of a Cluster. The range for Services is kubeadm's default; that for Pods comes from Cluster API's Docker templates. */
 export const DEFAULT_NETWORK: ClusterNetwork = {
   podCIDR: '192.168.0.0/16',
   serviceCIDR: '10.96.0.0/12',
@@ -29,7 +26,7 @@ export const DEFAULT_ROLLOUT = {
 /** Cluster API's defaults for remediating Machines. */
 export const DEFAULT_REMEDIATION = { retryPeriodSeconds: 0, minHealthyPeriodSeconds: 3600, nodeStartupTimeoutSeconds: 600 } as const;
 
-/** kubeadm's defaults: days for which the certificates of a Machine and, below, certificate authorities are valid. */
+/** kubeadm's default validity in days: of a Machine's certificates and, in the next constant, of certificate authorities. */
 export const CERTIFICATE_DAYS = 365;
 export const AUTHORITY_DAYS = 3650;
 

@@ -175,7 +175,7 @@ export type MachineInfrastructure = {
   /** Image of the container; undefined: the image that set-up built for the Machine's Kubernetes version. */
   readonly customImage?: string;
   readonly extraMounts: readonly ExtraMount[];
-  /** Images of the container engine that are copied into the machine before kubeadm runs. */
+  /** Container images that are copied from the local container engine into the machine before kubeadm runs. */
   readonly preLoadImages?: readonly string[];
 };
 

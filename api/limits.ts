@@ -3,8 +3,8 @@ export const LIMITS = {
   /** Largest manifest in UTF-8 bytes, roughly the largest request that a Kubernetes API server accepts. */
   manifestBytes: 2 * 1024 * 1024,
   /**
-   * JSON bytes of the parsed cluster. Encrypted and encoded it is a third larger, and must fit into Temporal's payload
-   * of 2 MiB.
+   * Largest size of the parsed cluster in bytes of JSON. Encrypted and encoded it is a third larger, and must fit into
+   * Temporal's payload of 2 MiB.
    */
   clusterBytes: 1024 * 1024,
   /** Largest number of values in all documents together, with aliases expanded. */
@@ -45,8 +45,8 @@ export const LIMITS = {
   /** Largest number of suites, and of components, of a package repository. */
   packageSuites: 10,
   /**
-   * Characters of a package repository's signing keys. Those of Debian and Ubuntu are shorter. The inventory stores
-   * them with each host.
+   * Largest length of a package repository's signing keys, in characters; enough for Debian's and Ubuntu's. The inventory
+   * stores them with each host.
    */
   signingKeyLength: 20_000,
   /** Largest number of arguments of a command that switches a host on or off. */

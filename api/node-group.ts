@@ -59,8 +59,8 @@ export function readNodeGroup(annotations: Texts): ReadGroup {
   };
   const minSize = read(`${size}min-size`, parseWhole, 'a whole number such as "1"') ?? 0;
   const maxSize = read(`${size}max-size`, parseWhole, 'a whole number such as "5"') ?? 0;
-  // No node group if an annotation is invalid: using 0 for an unreadable size could remove all Machines of an idle
-  // group.
+  // A MachineDeployment with an invalid annotation is not autoscaled: using 0 for an unreadable size could remove all its idle
+  // Machines.
   const isReadable = problems.length === 0;
   if (isReadable && maxSize < minSize && maxSize > 0) {
     const message = `the smallest size, ${minSize}, is above the largest, ${maxSize}`;

@@ -13,7 +13,7 @@ export type ProviderAbilities = {
   readonly lacksSoftware?: true;
   /** True if there may be no room for another Machine. Slipway then upgrades the existing Machines in place. */
   readonly upgradesInPlace?: true;
-  /** True if the Machines have a system of their own that Slipway can update. Undefined: it comes from an image. */
+  /** True if Slipway can update the packages of the Machines' operating system. Undefined: the system comes from an image. */
   readonly takesPatches?: true;
   /** Milliseconds that a Machine may need to boot, with its firmware's checks. Undefined: it starts within seconds. */
   readonly bootMs?: number;

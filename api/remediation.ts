@@ -84,11 +84,11 @@ export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'MachineStopped', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'MachineGone', rung: 'reprovision', afterSeconds: seconds.atOnce },
   { signal: 'NodeGone', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  // The wait is short, because Kubernetes already waits 50 s before it sets this condition.
+  // The delay before remediation is short, because Kubernetes already waits 50 s before it sets Ready=Unknown.
   { signal: 'Ready=Unknown', rung: 'restart', afterSeconds: seconds.short },
   { signal: 'Ready=False', rung: 'restart', afterSeconds: seconds.lasting },
   { signal: 'APIServerDown', rung: 'restart', afterSeconds: seconds.while },
-  // The Node changes between ready and not ready. A restart would only add one more change.
+  // A flapping Node alternates between ready and not ready. It is replaced, because a restart would only be one more flap.
   { signal: 'Flapping=True', rung: 'reprovision', afterSeconds: seconds.atOnce },
   { signal: 'KubeletUnhealthy=True', rung: 'restart', afterSeconds: seconds.short },
   { signal: 'ContainerRuntimeUnhealthy=True', rung: 'restart', afterSeconds: seconds.short },
@@ -100,7 +100,7 @@ export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'KernelDeadlock=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'CperHardwareErrorFatal=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: seconds.long },
-  // No further wait, because Prometheus raises these alerts after 15 minutes.
+  // Remediation starts at once, because Prometheus raises these alerts only after 15 minutes.
   { signal: 'alert/KubeNodeNotReady', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/KubeNodeUnreachable', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/NodeRAIDDegraded', rung: 'breakfix', afterSeconds: seconds.atOnce },

@@ -10,7 +10,10 @@ export class StoreAddressError extends Error {
 
 export const storeAddressForms = 'an absolute path, or postgres://USER@HOST:PORT/DATABASE';
 
-/** Other parameters are refused, because the client ignores them: a misspelt `sslmode` would switch TLS off. */
+/**
+ * Query parameters that a PostgreSQL URL may have. Others are refused, because the client ignores them: a misspelt `sslmode`
+ * would switch TLS off.
+ */
 const PARAMETERS = ['host', 'port', 'user', 'options', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'];
 const SSL_MODES = ['disable', 'require', 'verify-ca', 'verify-full'];
 

@@ -6,10 +6,10 @@ export type StoreCopy = {
   readonly id: string;
   readonly from: string;
   readonly to: string;
-  /** Number of values, and their size. */
+  /** Number of values that were copied; `bytes` is their total size. */
   readonly count: number;
   readonly bytes: number;
-  /** "sha256:…" of all keys and values. Source and copy have the same. */
+  /** Digest ("sha256:…") of all keys and values, which is the same for the source store and its copy. */
   readonly digest: string;
 };
 

@@ -6,8 +6,8 @@ import { shellWord } from './render/shell-word.ts';
 import { explainRefusal } from './temporal/refusal.ts';
 
 /**
- * Replaces an error by one about a full disk or a refusal of Temporal, if that is the cause. A command that only gets no answer cannot see this
- * cause itself.
+ * Returns a more precise error if the real cause is a full disk or that Temporal denied access. A command that only times out
+ * cannot see the cause itself.
  */
 export function explainError(error: unknown): unknown {
   const refused = explainRefusal(error);

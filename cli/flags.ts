@@ -5,7 +5,7 @@ import type { ApplyRequest } from '../domain/commands/apply.ts';
 import { isLiveTerminal } from './terminal.ts';
 import { parseDuration } from './render/age.ts';
 
-/** Every command that changes something or issues a credential has this flag. `currentCaller` returns its value. */
+/** The flag --reason, which every command has that changes something or issues a credential. `currentCaller` returns its value. */
 export const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
 
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };

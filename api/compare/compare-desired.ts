@@ -79,7 +79,7 @@ const selectClusterFields = ({
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
   controlPlane: { name: controlPlane.name },
-  // All Machines of a cluster have the same backend, so the control plane's shows it. `inMemory` may be an empty map.
+  // Reads the backend from the control plane, because all Machines of a cluster have the same. `inMemory` may be an empty map.
   backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
 });
 
@@ -108,7 +108,7 @@ const compareNamed = <T extends { readonly name: string }>(request: {
   readonly kind: string;
   readonly fields: readonly Field[];
   readonly view: (object: T) => unknown;
-  /** Returns what is shown of an object that was added or removed. */
+  /** Returns the short description with which a plan shows an added or removed object. */
   readonly summarise: (object: T) => unknown;
   readonly effect: ChangeEffect;
 }): readonly DesiredChange[] => {
@@ -137,7 +137,7 @@ const compareFields = ({
   readonly owner: string;
 }): readonly DesiredChange[] =>
   findDifferences(previous, next).map(({ path, from, to }) => {
-    // A field that the tables do not list is shown by its path, so no change is hidden.
+    // A changed field that change-effects.ts does not list is shown by its internal path, so that no change is hidden.
     const known = fields.find((field) => field.path.every((part, index) => path[index] === part));
     const { path: prefix, kind, field, effect = 'rollout', show = asItIs } = known ?? { path: [], field: '' };
     const rest = path.slice(prefix.length).map((part) => (/^[\w-]+$/.test(part) ? `.${part}` : `[${part}]`));

@@ -31,7 +31,7 @@ const toSettings = (spec: AutoscalerFields): DesiredAutoscaler => {
 
 type Settings = Readonly<Record<string, readonly [usual: string, description: string]>>;
 
-/** Reads the settings of one table and keeps those that differ from their defaults. */
+/** Reads one group of autoscaler settings, such as the durations, and keeps those that differ from their defaults. */
 function pick<Table extends Settings, Value>(
   table: Table,
   read: (name: keyof Table, usual: string) => Value | undefined,

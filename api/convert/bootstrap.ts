@@ -33,7 +33,7 @@ export const convertNodeRegistration = (manifest: NodeRegistrationManifest | und
         })),
       }),
   ignorePreflightErrors: manifest?.ignorePreflightErrors ?? [],
-  // A default that is written out is dropped, so that it does not count as a change.
+  // Omits imagePullPolicy and imagePullSerial if they have their defaults, so that writing a default out does not count as a change.
   ...(manifest?.imagePullPolicy === 'Always' || manifest?.imagePullPolicy === 'Never' ? { imagePullPolicy: manifest.imagePullPolicy } : {}),
   ...(manifest?.imagePullSerial === false ? { imagePullSerial: false } : {}),
 });
@@ -65,7 +65,7 @@ const convertCertificates = ({
   certificateValidityPeriodDays: days = CERTIFICATE_DAYS,
   encryptionAlgorithm,
 }: CertificateManifest = {}): Pick<ClusterConfiguration, 'certificateValidityPeriodDays' | 'encryptionAlgorithm'> => ({
-  // A default that is written out is dropped, so that it does not count as a change.
+  // Omits the certificate validity if it is the default, so that writing the default out does not count as a change.
   ...(days === CERTIFICATE_DAYS ? {} : { certificateValidityPeriodDays: days }),
   ...defined({ encryptionAlgorithm }),
 });

@@ -8,7 +8,7 @@ import { withoutEmpty } from '../generate/without-empty.ts';
 
 type Reference = { readonly kind: string; readonly name: string };
 
-/** Returns what a machine template of any kind asks for. */
+/** Converts the referenced machine template, of any kind, to the infrastructure settings of a Machine. */
 export const convertMachine = (resources: readonly Resource[], reference: Reference): MachineInfrastructure => {
   const machine = findReferred(resources, MACHINE_TEMPLATES, reference).spec.template.spec;
   if ('ssh' in machine) {

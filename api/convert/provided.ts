@@ -12,8 +12,8 @@ import { ofKind, type Resource } from '../read/read-resources.ts';
 import type { ClusterManifest } from '../schema/cluster.ts';
 
 /**
- * Converts ClusterResourceSets, the choice of network add-on and certificates. What the manifest leaves out adds no
- * field, so that small manifests stay equal to those stored earlier.
+ * Converts ClusterResourceSets, the choice of network add-on and certificates. Adds no field for those that the manifest lacks,
+ * so that the result still equals a cluster that was stored without these fields.
  */
 export const convertProvided = (
   resources: readonly Resource[],

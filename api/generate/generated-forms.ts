@@ -48,7 +48,7 @@ export const FORMS: Readonly<Record<'v1beta1' | 'v1beta2', Form>> = {
   },
 };
 
-/** The parts for machines that are hosts from the inventory. They are the same in both versions. */
+/** The infrastructure kinds of a generated manifest whose machines are SSH hosts. They are the same in v1beta1 and v1beta2. */
 export const HOSTS: Infrastructure = {
   infrastructureCluster: 'SSHCluster',
   machineTemplate: 'SSHMachineTemplate',

@@ -52,10 +52,10 @@ const mapValues = (map: JsonSchema, change: (value: unknown) => unknown): JsonSc
 
 const partOf = (reference: unknown): string | undefined => (typeof reference === 'string' ? GENERATED.exec(reference)?.[1] : undefined);
 
-/** Returns whether a part is shorter than a reference and a definition would be. */
+/** Returns whether a subschema is shorter inline than as a $ref with a definition. */
 const isShort = (part: unknown): boolean => JSON.stringify(part).length < 120;
 
-/** Names shared parts after the field at which each is found first, for example "files", "labels", "labels-2". */
+/** Names each shared subschema after the first field that uses it, for example "files", "labels", "labels-2". */
 const nameParts = (schema: unknown, parts: JsonSchema): ReadonlyMap<string, string> => {
   const names = new Map<string, string>();
   const taken = new Set<string>();
@@ -87,7 +87,7 @@ const nameParts = (schema: unknown, parts: JsonSchema): ReadonlyMap<string, stri
 const KEYWORDS = new Set(['properties', 'items', 'allOf', 'anyOf', 'additionalProperties', 'propertyNames', 'required', 'type']);
 const isKeyword = (key: string): boolean => KEYWORDS.has(key);
 
-/** Writes short parts out in place and refers to the others by name. Removes an allOf that contains only one reference. */
+/** Inlines short subschemas and refers to the others by name. Removes an allOf that contains only one reference. */
 const refer = (context: { readonly schema: unknown; readonly parts: JsonSchema; readonly names: ReadonlyMap<string, string> }): unknown => {
   const { schema, parts, names } = context;
   if (Array.isArray(schema)) return schema.map((item: unknown) => refer({ ...context, schema: item }));

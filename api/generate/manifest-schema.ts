@@ -25,7 +25,10 @@ export const makeManifestSchema = (): JsonSchema => {
 /** Returns the schema as text, as `slipway generate schema` prints it and docs/manifest.schema.json holds it. */
 export const printManifestSchema = (): string => `${printJson(makeManifestSchema())}\n`;
 
-/** Converts the schemas of all kinds and versions, named for example "Cluster.v1beta2", and the parts that they share. */
+/**
+ * Converts the zod schemas of all kinds and versions to JSON schemas, named for example "Cluster.v1beta2", with their shared
+ * subschemas.
+ */
 const convertSchemas = () => {
   const shapes = Object.fromEntries(
     Object.entries(SCHEMAS).flatMap(([kind, versions]) =>

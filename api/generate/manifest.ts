@@ -49,14 +49,14 @@ export const generateManifest = (options: GenerateOptions): string => {
 };
 
 /**
- * Fields that hold an option unchanged. Problems in other fields only repeat these, because those fields are built from
- * them.
+ * Fields of a generated manifest that hold a user's option unchanged. Other fields are derived from them, so their problems are
+ * duplicates.
  */
 const OWN_FIELDS = new Set(['metadata.name', 'metadata.namespace', 'spec.replicas', 'spec.version']);
 
 const isOwn = (path: string): boolean => OWN_FIELDS.has(path) || path.startsWith('spec.controlPlaneEndpoint');
 
-/** Returns one problem for each option. spec.replicas counts once for the control plane and once for the workers. */
+/** Keeps one validation problem for each of the generator's options. Replicas of the control plane and of the workers are two options. */
 const selectOwn = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => {
   const found = new Map<string, ManifestProblem>();
   for (const problem of problems.filter(({ path }) => isOwn(path))) {
@@ -71,14 +71,14 @@ const selectOwn = (problems: readonly ManifestProblem[]): readonly ManifestProbl
  * and one replacement during a rollout.
  */
 const networkFor = (machines: number, isOfHosts: boolean) => ({
-  // Hosts get Flannel's network, because the template's 192.168.0.0/16 is the network of many homes.
+  // Clusters on SSH hosts get Flannel's Pod network, because the template's 192.168.0.0/16 overlaps many home networks.
   pods: { cidrBlocks: [machines < 256 ? (isOfHosts ? FLANNEL_NETWORK : DEFAULT_NETWORK.podCIDR) : LARGE_POD_NETWORK] },
   serviceDomain: DEFAULT_NETWORK.serviceDomain,
   services: { cidrBlocks: ['10.128.0.0/12'] },
 });
 
 const FLANNEL_NETWORK = '10.244.0.0/16';
-/** Flannel's usual network and the three after it. It has room for 1024 Nodes with a /24 each. */
+/** Pod network for large clusters: Flannel's usual /16, widened to a /14. It has room for 1024 Nodes with a /24 each. */
 const LARGE_POD_NETWORK = '10.244.0.0/14';
 
 const makeDocuments = (options: GenerateOptions): readonly Fields[] => {

@@ -28,7 +28,7 @@ type CheckedManifest = {
   readonly isComplete: boolean;
 };
 
-/** Applies all rules to the documents of a text, except that a Cluster or an SSHHostPool must exist. */
+/** Validates the documents of a manifest. Does not require a Cluster or an SSHHostPool; the callers check for the one that they need. */
 export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedManifest => {
   const { resources, problems: shape, hasUnreadable, hasOtherKinds } = readResources(documents);
   const isComplete = problems.length === 0 && !hasUnreadable;

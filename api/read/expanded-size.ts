@@ -16,7 +16,7 @@ export const expandsTooFar = (resources: readonly Resource[]): boolean => {
   return false;
 };
 
-/** Yields the unpacked sizes one by one, so that the caller can stop at its limit before the rest is unpacked. */
+/** Yields the decompressed size of each file and ClusterResourceSet resource lazily, so that the caller can stop at its size limit. */
 function* listSizes(resources: readonly Resource[]): Generator<number> {
   const secrets = new Map(
     ofKind(resources, 'Secret').flatMap(({ name, manifest }) =>

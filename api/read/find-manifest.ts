@@ -1,7 +1,7 @@
 import type { Manifests } from '../schema/manifests.ts';
 import { isOfKind, type Resource } from './read-resources.ts';
 
-/** Returns the manifest of a kind and name. Throws if it is missing, because validation should have reported that before. */
+/** Returns the parsed object with this kind and name. Throws if it is missing, because validation should have reported that before. */
 export const findManifest = <K extends Resource['kind']>(resources: readonly Resource[], kind: K, name?: string): Manifests[K] => {
   const found = resources.find(
     (resource): resource is Resource<K> => isOfKind(resource, kind) && (name === undefined || resource.name === name),
@@ -10,7 +10,7 @@ export const findManifest = <K extends Resource['kind']>(resources: readonly Res
   return found.manifest;
 };
 
-/** Returns the manifest that a reference names, where the reference may point to several kinds. */
+/** Returns the parsed object that a reference names, for references that may point to several kinds. */
 export const findReferred = <K extends Resource['kind']>(
   resources: readonly Resource[],
   kinds: readonly K[],

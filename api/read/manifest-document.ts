@@ -69,7 +69,7 @@ export const argumentsAt = (document: ManifestDocument, path: Path): readonly Wr
 /** Returns a kind or name for use in messages, but only if it is a short word, as valid ones are. */
 const shortWord = (text: string | undefined): string | undefined => (text !== undefined && /^[\w.-]{1,63}$/.test(text) ? text : undefined);
 
-/** Longest text that a message contains. Names from the manifest are part of messages and can have any length. */
+/** Largest length of a text in a validation message. Messages quote names from the manifest, which can have any length. */
 const MESSAGE_LENGTH = 500;
 
 const toSafe = (text: string, fallback: string): string => (looksSecret(text) ? fallback : toPrintable(text, MESSAGE_LENGTH));

@@ -1,4 +1,4 @@
-/** Error types of Kubernetes' field errors, three for problems of a text file, and four for warnings. */
+/** Categories of manifest problems: those of Kubernetes' field errors, and Slipway's own for files and warnings. */
 export type ProblemReason =
   | 'Invalid value'
   | 'Required value'

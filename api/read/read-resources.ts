@@ -65,7 +65,7 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
   return { resources, problems, hasUnreadable, hasOtherKinds };
 };
 
-/** Match the forms that only YAML 1.1 has. Other booleans and numbers are text only if the user has quoted them. */
+/** Patterns for the booleans (`yes`, `off`) and numbers (`1_000`) that kubectl's YAML 1.1 has and YAML 1.2 reads as text. */
 const [OLD_BOOLEAN, OLD_NUMBER] = [/^(y|yes|on|n|no|off)$/i, /_|^[-+]?0[a-z]/i];
 
 /**
@@ -94,8 +94,8 @@ const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (b
 };
 
 /**
- * Fields that a Cluster with a topology does not have. Only the unsupported topology is reported, not that these are
- * missing.
+ * References that a Cluster with spec.topology leaves out. They are not reported as missing, because the topology itself is
+ * reported as unsupported.
  */
 const INSTEAD_OF_TOPOLOGY = ['spec.controlPlaneRef', 'spec.infrastructureRef'];
 

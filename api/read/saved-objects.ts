@@ -94,7 +94,7 @@ const HAS_NO_EFFECT: Wrong = {
 };
 
 /**
- * Returns the path of the annotations instead of one annotation, because kubectl's copy of the last applied object may
- * contain a Secret that the warning would show.
+ * Shortens the path of an annotation to metadata.annotations for a warning, because the warning would otherwise show kubectl's
+ * last-applied-configuration, which may contain a Secret.
  */
 const toShown = (path: Path): Path => (path[1] === 'annotations' ? path.slice(0, 2) : path);

@@ -136,7 +136,7 @@ const lineAt = (text: string, offset: number): string => {
   return text.slice(start, end === -1 ? undefined : end);
 };
 
-/** Number of lines to search before a syntax error, including comments and empty lines. */
+/** Number of lines before a YAML syntax error that are searched for its cause, including comments and empty lines. */
 const LINES_BEFORE = 50;
 
 /**

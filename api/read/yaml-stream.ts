@@ -32,7 +32,7 @@ type Stopped = { readonly offset: number; readonly wrong: Wrong };
 // resolveKnownTags is off, because JSON has no sets and dates.
 const OPTIONS = { prettyErrors: false, uniqueKeys: false, resolveKnownTags: false, logLevel: 'silent' } as const;
 
-/** Lexemes that begin a value. The library emits the first one before each unquoted value. */
+/** YAML lexemes that begin a value. The `yaml` package emits U+001F before each unquoted value. */
 const BEGIN_VALUES: ReadonlySet<string> = new Set(['\u001F', '-', '[', '{']);
 
 /**
@@ -62,8 +62,8 @@ type Counted = { readonly lexemes: readonly string[]; readonly excess?: Stopped 
 const countLexemes = (text: string, values: number, lexer: Lexer): Counted => {
   const lexemes: string[] = [];
   const most = (values / LIMITS.yamlNodes) * LIMITS.yamlTokens;
-  // Number of further lexemes that may begin a value. At most two lexemes belong to one value, for example a key and
-  // its value.
+  // Remaining budget of lexemes that begin a YAML value. It is twice the limit on values, because a key and its value count one
+  // each.
   let left = 2 * values;
   let [offset, documents] = [0, 0];
   const findExcess = (): Wrong | undefined => {
@@ -139,10 +139,10 @@ const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core
   const documents: Document.Parsed[] = [];
   let directives = 0;
   const findExcess = (lexeme: string): Wrong | undefined => {
-    // The parser's stack also contains the document, and the value that is being read.
+    // The margin of 3 is needed, because the YAML parser's stack also contains the document and the value that is being read.
     if (parser.stack.length > depth + 3) return TOO_DEEP;
     if (documents.length > LIMITS.documents) return TOO_MANY_DOCUMENTS;
-    // YAML has two directives, and each may appear once in a document.
+    // Limits the number of directives: YAML has only %YAML and %TAG, so two for each document are enough.
     if (parser.stack.length === 0 && lexeme.startsWith('%')) directives += 1;
     return directives > 2 * (documents.length + 2) ? describeSyntaxError('BAD_DIRECTIVE') : undefined;
   };

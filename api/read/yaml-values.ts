@@ -10,14 +10,14 @@ import { TOO_DEEP, TOO_MANY } from './yaml-stream.ts';
 /** Reports a problem at an offset of the text. */
 export type Find = (offset: number, wrong: Wrong) => void;
 
-/** Number of values that may still be created, for all documents of a text together, and their deepest level. */
+/** Limits for parsing YAML: the number of values that all documents of a text may still have, and the largest depth of nesting. */
 export type Budget = { nodes: number; readonly depth: number };
 
 /** Offsets at which a value and its key begin, and the same for the values inside it. */
 type Place = { readonly value: number; readonly key: number; readonly below: Places };
 type Places = Map<string | number, Place>;
 
-/** Where a value is in the document. Its offsets are stored in `siblings`, together with those of the values beside it. */
+/** Location of a YAML value: its path, the offset of its key, and the map of its parent in which its own offsets are recorded. */
 type Where = { readonly path: Path; readonly keyOffset: number; readonly siblings: Places };
 
 const KEY_NOT_TEXT: Wrong = { reason: 'Syntax error', ...describeSyntaxError('NON_STRING_KEY') };
@@ -92,7 +92,7 @@ export const toValues = ({
       const node = isAlias(written) ? anchors.get(written.source) : written;
       if (isScalar(node) && node.anchor !== undefined) anchors.set(node.anchor, node);
       const scalar: unknown = isScalar(node) ? node.value : undefined;
-      // kubectl converts such keys to text, for example the ports in a ConfigMap.
+      // Converts keys that are numbers or booleans to text, as kubectl does, for example ports as keys of a ConfigMap.
       const key = typeof scalar === 'number' || typeof scalar === 'boolean' ? String(scalar) : scalar;
       const at = isScalar(node) ? (offsetOf(written) ?? offset) : offset;
       const lookalike = typeof key === 'string' ? describeKey(key) : undefined;
@@ -166,7 +166,10 @@ const describeKey = (key: string): Wrong | undefined => {
 
 type Field = { readonly value: unknown; readonly place: Place | undefined };
 
-/** Returns the fields that a merge key adds, those of the first map last, because they win; undefined if one of its values is not a map. */
+/**
+ * Returns the fields that a YAML merge key (`<<`) adds; undefined if one of its values is not a map. Those of the first map
+ * come last, because they take precedence.
+ */
 const listMaps = (value: unknown, place: Place | undefined): readonly (readonly [name: string, field: Field])[] | undefined => {
   if (Array.isArray(value)) {
     const maps = (value as readonly unknown[]).map((one, index) =>

@@ -13,7 +13,7 @@ const { times, shares, counts, switches } = AUTOSCALER_SETTINGS;
 
 type Settings = Readonly<Record<string, readonly [usual: string, description: string]>>;
 
-/** Makes the schema of each setting in a table. */
+/** Makes an optional schema for each setting in a group of autoscaler settings, such as the durations. */
 function fieldsOf<Table extends Settings, Schema extends z.ZodType>(
   table: Table,
   schema: Schema,

@@ -8,7 +8,7 @@ const dropNulls = (fields: z.ZodRawShape) => (value: unknown) =>
     ? Object.fromEntries(Object.entries(value).filter(([key, field]) => field !== null || !Object.hasOwn(fields, key)))
     : value;
 
-/** Schemas of fields that messages can name, but do not suggest: those that are always refused, and older names. */
+/** Schemas of fields that are never suggested for a misspelt field name: those that are always refused, and deprecated names. */
 const notSuggested = new WeakSet<object>();
 
 /**
@@ -132,7 +132,7 @@ export const writtenByServer = () => {
   return schema;
 };
 
-/** Schema of a field that accepts only values that describe what Slipway does anyway. */
+/** Schema of a Cluster API field that Slipway cannot vary. It accepts only the values that match Slipway's fixed behaviour. */
 export const only = (
   accepted: readonly (string | number | boolean)[],
   { message, expected }: { readonly message: string; readonly expected?: string },

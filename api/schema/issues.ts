@@ -111,7 +111,7 @@ export const toProblems = (document: ManifestDocument, issue: Issue): readonly M
       return issue.issues.flatMap((inner) => toProblems(document, { ...inner, path: [...issue.path, ...inner.path] }));
     case 'custom':
       return [at(toWrong(issue))];
-    // This kind of zod issue is never reported, because the schemas use their own checks instead of zod's.
+    // The following issue codes never occur, because the schemas use their own checks instead of zod's.
     case 'invalid_format':
     case 'invalid_union':
     case 'not_multiple_of':

@@ -53,7 +53,7 @@ export const workerFields = {
   clusterName: text(checkObjectName).describe(CLUSTER_NAME),
   version: versionField,
   providerID: notSupported('is set when the machine is created', 'leave it out'),
-  // checkDeploymentRules compares this with the failure domains of the infrastructure.
+  // checkDeploymentRules checks that the cluster's infrastructure has this failure domain.
   failureDomain: z.string().optional().describe("Failure domain of the Machines. Must be one of the infrastructure's, if that lists any."),
 };
 

@@ -33,7 +33,7 @@ const machineTaint = object({
   ]);
 });
 
-/** Fields that are the same in all versions of Cluster API. */
+/** Fields of a Machine template that are the same in all versions of Cluster API. */
 const commonFields = {
   readinessGates: notSupported('readiness gates are not supported', 'leave it out'),
   taints: list(machineTaint, { max: 64, key: ({ key, effect }) => `${key}:${effect}` })

@@ -92,5 +92,4 @@ export const SCHEMAS: { readonly [K in Kind]: Readonly<Record<Version<K>, z.ZodT
   SSHHostPool: { v1alpha1: sshHostPoolSchema },
 };
 
-/** Returns the schema of a kind in one version. */
 export const schemaOf = <K extends Kind>(kind: K, version: Version<K>): z.ZodType<Manifests[K]> => SCHEMAS[kind][version];

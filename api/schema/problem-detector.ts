@@ -7,7 +7,7 @@ import { checkConditionType } from '../validation/signals.ts';
 import { addWrong, integer, list, object, text } from './fields.ts';
 
 const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/;
-/** Only these characters are allowed, because a monitor's source becomes part of a file name. */
+/** Matches a valid source name of a node-problem-detector monitor. It is restricted, because it becomes part of a file name. */
 const SOURCE = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const LONGEST = 1024;
 

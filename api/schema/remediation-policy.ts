@@ -14,7 +14,7 @@ import { problemDetector } from './problem-detector.ts';
 /** Converts a boolean to "on" or "off". Tools that follow YAML 1.1 write "on" and "off" as true and false. */
 const readSwitch = (value: unknown): unknown => (typeof value === 'boolean' ? (value ? 'on' : 'off') : value);
 
-/** Signals that a restart cannot end, and why. */
+/** Remediation signals for which a rule may not choose a restart, each with the reason. */
 const NOT_RESTARTED: Readonly<Record<string, string>> = {
   MachineGone: 'there is nothing left to restart',
   NodeGone: 'a restart alone would bring the Node back without its labels and taints',

@@ -11,8 +11,8 @@ export const rolloutAfter = text(checkDateTime)
   .describe('After this time, Slipway replaces all Machines that were created before it.');
 
 /**
- * At most 364, because kubeadm's certificates are valid for a year. With more days, a new Machine would be replaced at
- * once.
+ * Schema of certificatesExpiryDays. It is at most 364, because kubeadm's certificates are valid for a year, so a larger value
+ * would replace a new Machine at once.
  */
 const certificatesExpiryDays = integer({ min: 7, max: 364, expected: 'use a number of days from 7 to 364' });
 
@@ -24,7 +24,7 @@ export const rolloutBefore = object({
 /** Converts "1" to 1, as Kubernetes' IntOrString does. */
 const readWhole = (value: unknown): unknown => (typeof value === 'string' && /^\d{1,4}$/.test(value) ? Number(value) : value);
 
-/** checkRolloutRules checks that maxSurge 0 is used only with three or more replicas. */
+/** Schema of a KubeadmControlPlane's rollout strategy. checkRolloutRules checks that maxSurge 0 has three or more replicas. */
 export const controlPlaneStrategy = object({
   type: only(['', 'RollingUpdate'], { message: 'only RollingUpdate is supported' }),
   rollingUpdate: object({

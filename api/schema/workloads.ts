@@ -144,7 +144,7 @@ const kinds: readonly string[] = ['Pod', ...scaled, 'Job', 'CronJob'];
 export function whyNoPods(object: Readonly<Record<string, unknown>>): string | undefined {
   const { kind } = object;
   if (kind === 'DaemonSet') return 'its Pods run on existing Nodes and never cause a scale-up';
-  // A value without a kind is not skipped, so that it is reported as a mistake.
+  // An object without a kind is not skipped, so that validation reports the missing kind.
   if (typeof kind !== 'string' || kind === '') return undefined;
   if (!kinds.includes(kind)) return 'it makes no Pods';
   const hook = hookSchema.safeParse(object).data?.metadata.annotations['helm.sh/hook'];

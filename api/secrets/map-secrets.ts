@@ -25,7 +25,7 @@ export const mapSecrets = (cluster: DesiredCluster, fn: Convert): DesiredCluster
   ...(cluster.pki === undefined ? {} : { pki: mapPki(cluster.pki, fn) }),
 });
 
-// The functions in this file that know which fields may hold a secret begin here. All other functions use them.
+// The following functions are the only ones that know which fields of a cluster may hold a secret.
 const mapSet = (set: ResourceSet, fn: Convert): ResourceSet => ({
   ...set,
   resources: set.resources.map((resource) => ({

@@ -49,7 +49,7 @@ const checkValidity = ({ days, authorityDays }: { readonly days: number; readonl
       };
 
 const checkExpiry = ({ before, days }: { readonly before: number | undefined; readonly days: number }): Wrong | undefined =>
-  // Values of a year and more are refused by the schema already.
+  // A certificatesExpiryDays of 365 or more is not reported here, because the schema refuses it already.
   before === undefined || before < days || before >= CERTIFICATE_DAYS
     ? undefined
     : {

@@ -73,7 +73,7 @@ export const checkCron: Check<string> = (text) => {
 /** Longest length of each month in days. February has 29, because a day that exists only in leap years is valid. */
 const DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-/** Returns whether no month has the given days. Limited weekdays can match as well, so then the answer is no. */
+/** Returns whether a cron expression never runs, as for 30 February. One that names weekdays always runs, because they match as well. */
 const comesNever = ([, , days = '', months = '', weekdays = '']: readonly string[]): boolean => {
   if (weekdays !== '*') return false;
   const [, , dayField, monthField] = FIELDS;

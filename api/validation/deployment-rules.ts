@@ -46,7 +46,8 @@ const checkClusterNames = ({ document }: Resource, clusterName: string): readonl
     expected: `use "${clusterName}"`,
   };
   const labels = [LABELS, SELECTOR].map((path): Path => [...path, CLUSTER_LABEL]);
-  // No advice if the Cluster's name is itself invalid.
+  // If the Cluster's own name is invalid, references that differ from it are not reported, because the advice would suggest that
+  // name.
   if (checkObjectName(clusterName) !== undefined) return [];
   return [...CLUSTER_NAMES, ...labels]
     .filter((path) => (textAt(document, path) ?? clusterName) !== clusterName)

@@ -2,7 +2,7 @@
 
 export const HIDDEN = '(hidden)';
 
-/** Fields whose value, or any value inside, may be a secret. The last three may appear anywhere when indentation is lost. */
+/** Fields whose value, or any value inside, may be a secret. content, passwd and token can appear anywhere if indentation is lost. */
 const SECRET_FIELDS = new Set([
   'files',
   'users',
@@ -21,8 +21,8 @@ const SECRET_FIELDS = new Set([
 /** Fields inside {@link SECRET_FIELDS} that hold no secret. Their values are shown, because they help to find a mistake. */
 const HARMLESS_FIELDS = new Set(['path', 'owner', 'permissions', 'encoding', 'append', 'name', 'shell', 'groups']);
 /**
- * Matches one short word. A secret that got into a harmless field by mistake, for example through a folded line, does
- * not match.
+ * Matches one short word, the only kind of value that messages show for {@link HARMLESS_FIELDS}. A secret that got into such a
+ * field by mistake, for example through a folded line, does not match.
  */
 const SHORT_WORD = /^[\w./:@+-]{1,64}$/;
 

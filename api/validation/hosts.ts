@@ -15,7 +15,7 @@ export const checkHostAddress: Check<string> = (address) => {
   return { message: 'is neither an IP address nor a host name', expected: 'write "192.0.2.11" or "node-1.example.com"' };
 };
 
-/** Ranges that are refused as an endpoint, because they do not lead to one other machine. */
+/** IP address ranges that are refused as an API endpoint, because they do not lead to a single remote machine. */
 const OWN_RANGES = new Set(['unspecified', 'loopback', 'broadcast', 'multicast']);
 
 /** Checks the host of an endpoint by kubeadm's rules, in any letter case. */
@@ -69,7 +69,7 @@ export const checkHostKey: Check<string> = (line) => {
       };
 };
 
-/** Matches the base64 of 32 bytes, where the last character encodes only four bits. */
+/** Matches an SSH key's SHA256 fingerprint: 32 bytes in base64, whose last character encodes only four bits. */
 const FINGERPRINT = /^SHA256:[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=?$/;
 
 export const checkFingerprint: Check<string> = (text) =>

@@ -22,8 +22,8 @@ const CHARACTERS = Object.keys(LOOKALIKES).join('');
 const ANY = new RegExp(`[${CHARACTERS}]`);
 
 /**
- * Matches such a character where YAML syntax is expected: after indentation, after dashes, or after a field name and
- * its colon.
+ * Matches a Unicode lookalike of an ASCII character where YAML syntax is expected: after indentation, after dashes, or after a
+ * field name and its colon.
  */
 const IN_STRUCTURE = new RegExp(`^([ \\t]*(?:-[ \\t]+)*-?(?:["']?[A-Za-z][\\w./-]*["']?[ \\t]*:?[ \\t]*)?)([${CHARACTERS}])`);
 
@@ -49,7 +49,7 @@ export const findLookalike = (text: string): Lookalike | undefined => {
   return { name: `${name} (U+${code})`, expected: meant === '' ? 'remove it' : `write ${meant} in its place` };
 };
 
-/** Returns why a line is not the YAML that it looks like, and the column of the cause. */
+/** Finds a Markdown fence, or a Unicode lookalike in the YAML syntax of a line. Returns the problem and its column. */
 export const findLookalikeInLine = (line: string): { readonly at: number; readonly wrong: Wrong } | undefined => {
   if (FENCE.test(line)) return { at: 0, wrong: AS_FENCE };
   const [, before = '', character = ''] = IN_STRUCTURE.exec(line.slice(0, 500)) ?? [];

@@ -10,7 +10,7 @@ const WORKER_VERSION: Path = ['spec', 'template', 'spec', 'version'];
 
 const countReplicas = ({ document }: Resource): number => {
   const replicas = numberAt(document, REPLICAS);
-  // An invalid number is reported elsewhere. The default is used here, so that it causes no further problems.
+  // Counts invalid replicas as the default, because the schema reports them and they should cause no second problem.
   return replicas !== undefined && Number.isInteger(replicas) && replicas >= 0 && replicas <= LIMITS.machines ? replicas : DEFAULT_REPLICAS;
 };
 

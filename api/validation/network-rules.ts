@@ -38,7 +38,7 @@ export const checkNetworkRules = (resources: readonly Resource[]): readonly Mani
     // If the argument is given several times, the last value applies.
     const nodeMask = readNodeMask(Object.fromEntries(managerArguments.map(({ name, value }) => [name, value])));
     const counted = countMachines(resources);
-    // Too many machines are reported elsewhere and must not cause a second problem here.
+    // A machine count above the limit is reported elsewhere, so it must not also be reported as a Pod network that is too small.
     const machines = counted <= LIMITS.machines ? counted : 1;
     return [
       ...at(PODS, pods && checkPodNetworkSize({ network: pods, nodeMask, machines })),

@@ -41,8 +41,8 @@ const checkNetworkAddon = ({ document }: Resource<'Cluster'>): readonly Manifest
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 /**
- * A certificate authority that expires sooner causes a warning, because it cannot be replaced in an existing cluster
- * and the certificates of Machines should last a year.
+ * A provided certificate authority that expires within this many days causes a warning, because it cannot be replaced in an
+ * existing cluster and the certificates of Machines should last a year.
  */
 const AUTHORITY_WARNING_DAYS = 365;
 

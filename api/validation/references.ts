@@ -121,7 +121,7 @@ const checkNamespaces = (resources: readonly Resource[]): readonly ManifestProbl
     referencesOf(resource).flatMap(({ path }) => {
       const { document } = resource;
       const named = valueAt(document, [...path, 'namespace']);
-      // Compares the reference only with the object's own namespace; whether that one is correct is checked above.
+      // Compares a reference's namespace with that of the Cluster or SSHHostPool. The namespaces of the objects are checked above.
       if (typeof named !== 'string' || named === owner.namespace) return [];
       const wrong = {
         message: 'must be the namespace of the object itself',

@@ -54,7 +54,7 @@ export const findMissingPrograms = (resources: readonly Resource[]): readonly Ma
  */
 export const checkRemediationRules = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const owners = [...ofKind(resources, 'Cluster'), ...ofKind(resources, 'KubeadmControlPlane'), ...ofKind(resources, 'MachineDeployment')];
-  // Names and labels of invalid documents are reported elsewhere.
+  // Selectors are not checked while the Cluster or an owner of Machines is invalid, because its labels are then unknown.
   if (owners.some(({ manifest }) => manifest === undefined)) return [];
   const labelled = listMachineOwners(resources);
   return ofKind(resources, 'MachineHealthCheck').flatMap(({ document, manifest }) => {

@@ -114,7 +114,7 @@ const describeBackend = (kind: unknown, path: Path): string | undefined => {
   return known?.dev === kind && known?.fields.includes(key) ? `write it as ${place}.backend.docker.${key}` : undefined;
 };
 
-/** Returns advice for an unknown field that exists in the other API version or in the kind with the other name. */
+/** Returns advice for an unknown field that exists in the other API version, or in the matching Docker or Dev kind. */
 export const findOtherSpelling = (document: ManifestDocument, path: Path): string | undefined => {
   const { kind, apiVersion } = document.value;
   const version = typeof apiVersion === 'string' ? apiVersion.split('/')[1] : undefined;

@@ -51,7 +51,7 @@ export const checkConditionType: Check<string> = (type) => {
     return { message: 'is not the type of a condition', expected: 'write one such as "Ready" or "KernelDeadlock"' };
   }
   const known = KNOWN_TYPES.find((one) => one.toLowerCase() === type.toLowerCase());
-  // Refuses other upper and lower case, because conditions are compared exactly and the signal would never match.
+  // Refuses a known condition type in the wrong letter case, because conditions are compared exactly and it would never match.
   return known === undefined || known === type ? undefined : { message: `Nodes have the condition ${known}`, expected: `use "${known}"` };
 };
 

@@ -1,6 +1,6 @@
 import type { ProblemReason } from '../read/manifest-problem.ts';
 
-/** What a check found. It has no position, because the caller knows where the value is. */
+/** A problem that a validation check found in a value. It has no position, because the caller knows where the value is. */
 export type Wrong = {
   /** Kind of the problem. Default: "Invalid value". */
   readonly reason?: ProblemReason;
@@ -9,5 +9,5 @@ export type Wrong = {
   readonly expected: string;
 };
 
-/** Returns undefined if the value is valid. */
+/** Validates a value: returns its problem, or undefined if it is valid. */
 export type Check<T> = (value: T) => Wrong | undefined;

@@ -21,8 +21,8 @@ export type AdoptKubeadmFlags = {
 };
 
 /**
- * Time limits for the worker. It asks the hosts one after the other, some answer slowly, and a take-over also installs
- * missing software.
+ * Timeouts for examining a kubeadm cluster and for taking it over. They are long, because the worker queries the hosts one by
+ * one, and a take-over also installs missing software.
  */
 const timeoutMs = { look: 3 * 60_000, takeOver: 30 * 60_000 };
 

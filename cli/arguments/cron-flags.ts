@@ -5,7 +5,7 @@ import { UsageError } from '../errors.ts';
 type CronFlags = { readonly cron?: string; readonly timeZone?: string };
 
 /**
- * Reads --cron and --time-zone. Returns the five fields, and the time zone of either flag.
+ * Reads --cron and --time-zone. Returns the cron expression, and the time zone from --time-zone or from a prefix of --cron.
  * @throws UsageError if a value is invalid, or both flags name a time zone
  */
 export function readCronFlags({ cron, timeZone }: CronFlags): CronFlags {

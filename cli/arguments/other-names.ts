@@ -28,7 +28,7 @@ export function helpAfter(word: string | undefined): string {
   return `${command === undefined ? '' : `Here that is: ${command}\n`}(slipway help shows the commands)`;
 }
 
-/** Commands that take one owner or cluster, followed by other arguments. */
+/** Commands whose first argument is a cluster, KubeadmControlPlane or MachineDeployment, followed by other arguments. */
 const VERBS: ReadonlySet<string> = new Set(['scale', 'rollout', 'backup', 'recover']);
 const KIND = /^(cl|clusters?|kcp|kubeadmcontrolplanes?|md|machinedeployments?)$/i;
 const NAME = /^[a-z0-9][a-z0-9.-]*$/;

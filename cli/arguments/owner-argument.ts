@@ -11,7 +11,7 @@ const roles: Readonly<Record<string, Owner['role']>> = {
   md: 'worker',
 };
 
-/** Describes in the help of commands how to name an owner. */
+/** Help text for an argument that names a KubeadmControlPlane or MachineDeployment. */
 export const ownerHelp = 'kubeadmcontrolplane/NAME (kcp/NAME) or machinedeployment/NAME (md/NAME)';
 
 /**

@@ -90,7 +90,7 @@ function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKi
   });
 }
 
-/** Checks a name, because it becomes part of workflow IDs. */
+/** Refuses a name that is not valid for a Kubernetes object, because names become part of workflow IDs. */
 export function requireName(name: string): string {
   if (/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(name)) return name;
   throw new UsageError({ what: `"${name}" is not a valid name: lower-case letters, digits, "-" and "." only` });

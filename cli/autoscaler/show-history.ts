@@ -29,7 +29,7 @@ export async function showHistory(cluster: string, { output }: { readonly output
   );
 }
 
-/** Adds to each change the operation that carried it out, if the cluster's state still contains it. */
+/** Adds to each scaling decision of the autoscaler the operation that carried it out, if the cluster's state still contains it. */
 function withOutcomes(entry: LedgerEntry, { operations }: ClusterState): ToldEntry {
   const outcomes = entry.changes.map(({ group, from, to }) => {
     const change = `${replicasField({ role: 'worker', name: group })}: ${from} → ${to}`;

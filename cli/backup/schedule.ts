@@ -73,7 +73,7 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
 }
 
 /**
- * Sends the change to the cluster workflow.
+ * Sends a change of the backup schedule to the cluster workflow, which stores it.
  * @returns the remaining request for Temporal's schedule
  */
 async function keepWithCluster(session: TemporalSession, cluster: string, change: ScheduleChange): Promise<ScheduleQuestion> {
@@ -89,8 +89,9 @@ async function keepWithCluster(session: TemporalSession, cluster: string, change
 }
 
 /**
- * Combines new settings with the existing schedule. A paused schedule stays paused, and settings that are not given
- * stay as they are. Limits that were derived from the old time are derived from the new one.
+ * Merges new settings into the existing backup schedule. A paused schedule stays paused, and settings that are not given stay
+ * as they are. If maximum age and catch-up window were the defaults for the old cron expression, they become those for the new
+ * one.
  */
 export function completeSchedule(
   given: Partial<BackupSchedule>,

@@ -28,7 +28,7 @@ import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
 
 const ADMISSION_TIMEOUT_MS = 60_000;
 
-/** The state that the user saw before the change, and whether the change may overrule other commands. */
+/** Fields of an apply: the revision and plan that the user saw, and whether it overwrites values that other commands have set. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan'>;
 
 /** Answer of the cluster workflow; undefined if the user saw the plan and declined. */
@@ -140,7 +140,7 @@ async function carryOut(
   const admitted = await admit(session, { desired, ...defined({ host: flags.host }) });
   if (admitted.isPlaced === true) writeStory(describePlace(admitted, flags));
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
-  // Prints no "unchanged" message if Machines are missing, because the plan has already reported them.
+  // Prints no "unchanged" message if Machines of the cluster are missing, because the plan has already reported them.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
   else if (!drifted) writeStory(`${colorsFor(process.stderr).green('✓')} ${accepted.message}`);
   await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);
@@ -172,7 +172,7 @@ async function sendApply(
 ): Promise<CommandAccepted> {
   const { desired, placement } = admitted;
   const input: ClusterWorkflowInput = { name: desired.name };
-  // Returns a new object each time, because every attempt needs its own.
+  // Each attempt to send the update needs a WithStartWorkflowOperation of its own.
   const startOperation = () =>
     new WithStartWorkflowOperation(workflowTypes.cluster, {
       workflowId: clusterWorkflowId(desired.name),

@@ -31,7 +31,7 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   change: SentCommand<Name> & {
     /** Name of the change in messages about removing Machines, for example "scaling down". */
     readonly what: string;
-    /** True if the cluster must stop when its steps differ from those that were shown. */
+    /** True if the operation must stop when its steps differ from the plan that the user saw. */
     readonly holdsToPlan?: true;
   },
   flags: ChangeFlags,

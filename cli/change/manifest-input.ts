@@ -106,7 +106,7 @@ async function readManifest(path: string, what: string): Promise<ManifestText> {
   return { text: decoded.text, source };
 }
 
-/** `hosts`: hosts in the manifest. They belong to the installation, not to the cluster. */
+/** A parsed manifest: its cluster, and its SSH hosts, which belong to the installation and not to the cluster. */
 export type ReadManifest = { readonly cluster: DesiredCluster; readonly hosts: readonly WantedHost[] };
 
 /**

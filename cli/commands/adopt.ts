@@ -39,7 +39,8 @@ export function register(command: Command): void {
         try {
           return await adopt();
         } catch (error) {
-          // Only a ConflictError proves that a worker answers and that the store contains the cluster.
+          // Terminates a stuck cluster workflow only after a ConflictError, which proves that a worker answers and that the store
+          // contains the cluster.
           if (!(error instanceof ConflictError) || !(await endUnreadable(session, name))) throw error;
           return adopt();
         }

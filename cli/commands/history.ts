@@ -64,7 +64,7 @@ async function print(history: ClusterHistory, { timeline, output }: HistoryFlags
   if (waits.length > 0) writeData(`\n${renderWaits(waits, { now: at, colors })}`);
 }
 
-/** Prints how many entries and other clusters are not shown, and the flags that show them. */
+/** Prints how many older history entries and other clusters of the same name are not shown, and the flags that show them. */
 function tellOfOthers({ name, uid, clusters, earlier }: ClusterHistory, flags: HistoryFlags): void {
   if (earlier > 0) writeStory(`${earlier} earlier entries are not shown: --limit ${flags.limit + earlier}`);
   const others = clusters.filter((cluster) => cluster.uid !== uid);

@@ -40,8 +40,7 @@ export function register(command: Command): void {
       await withTemporal(async (session) => {
         if (how === undefined) return unpause(session, name);
         const request = { how, ...operation, ...currentCaller() };
-        // Going back removes Machines that the operation has created, so it needs a plan and a confirmation like any
-        // removal.
+        // An abort removes the Machines that the operation has created, so it needs a plan and a confirmation like any removal.
         if (how === 'abort') return changeAfterPlan(session, { cluster: name, command: 'resume', request, what: 'going back' }, flags);
         const running = how === 'skip' ? await findWaits(session, { cluster: name, ...operation, machine: flags.machine }) : [];
         await carryOut(session, { cluster: name, command: 'resume', request: { ...request, running } }, flags);

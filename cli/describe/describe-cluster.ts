@@ -54,8 +54,8 @@ export async function describeCluster(asked: {
 }
 
 /**
- * Lists the operations and the sent notices. What waits and the commands to run come last, because users look at the
- * end of the output first.
+ * Lists a cluster's operations and webhook notices. Waits and suggested commands come last, because users read the end of the
+ * output first.
  */
 function describeOperations(progress: Progress, colors: Colors): string {
   const { state, at } = progress;

@@ -8,7 +8,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 type Asked = { readonly cluster: string; readonly operationId?: string; readonly machine: string | undefined };
 
 /**
- * Fetches the waits of running removals that `--skip` ends.
+ * Fetches the waits for Pods or volumes that `slipway resume --skip` would end in running drains.
  * @throws ConflictError if `machine` has no wait that can be skipped
  */
 export async function findWaits(session: TemporalSession, asked: Asked): Promise<readonly SkippedPhase[]> {
@@ -16,8 +16,8 @@ export async function findWaits(session: TemporalSession, asked: Asked): Promise
 }
 
 /**
- * Returns the waits of running removals that the user can skip. If an operation is Blocked and can itself be skipped,
- * returns none, because the user means that operation, unless `machine` names another Machine.
+ * Returns the waits for Pods or volumes that the user can skip in running drains. Returns none if a Blocked operation can
+ * itself be skipped, because the user then means that operation, unless `machine` names another Machine.
  * @throws ConflictError if `machine` has no wait that can be skipped
  */
 export function selectWaits(

@@ -42,13 +42,16 @@ export function removalWaits(progress: Progress): readonly Waiting[] {
   });
 }
 
-/** Returns what a removal has waited for longer than usual, if the user can skip it; else undefined. */
+/**
+ * Returns the Pod or volume for which a Machine's drain has waited unusually long; undefined if there is no wait that the user
+ * can skip.
+ */
 function lastingWait(
   { id: step, longWait }: Step,
   { steps, at }: Progress,
 ): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
   const { phases } = steps[step] ?? { phases: [] };
-  // Falls back to the wait that the step has reported, because its next activity has no heartbeat yet for a moment.
+  // A new activity has no heartbeat yet that says what the drain waits for, so the reason in the cluster's state is the fallback.
   const [reason = longWait?.left[0]] = describeWaits(steps[step]);
   const phase = waitToCut({ phases });
   const since = phases.findLast(({ name }) => name === phase)?.startedAt;

@@ -4,7 +4,7 @@ import { findWaits } from '../../domain/status/waits.ts';
 import type { Progress } from '../follow/progress.ts';
 import { removalWaits } from './removal-waits.ts';
 
-/** Returns commands for everything that does not continue by itself and that the user can resolve. */
+/** Returns the commands to suggest for problems of a cluster that need the user, such as an unreachable provider host or a stuck drain. */
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   return [
     ...nextForLost(progress),
@@ -12,7 +12,7 @@ export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   ];
 }
 
-/** Returns everything in a cluster that is waiting, including waits of running steps. */
+/** Returns all reasons why work on a cluster waits, including an unreachable provider host and stuck drains. */
 export function allWaits(progress: Progress): readonly Waiting[] {
   return [...hostWaits(progress), ...findWaits(progress, progress.at), ...removalWaits(progress)];
 }

@@ -110,7 +110,7 @@ function halfRemoved(operation: Operation, { state }: Progress): readonly string
   return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);
 }
 
-/** Returns the error for an undone operation. Without evidence it did not fail; the user cancelled it. */
+/** Returns the error for an operation that was rolled back. Without `evidence`, the message of a failure, the user cancelled it. */
 function undone(operationId: string, evidence: string | undefined): OperationFailedError | OperationCancelledError {
   if (evidence === undefined) {
     return new OperationCancelledError({ what: `${operationId} was cancelled and undone`, unchanged: 'nothing of it is left' });

@@ -81,7 +81,7 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
     }
     const running = last?.state.steps.filter((step) => step.state === 'Running').length ?? 0;
     const pause = Math.min(POLL_MAX_MS, Math.max(pollMs, running * POLL_MS_PER_STEP));
-    // An abort ends the pause early; the start of the loop then throws.
+    // Ctrl-C ends the delay early; the next iteration then throws.
     await delay(pause, undefined, { signal }).catch(() => undefined);
   }
 }

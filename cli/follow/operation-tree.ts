@@ -95,7 +95,7 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   return [...failureRows(progress), ...alone, ...owners];
 }
 
-/** Returns the latest hosts of a patch, and how many have not begun. */
+/** Returns the rows for an operation that patches hosts: its latest steps, and the number of hosts that still wait. */
 function patchRows(operation: Operation, steps: readonly Step[], progress: Progress): readonly TreeNode[] {
   const { state } = progress;
   const rows = steps.slice(-patchedShown).map((step) => stepRow(step, progress));
@@ -112,14 +112,14 @@ function patchRows(operation: Operation, steps: readonly Step[], progress: Progr
 
 const patchedShown = 10;
 
-/** Returns the checks that currently prevent changes of an owner, and since when. */
+/** Returns rows that say why changes of a control plane or MachineDeployment are waiting, and for how long. */
 function holdUpRows(owner: Owner, { state, at }: Progress): readonly TreeNode[] {
   return (state.holdUps ?? [])
     .filter((holdUp) => concerns(holdUp, owner))
     .map(({ reasons, since }) => row('waiting', { name: 'held up', took: formatAge(at - since), text: reasons.join('; ') }));
 }
 
-/** Returns the tasks that the cluster's own workflow currently fails to do. */
+/** Returns a row for each background task of the cluster workflow that fails and is being retried. */
 function failureRows({ state, at }: Progress): readonly TreeNode[] {
   return (state.failures ?? []).map(({ chore, since, evidence }) =>
     row('blocked', { name: chore, took: formatAge(at - since), text: `tried again: ${evidence.error}: ${firstLine(evidence.message)}` }),

@@ -38,7 +38,7 @@ type PendingActivity = ActivityProgress & { readonly id: string };
 export type StepProgress = {
   readonly phases: readonly PhaseRecord[];
   readonly activities: readonly ActivityProgress[];
-  /** Number of attempts of the step, as in StepReport. */
+  /** Highest number of attempts of any activity in the step. */
   readonly attempts?: number;
   /** When the step was queried, in epoch milliseconds of this host's clock. */
   readonly askedAt?: number;
@@ -59,7 +59,7 @@ export type Progress = {
   readonly infrastructure?: ClusterObservation['machines'];
   /** Condition BackupsHealthy; undefined if it was not fetched. */
   readonly backups?: Condition;
-  /** Name of the cluster's provider host if none of its workers polls. */
+  /** Name of the host whose workers run the cluster's infrastructure activities; set only if none of them polls Temporal. */
   readonly awayHost?: string;
 };
 
@@ -71,7 +71,7 @@ export type Progress = {
 export async function fetchProgress(session: TemporalSession, name: string, before?: Progress): Promise<Progress> {
   const state = await fetchCluster(session, name);
   const running = state.steps.filter((step) => step.state === 'Running');
-  // Fetched once for all steps that run in the cluster's workflow. Other steps have workflows of their own.
+  // Fetches the cluster workflow's pending activities once for all steps that run in it. Other steps have workflows of their own.
   const pending = running.some(isOfCluster)
     ? orElse(fetchActivities(session, clusterWorkflowId(name)), undefined)
     : Promise.resolve(undefined);
@@ -119,8 +119,8 @@ function progressOf(
  */
 async function fetchStep(session: TemporalSession, step: Step, before: StepProgress | undefined): Promise<StepProgress> {
   if (before?.askedAt !== undefined && Date.now() - before.askedAt < STEP_REST_MS) return before;
-  // Refers to the open run only, because before the child workflow starts, a run of an earlier cluster with the same
-  // name could answer.
+  // Queries only an open run: until the step's child workflow starts, a closed run of an earlier cluster with the same name could
+  // answer.
   const handle = session.openClient.getHandle(step.id);
   const [view, activities] = await Promise.all([
     orElse(
@@ -133,7 +133,7 @@ async function fetchStep(session: TemporalSession, step: Step, before: StepProgr
   return { phases, activities, askedAt: Date.now(), ...defined({ attempts }) };
 }
 
-/** Returns `fallback` on errors, because a step may have ended or not started yet. The next poll corrects it. */
+/** Returns `fallback` if the request fails, as it does for a step whose workflow has ended or not started. The next poll asks again. */
 async function orElse<T>(answer: Promise<T>, fallback: T): Promise<T> {
   try {
     return await answer;

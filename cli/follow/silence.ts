@@ -2,23 +2,23 @@ import { NoWorkerError, TemporalUnreachableError } from '../errors.ts';
 import { findFullDiskOfServer, type FullDisk } from '../local/full-disk.ts';
 import { formatAge } from '../render/age.ts';
 
-/** Milliseconds within which a restarted server answers again. */
+/** Longest time to wait for an unreachable Temporal server, in milliseconds. It is enough for a restart. */
 const SERVER_SILENT_MAX_MS = 90_000;
-/** Milliseconds after which an ongoing silence is reported again in plain output. */
+/** Milliseconds after which output without a terminal repeats that Temporal or the workers do not answer. */
 const TELL_AGAIN_MS = 30_000;
 
-/** Temporal or the workers do not answer at the moment. */
+/** A period in which Temporal or the workers do not answer. */
 export type Silence = {
   /** What does not answer. The advice to the user depends on it. */
   readonly who: 'Temporal' | 'noWorker' | 'slowWorkers';
   readonly forMs: number;
-  /** Path of a full disk, which prevents all answers. Starting a worker then does not help. */
+  /** Path of the full disk that keeps Temporal or the worker from answering. Starting a worker then does not help. */
   readonly fullDisk?: string;
 };
 
 /**
- * Decides how long to wait for answers. While Temporal answers, the operation still exists, so waiting continues until
- * --timeout. If Temporal itself does not answer, waiting ends after a while.
+ * Decides how long the CLI keeps polling when requests time out. If only the workers are silent, it waits until --timeout,
+ * because the operation still exists. If Temporal itself does not answer, it gives up after a while.
  */
 export class Patience {
   readonly #hasWorker: () => Promise<boolean>;
@@ -74,7 +74,7 @@ export function describeSilence({ who, forMs, fullDisk }: Silence): string {
   }
 }
 
-/** Reports missing answers as lines of a log: when they begin, when the cause changes, and from time to time. */
+/** Produces log lines while Temporal or the workers do not answer: at the start, when the cause changes, and at intervals. */
 export class SilenceLines {
   #told: Silence | undefined;
 
@@ -87,8 +87,8 @@ export class SilenceLines {
   }
 
   /**
-   * Resets the report after an answer.
-   * @returns whether missing answers had been reported
+   * Records that Temporal and the workers answer again.
+   * @returns whether a line about the outage had been printed
    */
   over(): boolean {
     const wasTold = this.#told !== undefined;

@@ -7,7 +7,7 @@ import type { Progress } from './progress.ts';
 import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { describePause } from '../../domain/state/pause-cluster.ts';
 
-/** Milliseconds after which a wait is reported. Most waits end sooner. */
+/** Milliseconds that an operation must wait for something before the CLI prints the reason. Most waits end sooner. */
 const LASTING_MS = 3_000;
 
 /**

@@ -44,10 +44,10 @@ export async function findPresentViews(session: TemporalSession, question: ViewQ
 /** Summary of each cluster, or the error if it does not exist, by name. */
 type Answers = ReadonlyMap<string, ClusterSummary | NotFoundError>;
 
-/** Kinds whose names are those of Machines, so that any cluster may contain them. */
+/** Kinds of objects that are named after a Machine. The name does not identify the cluster, so all clusters are searched. */
 const ofMachines: readonly ResourceKind[] = ['machine', 'remediation', 'breakfix'];
 
-/** Fetches only the clusters that the question is about. */
+/** Fetches the summaries of only those clusters that can contain the requested objects. */
 async function fetchSummaries(session: TemporalSession, { kind, names, cluster }: ViewQuestion): Promise<Answers> {
   if (cluster !== undefined) return new Map([[cluster, summarizeCluster(await fetchCluster(session, cluster))]]);
   if (names.length === 0 || ofMachines.includes(kind)) {

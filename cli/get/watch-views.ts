@@ -85,7 +85,7 @@ export async function followViews({ look, hasWorker: ask, screen, timeoutMs, pol
       const line = silences.next(await patience.endure(error));
       if (line !== undefined) writeStory(line);
     }
-    // An abort ends the pause early; the start of the loop then sees it.
+    // Ctrl-C ends the delay early; the loop then stops.
     await delay(pollMs, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -23,7 +23,7 @@ export type HistoryQuestion = {
  */
 export async function fetchHistory(session: TemporalSession, question: HistoryQuestion): Promise<ClusterHistory> {
   const { name, operation } = question;
-  // Fetched before the journal, so that a step that ends in between is found in the journal and not lost.
+  // Fetches the running steps before the journal, so that a step that ends in between is found in the journal and not lost.
   const live = await fetchLive(session, name);
   const { journal, uid, clusters, earlier } = await fetchJournal(session, question);
   const own: { readonly live?: Progress } = live?.state.identity.uid === uid ? { live } : {};

@@ -31,7 +31,7 @@ export type HistoryItem = {
   readonly changes?: readonly string[];
   readonly startedAt: number;
   readonly endedAt?: number;
-  /** Number of attempts of the step, as in JournalEntry. */
+  /** Highest number of attempts of any activity in the step, or of kubeadm if that is more. */
   readonly attempts?: number;
   readonly outcome: HistoryOutcome;
   readonly evidence?: string;

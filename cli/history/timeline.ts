@@ -12,7 +12,7 @@ export type Segment = Span & {
   readonly open: boolean;
 };
 
-/** A step in the timeline. It has one lane for each phase that ran at the same time. */
+/** The bar of a step in the timeline chart. Phases that ran at the same time are drawn in separate lanes, one below the other. */
 export type StepBar = Span & { readonly step: HistoryItem; readonly lanes: readonly (readonly Segment[])[] };
 
 export type Row = { readonly label: string; readonly bars: readonly StepBar[]; readonly lanes: number };
@@ -20,11 +20,11 @@ export type Row = { readonly label: string; readonly bars: readonly StepBar[]; r
 /** One command with all of its steps, on its own time axis. */
 export type TimelineOperation = Span & {
   readonly id: string;
-  /** undefined if the journal was cut after the command. */
+  /** The command that started the operation; undefined if it is older than the journal entries that were fetched. */
   readonly command?: HistoryItem;
   readonly rows: readonly Row[];
   readonly critical: readonly Segment[];
-  /** Time after the last step in which nothing ran, and why. */
+  /** Idle period between the operation's last step and its end (or now), and the reason. */
   readonly waited?: Span & { readonly reason: 'waited for a person' | 'nothing under way' };
   /** Commands and steps that contain the reason for a failure. */
   readonly failures: readonly HistoryItem[];
@@ -42,7 +42,7 @@ export function layOutTimeline(history: ClusterHistory): readonly TimelineOperat
   );
 }
 
-/** Milliseconds from which a wait is shown. It must also be longer than a tenth of the work. */
+/** Shortest idle period after an operation's last step that the chart shows. It must also exceed a tenth of the steps' duration. */
 const notableWaitMs = 10_000;
 
 function layOutOperation(id: string, items: readonly HistoryItem[], now: number): TimelineOperation {
@@ -88,7 +88,7 @@ function barOf(step: HistoryItem, now: number): StepBar {
   return { step, start: step.startedAt, end: Math.max(end, ...segments.map((segment) => segment.end)), lanes: stack(segments) };
 }
 
-/** Distributes segments over as few lanes as possible without overlap. */
+/** Assigns the phases of a step to as few lanes of the chart as possible, so that phases that overlap in time are in different lanes. */
 function stack(segments: readonly Segment[]): readonly (readonly Segment[])[] {
   const lanes: Segment[][] = [];
   for (const segment of segments.toSorted((a, b) => a.start - b.start)) {
@@ -99,7 +99,7 @@ function stack(segments: readonly Segment[]): readonly (readonly Segment[])[] {
   return lanes;
 }
 
-/** Returns the rows: first those of the cluster, then of the control plane, then of workers, each sorted by start. */
+/** Returns the rows of the timeline chart: first those of the cluster, then of the control plane, then of workers, each sorted by start. */
 function rowsOf(bars: readonly StepBar[]): readonly Row[] {
   const subjects = [...new Set(bars.map(({ step }) => step.subject))];
   const rows = subjects.map((label): Row => {

@@ -5,8 +5,8 @@ import type { TemporalSession } from '../temporal/session.ts';
 const surveyTimeoutMs = 21 * 60_000;
 
 /**
- * Settings for each request: the prefix of its workflow ID, the message about what stayed unchanged, and a timeout if it checks
- * many hosts.
+ * Settings for each kind of request about the host inventory: the prefix of its workflow ID, what an error reports as
+ * unchanged, and a timeout if it checks many hosts.
  */
 const questions = {
   listHosts: { idPrefix: 'inventory/list', unchanged: 'nothing was changed' },

@@ -13,7 +13,7 @@ export type KubeconfigDocument = {
   readonly path: string;
   /** Text of the file; "" if it does not exist. */
   readonly text: string;
-  /** Text that would be written without any change. A different text means that something has changed. */
+  /** The kubeconfig as it is serialised before any edit. The file is written only if the new text differs from it. */
   readonly unchanged: string;
   readonly document: Document<ParsedNode>;
 };
@@ -59,7 +59,7 @@ export function parseKubeconfig(path: string, text: string): KubeconfigDocument 
   return { path, text, document, unchanged: printKubeconfig({ text, document }) };
 }
 
-/** Returns the new text of the file. */
+/** Serialises an edited kubeconfig in the style of its original file. */
 export function printKubeconfig({ text, document }: Pick<KubeconfigDocument, 'text' | 'document'>): string {
   const asJson = text.trimStart().startsWith('{');
   return document.toString({

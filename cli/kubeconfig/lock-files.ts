@@ -42,7 +42,7 @@ function tryLocked<T>(locks: readonly string[], work: () => T): { readonly resul
 }
 
 function stay(): void {
-  // Does nothing. Without a listener, the signal would end the process at once.
+  // An empty signal listener: without one, a signal would end the process and leave the lock files behind.
 }
 
 /** Creates a lock file; returns false if it exists. Its mode is 0, as in client-go, because nothing reads it. */

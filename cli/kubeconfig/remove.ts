@@ -19,7 +19,7 @@ export type Removed =
   /** No kubeconfig file has entries of the cluster. */
   | { readonly kind: 'none' }
   | { readonly kind: 'removed'; readonly files: readonly string[]; readonly wasCurrent: boolean }
-  /** Entries with this name exist, but belong to another cluster. */
+  /** The kubeconfig has entries with the deleted cluster's name, but they belong to another cluster. */
   | { readonly kind: 'another'; readonly file: string };
 
 /** A deleted cluster. `server`: address of its API server in kubeconfigs. */

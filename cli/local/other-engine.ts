@@ -2,8 +2,8 @@ import { describeEndpoint, dockerEndpoint } from '../../node-image/docker-endpoi
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 
 /**
- * Returns the Docker engine that the docker command and set-up would use now, if the worker uses another one: it keeps
- * the engine that was chosen when it started. undefined if both are the same, or if the worker runs on another host.
+ * Returns the Docker engine that the docker command and set-up would use now, if it differs from the one that the worker chose
+ * at its start. undefined if both are the same, or if the worker runs on another host.
  */
 export function otherEngineHere(
   { dockerEndpoint: used }: Pick<InstallationDescription, 'dockerEndpoint'>,

@@ -59,7 +59,10 @@ async function bindOnce(port: number): Promise<string | undefined> {
   });
 }
 
-/** Remembers the ports even after `down`, because another installation may use the default ones by then. */
+/**
+ * Saves the ports of the local Temporal server for the next `slipway up`, because another installation may use the default ones
+ * by then.
+ */
 export function rememberPorts(home: LocalHome, ports: ServerPorts): void {
   writeFileSync(portsFile(home), JSON.stringify(ports), { mode: 0o600 });
 }

@@ -48,7 +48,7 @@ export async function ensureSimulator(
   return { record: listening, started: true };
 }
 
-/** Returns whether there are saved clusters that need a running simulator. */
+/** Returns whether the simulator has saved clusters to disk, so that it must be started again. */
 export function hasSavedClusters(home: LocalHome): boolean {
   return existsSync(stateFile(home));
 }

@@ -10,7 +10,7 @@ import { hasStuckDatabase } from './stuck-database.ts';
 import { readRecord, isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
 import { describeInstallation } from './worker.ts';
 
-/** Longer than a worker waits for one of another provider host. */
+/** Timeout for a worker's status report. It exceeds the time for which that worker waits for a worker on another provider host. */
 const WORKER_TIMEOUT_MS = 12_000;
 
 export type ComponentStatus = {
@@ -98,7 +98,10 @@ async function workerStatus(home: LocalHome, session: Session): Promise<readonly
   }
 }
 
-/** Returns the row of one of several provider hosts. A host that is away and has no Docker clusters gets none, so that it can leave for good. */
+/**
+ * Returns the row of `slipway status` for one of several provider hosts. A host without Docker clusters whose workers do not
+ * answer gets no row, so that a retired host is not reported forever.
+ */
 async function hostStatus(
   session: Session,
   { name: host, clusters }: NonNullable<InstallationDescription['hosts']>[number],

@@ -4,7 +4,8 @@ import { ConflictError, GeneralError } from '../errors.ts';
 import { ownProgram } from './own-program.ts';
 
 /**
- * Sends a request to the program that opens stores; the CLI itself never does. `unchanged` is for the error.
+ * Runs workers/store-tool.ts with a request, because the CLI never opens a store itself. `unchanged`: what an error reports as
+ * unchanged.
  * @throws ConflictError if the program refuses; GeneralError if it fails
  */
 export async function runStoreTool(request: StoreToolRequest, unchanged: string): Promise<StoreToolAnswer> {

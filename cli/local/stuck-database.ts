@@ -13,7 +13,7 @@ const pauseMs = 1_000;
  * request can be interrupted normally. A server that does not answer in time counts as busy, not as stuck.
  */
 export async function hasStuckDatabase(address: string): Promise<boolean> {
-  // Without the client's default interceptors, because they would repeat the failing request until the deadline.
+  // Omits the Temporal client's default interceptors, because they would retry the failing request until the deadline.
   const connection = Connection.lazy({ address, interceptors: [] });
   try {
     if (!(await isInterrupted(connection))) return false;

@@ -32,12 +32,12 @@ export type RunningWorker = {
   readonly installation: InstallationDescription;
   /** Version of the worker that was replaced; undefined if there was none. */
   readonly replaced?: string;
-  /** Work of an older version that this worker continues. */
+  /** Clusters that this worker took over from the workflows of an older version of Slipway. */
   readonly takenOver: TakeOverResult;
 };
 
 const nothing: TakeOverResult = { clusters: [], failed: [] };
-/** How long the CLI waits for a take-over. The worker continues after that. */
+/** How long the CLI waits for a new worker to take over clusters from an older version. The worker continues after that. */
 const TAKE_OVER_TIMEOUT_MS = 600_000;
 
 /**
@@ -77,7 +77,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
 }
 
 /**
- * Asks a worker of that provider host, or of any, to describe the installation.
+ * Asks a worker to describe the installation: a worker on the provider host `host` if given, else any.
  * @throws NoWorkerError, or the error of the worker's own checks
  */
 export async function describeInstallation(session: TemporalSession, timeoutMs: number, host?: string): Promise<InstallationDescription> {
@@ -90,7 +90,10 @@ export async function describeInstallation(session: TemporalSession, timeoutMs: 
   });
 }
 
-/** Returns the worker's bundle in a checkout whose sources are as `npm ci` found them, because it needs less memory. */
+/**
+ * Returns the path of the worker's program. Prefers the prebuilt bundle, which needs less memory, if the sources have not
+ * changed since `npm ci`.
+ */
 function workerProgram(): string {
   return readBundle(productRoot, workerBundle) === undefined ? ownProgram('workers') : join(productRoot, dirname(workerBundle), 'main.mjs');
 }
@@ -157,7 +160,7 @@ function endedWorker(log: string, how?: string): SetupError {
   });
 }
 
-/** Drops stack frames and log entries of the level info, between which users would have to search for the error. */
+/** Removes stack frames and info entries from lines of the worker's log, so that the error is easy to find. */
 function withoutNoise(lines: string): string {
   return lines.replaceAll(/^(\s+at |\{"level":30,).*\n?/gm, '');
 }
@@ -173,7 +176,7 @@ async function answerWhenPolling(session: TemporalSession, record: ProcessRecord
   while (Date.now() < deadline) {
     if (await hasWorker(session, pid)) return describeInstallation(session, deadline - Date.now(), record.host);
     const isGone = !isRunning(record);
-    // Waits a little if the process has ended, so that the function that started it can report how.
+    // If the worker's process has ended, waits a second, so that the code that started it can report its exit status first.
     await delay(isGone ? 1_000 : 200);
     if (isGone) throw endedWorker(log);
   }

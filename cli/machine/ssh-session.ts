@@ -81,5 +81,5 @@ async function spawnSsh(cwd: string, args: readonly string[]): Promise<number> {
 }
 
 function ignoreSignal(): void {
-  // Does nothing, because ssh receives the same signal and reacts to it.
+  // An empty signal listener: ssh receives the same signal and reacts to it.
 }

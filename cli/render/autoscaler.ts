@@ -40,7 +40,7 @@ export function renderAutoscaler(view: AutoscalerView): string {
   ].join('');
 }
 
-/** Returns the changes that would be made, and the expanders' scores for all options. */
+/** Formats the scaling that the autoscaler would do, and the expanders' scores for each candidate node group. */
 function renderChanges({ changes, options, chosen }: AutoscalerView): string {
   if (changes.length === 0) return '';
   const lines = changes.map(
@@ -65,7 +65,7 @@ export function renderWaiting({ pod, pods, reason, groups }: WaitingPods): strin
     .join('')}`;
 }
 
-/** Adds the age of a reason, because a reason is kept for some minutes before the Node is examined again. */
+/** Formats why the autoscaler keeps a Node, with the age of that finding, because it examines the Node again only after some minutes. */
 function withAge({ reason, lookedAt }: Pick<NodeStatus, 'reason' | 'lookedAt'>, now: number): string {
   return lookedAt === undefined ? reason : `${reason} (found ${formatAge(now - lookedAt)} ago)`;
 }

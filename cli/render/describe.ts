@@ -59,7 +59,7 @@ export function renderDescription(described: {
   };
   const machineNode = ({ machine, conditions: own }: MachineConditions): TreeNode =>
     toNode(`Machine/${machine.name}`, { ready: `${own[0]?.status === 'True' ? 1 : 0}/1`, conditions: own, children: [] });
-  // Failed checks are always shown, because they prevent a change. Successful ones are shown only on request.
+  // Failed preflight checks are always shown, because they prevent a change. Successful ones are shown only on request.
   const preflightNodes = ({ kind, name: owner, preflight }: OwnerConditions): readonly TreeNode[] =>
     preflight
       .filter(({ status }) => status !== 'True' || show === 'all' || show === `${kind}/${owner}`)
@@ -100,7 +100,7 @@ function groupAlike(machines: readonly MachineConditions[], mayGroup: (machine: 
   return [...groups.values()];
 }
 
-/** Returns a line such as "3 Machines...". Its time is that of the latest Machine, and its message names the first two. */
+/** Returns one line for a group of Machines, such as "3 Machines...". It has the time of the newest condition and names the first two. */
 function groupNode(alike: Alike, now: number): TreeNode {
   const names = alike.map(({ machine }) => machine.name).sort();
   const ready = alike.filter(({ conditions }) => conditions[0]?.status === 'True').length;
@@ -125,7 +125,7 @@ function conditionCells(part: Condition, status: string, now: number): readonly 
 }
 
 function statusStyle({ type, status }: Condition): Style {
-  // Yellow, because these conditions are neither good nor bad: they reflect what the user requested.
+  // Conditions such as Paused and RollingOut are yellow whatever their status, because True does not mean healthy for them.
   if (alwaysShown.has(type)) return 'yellow';
   if (status === 'True') return 'green';
   return status === 'False' ? 'red' : 'yellow';

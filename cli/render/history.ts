@@ -36,7 +36,7 @@ export function renderHistory(history: ClusterHistory, options: { readonly wide:
   });
 }
 
-/** For a command without a reason, its changes are shown instead. */
+/** Returns the extra columns of the wide history table: the reason (or else the command's changes), and the error or abandoned waits. */
 function wideCells({ reason, changes = [], evidence, phases }: HistoryItem): readonly Cell[] {
   const why = reason === '' ? changes.join('; ') : reason;
   const shown = evidence === undefined ? describeGaveUp(phases).join('; ') : firstLine(evidence);

@@ -51,7 +51,7 @@ export function renderHosts(entries: readonly HostEntry[], { wide, now }: Listin
   });
 }
 
-/** Returns how a host is used, for example "demo-md-0-x2f9k" or "(endpoint, down)". */
+/** Returns what runs on a host: a Machine such as "demo-md-0-x2f9k", "(endpoint)" for a load balancer, or "-" for nothing. */
 function describeUse({ host, claim }: HostEntry): string {
   if (claim === undefined) return '-';
   const isDown = host.outage !== undefined;

@@ -111,7 +111,7 @@ function stepRow(step: ProjectedStep): TreeNode {
   };
 }
 
-/** Before the first etcd member, there is no earlier state to show. */
+/** Formats etcd's membership before and after a planned step; only the membership after it if the step creates the first member. */
 function describeChange({ before, after }: NonNullable<ProjectedStep['quorum']>): string {
   return before.voters === 0 ? describeMembership(after) : `${describeMembership(before)} → ${describeMembership(after)}`;
 }

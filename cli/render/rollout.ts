@@ -5,7 +5,7 @@ import { printableLine } from './printable.ts';
 import { renderTable } from './table.ts';
 import { paintLines, segment, type Line } from './text.ts';
 
-/** Returns a table with the numbers of each owner, followed by what each owner waits for. */
+/** Returns a table with the replica counts of each control plane and MachineDeployment, followed by what their rollouts wait for. */
 export function renderRollout({ cluster, owners, waitsFor }: ShownRollout, colors: Colors): string {
   const table = renderTable({
     header: ['OWNER', 'VERSION', 'REPLICAS', 'UPDATED', 'READY', 'AVAILABLE', 'OUTDATED', 'ROLLOUT'],
@@ -53,7 +53,7 @@ function describeOwnerRollout({ kind, name, replicas, updated, outdated, availab
   return `${kind}/${name}: ${counts}${waitsFor.length === 0 ? '' : `; waits: ${printableLine(waitsFor.join('; '))}`}`;
 }
 
-/** Returns a number as text; "?" if the Nodes could not be observed. */
+/** Formats a count of replicas; "?" if it is unknown because the Nodes could not be observed. */
 function count(number: number | undefined): string {
   return number === undefined ? '?' : String(number);
 }

@@ -3,11 +3,11 @@ import { formatDuration } from './age.ts';
 import { html, type Html } from './html.ts';
 import { describeStep, renderTip } from './timeline-details.ts';
 
-/** Height of a lane in pixels. The next two values are in pixels as well. */
+/** Sizes in the timeline chart, in pixels: the height of a bar, the gap between parallel bars, and the padding of a row. */
 const lane = 22;
 const laneGap = 5;
 const rowPadding = 6;
-/** Position on the axis where the work ends and the wait begins, in percent. */
+/** Share of the chart's width, in percent, that the steps get if an idle period is drawn after them. */
 const beforeWait = 86;
 
 /** Returns the chart of an operation's steps on a time axis, with a row for each part of the cluster and each Machine. */
@@ -78,7 +78,7 @@ function renderPath(drawn: {
     const y = (tops[row] ?? 0) + rowPadding + index * (lane + laneGap) + lane + 2;
     return { from: scale(segment.start) * 10, to: scale(segment.end) * 10, y };
   });
-  // Each segment's line continues to the start of the next segment, and then goes up or down to it.
+  // The line runs along each phase of the critical path to the start of the next phase, and then up or down to it.
   const points = spots.flatMap(({ from, to, y }, nth) => [from, spots[nth + 1]?.from ?? to].map((x) => `${x.toFixed(2)},${y}`));
   return html`<svg class="path" viewBox="0 0 1000 ${height}" preserveAspectRatio="none" style="height:${height}px" aria-hidden="true"><polyline points="${points.join(' ')}"/></svg>`;
 }
@@ -98,7 +98,7 @@ const steps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800
 function ticksOf({ start, end }: TimelineOperation): readonly number[] {
   const span = end - start;
   const step = steps.find((each) => span / each <= 10) ?? span;
-  // No mark at the very end, because its label would not fit.
+  // The time axis gets no tick at its very end, because the label would not fit.
   return Array.from({ length: Math.floor((span * 0.985) / step) + 1 }, (_, index) => index * step);
 }
 

@@ -65,7 +65,7 @@ function renderTotals(history: ClusterHistory, operations: readonly TimelineOper
   return html`<dl class="totals">${facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 }
 
-/** Returns all operations in a row. The width of each corresponds to its duration, and the gaps show the time between them. */
+/** Returns the overview strip of the timeline page: a box for each operation, sized by its duration, with the idle times between them. */
 function renderOverview(operations: readonly TimelineOperation[]): Html | string {
   if (operations.length < 2) return '';
   const total = operations.reduce((sum, { start, end }) => sum + end - start, 0);

@@ -58,7 +58,7 @@ export async function followStatus(request: StatusRequest): Promise<ShownRollout
     } catch (error) {
       view.silent(await patience.endure(error));
     }
-    // An abort ends the pause early; the start of the loop then throws.
+    // Ctrl-C ends the delay early; the next iteration then throws.
     await delay(pollMs, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -9,7 +9,7 @@ export function createStatusView(): StatusView {
   return isLiveTerminal(process.stdout) ? createLiveView() : createLineView();
 }
 
-/** Returns a view that shows no progress, because the output at the end is data for scripts. */
+/** Returns a rollout view that shows no progress, for commands that print JSON or YAML at the end. */
 export function createSilentStatusView(): StatusView {
   const silences = new SilenceLines();
   return {

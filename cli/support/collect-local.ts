@@ -7,7 +7,7 @@ import type { Bundle } from './bundle.ts';
 
 const tailBytes = 400_000;
 
-/** Adds the data of this host. It is available even if neither Temporal nor a worker answers, and most useful then. */
+/** Adds this host's versions, status and logs to a support bundle. They are available even if neither Temporal nor a worker answers. */
 export async function collectLocal(bundle: Bundle): Promise<void> {
   const home = localHome();
   const versions = { slipway: cliVersion(), node: process.version, platform: process.platform, arch: process.arch };
@@ -20,7 +20,7 @@ export async function collectLocal(bundle: Bundle): Promise<void> {
   }
 }
 
-/** Adds the end of a log, from the beginning of a line. */
+/** Adds the end of a log file to a support bundle, starting at a whole line. */
 async function addTail(bundle: Bundle, path: string, log: string): Promise<void> {
   try {
     const file = await open(log, 'r');

@@ -3,7 +3,7 @@ import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts'
 import { CliError, NotFoundError } from '../errors.ts';
 import type { Bundle } from './bundle.ts';
 
-/** Requests one part of the data from a worker. */
+/** Requests one part of a support bundle from a worker. */
 export type AskPart = (part: SupportPart) => Promise<SupportAnswer>;
 
 /** Number of simultaneous requests. It is small, so that the requests do not overload a worker with two cores. */
@@ -12,7 +12,7 @@ const atOnce = 4;
 export type RemoteFacts = { readonly uid: string; readonly deletedAt?: number };
 
 /**
- * Adds the data that only a worker can provide. If a part fails, lists it as missing and continues.
+ * Adds to a support bundle the parts that only a worker can provide. If a part fails, lists it as missing and continues.
  * @throws NotFoundError if the store has never had the cluster
  */
 export async function collectRemote(

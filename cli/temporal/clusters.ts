@@ -22,7 +22,7 @@ export async function fetchCluster(session: TemporalSession, name: string): Prom
   } catch (error) {
     const translated = translateFailure(error, { session, notFound });
     if (!(translated instanceof CliError)) throw unreadable(name, translated);
-    // A workflow that is stuck never answers, even if workers run.
+    // The query also times out while workers run, if every task of the cluster's workflow fails.
     if (translated instanceof NoWorkerError && (await isStuck(session, name))) throw stuckCluster(name, error);
     throw translated;
   }

@@ -50,7 +50,7 @@ export async function deliverUpdate<Answer>(delivery: Delivery<Answer>): Promise
 
 type Asked = Pick<Delivery<unknown>, 'isOpen' | 'hasWorker'> & { readonly elapsedMs: number };
 
-/** Returns whether to send the update again. Does not, if the state of the workflow or of the workers cannot be determined. */
+/** Returns whether to send a failed update again; false if Temporal cannot say whether the workflow is open or a worker polls. */
 async function isWorthAnother(met: ReturnType<typeof meetingOf>, { isOpen, hasWorker, elapsedMs }: Asked): Promise<boolean> {
   switch (met) {
     case 'answer':
@@ -124,11 +124,11 @@ async function untilListed({ client, ...session }: TemporalSession, cluster: str
   try {
     while (!(await withDeadline({ client, ...session }, isListed, patienceMs)) && Date.now() < end) await delay(25);
   } catch {
-    // Errors are ignored, because the command was accepted.
+    // The command was already accepted, so a failure to read Temporal's workflow list is ignored.
   }
 }
 
-/** Returns the summary as text; "none" for a cluster that is changing, to distinguish it from one that is not listed. */
+/** Returns the cluster summary in a workflow's memo as JSON; "none" if it has none because the cluster is changing. */
 function summaryText(memo: Readonly<Record<string, unknown>> | undefined): string {
   return JSON.stringify(readClusterSummary(memo)) ?? 'none';
 }

@@ -6,8 +6,8 @@ import { writeStory } from '../terminal.ts';
 const USUAL_MS = 5_000;
 
 /**
- * Waits for the answer of a server on this host.
- * @throws why no connection is possible, as soon as the server no longer listens
+ * Waits for the answer of a Temporal server on this host.
+ * @throws the connection error, as soon as the server no longer listens
  */
 export async function untilAnswered<T>(address: string, answer: Promise<T>, usualMs = USUAL_MS): Promise<T> {
   const answered = new AbortController();

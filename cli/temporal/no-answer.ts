@@ -14,7 +14,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
     what: 'no Slipway worker answers',
     where: whereOf({ session: attempt.session }),
     unchanged: attempt.unchanged ?? 'clusters keep running; accepted work continues when a worker is back',
-    // A worker on another host cannot be started from here.
+    // If the user configured the Temporal server, the worker may run on another host, where `slipway up` must then be run.
     next:
       attempt.session.target.origin === 'environment'
         ? ['start the worker on its host: slipway up there', 'slipway status']

@@ -3,7 +3,7 @@ import { readVariableFile } from '../../node-image/temporal-config.mjs';
 import { SetupError } from '../errors.ts';
 
 /**
- * Returns the keys of Temporal's payloads; undefined if SLIPWAY_PAYLOAD_KEYS_FILE is not set.
+ * Returns the keys that encrypt Temporal's payloads; undefined if SLIPWAY_PAYLOAD_KEYS_FILE is not set.
  * @throws SetupError
  */
 export function loadPayloadKeys(): PayloadKeys | undefined {

@@ -67,7 +67,7 @@ export function grpcCode(error: unknown): number | undefined {
     .find((code) => typeof code === 'number');
 }
 
-/** Returns the error and its first causes. */
+/** Returns an error and the chain of its causes, at most five errors in all. */
 function causesOf(error: unknown): readonly Error[] {
   const causes: Error[] = [];
   for (let current = error; current instanceof Error && causes.length < 5; current = current.cause) causes.push(current);

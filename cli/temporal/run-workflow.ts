@@ -15,14 +15,17 @@ import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 
 const POLLER_CHECK_MS = 1_000;
-/** Milliseconds after which a worker counts as gone. A poll lasts up to a minute. */
+/** Milliseconds since its last poll after which a worker counts as gone. A poll lasts up to a minute. */
 const POLLER_GONE_MS = 75_000;
 
 export type WorkflowType = keyof typeof workflows;
 export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[Type]>[0];
 export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof workflows)[Type]>>;
 
-/** Requests that change something. Temporal lists all others only on demand, so that they do not bury these and the steps. */
+/**
+ * Workflow types that change something, and so appear in Temporal's default workflow list. All others are hidden from it, so
+ * that read-only requests do not crowd it.
+ */
 const listed: ReadonlySet<WorkflowType> = new Set([
   'adoptCluster',
   'adoptKubeadm',
@@ -99,7 +102,7 @@ export async function runWorkflow<Type extends WorkflowType>(
   }
 }
 
-/** Asks a worker to start a request that only reads, for a user who may not start workflows (ADR 30). */
+/** Asks a worker to start a read-only workflow on behalf of a user whom Temporal does not allow to start workflows (ADR 30). */
 async function startAsReader<Result>(session: TemporalSession, type: WorkflowType, input: unknown) {
   writeTrace('Temporal lets this user start no workflow: a worker starts it');
   const read = { nonce: randomBytes(8).toString('hex'), type, input, actor: currentActor() };
@@ -127,7 +130,7 @@ export async function hasWorker(session: TemporalSession, pid?: number, queue = 
   ).catch((error: unknown) => {
     throw unreachable(session.target, error);
   });
-  // Temporal still lists a worker that was killed. Without this check, commands would wait a minute and call it slow.
+  // Temporal lists a killed worker as a poller for another minute, so the local worker is ignored if its process has ended.
   const local = readRecord(localHome(), 'worker');
   const ended = local === undefined || isRunning(local) ? undefined : local.pid;
   return (answer.pollers ?? []).some(({ identity, lastAccessTime }) => {

@@ -9,13 +9,13 @@ type SealedType = { [Type in WorkflowType]: ResultOf<Type> extends SealedAnswer 
 type SealedQuestion<Type extends SealedType> = {
   readonly type: Type;
   readonly idPrefix: string;
-  /** Purpose for which the answer is encrypted. */
+  /** Context of the sealed box with the answer, for example "support". The box opens only with the same context. */
   readonly context: string;
   readonly input: (recipient: string) => InputOf<Type>;
   readonly timeoutMs?: number;
 };
 
-/** Returns an encrypted answer as text. */
+/** Runs a workflow whose answer is encrypted to this process, and returns the decrypted answer as text. */
 export async function askSealed<Type extends SealedType>(session: TemporalSession, question: SealedQuestion<Type>): Promise<string> {
   return Buffer.from(await askSealedBytes(session, question)).toString('utf8');
 }

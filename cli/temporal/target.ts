@@ -53,7 +53,7 @@ export function renewedToken(first: string): () => string {
     try {
       token = loadTemporalConfig().connectionOptions.apiKey ?? token;
     } catch {
-      // Another program is replacing the file. Temporal refuses the previous token once it has expired.
+      // Keeps the previous token, because another program may be replacing Temporal's configuration file right now.
     }
     return token;
   };

@@ -2,7 +2,7 @@ import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
 
 const time = (at: number): string => new Date(at).toISOString();
 
-/** Returns the form for JSON and YAML: times as ISO 8601 texts, missing values as null. */
+/** Returns the autoscaler's status for JSON and YAML output: times in ISO 8601, missing values as null. */
 export function viewAutoscaler(
   cluster: string,
   { at, held, warnings, groups, waiting, nodes, changes, options, chosen, differences }: AutoscalerView,

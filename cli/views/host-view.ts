@@ -1,7 +1,7 @@
 import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
 import { stateOfHost } from '../../domain/hosts/host-state.ts';
 
-/** Returns the form for JSON and YAML: times as ISO 8601 texts, missing values as null. */
+/** Returns a host for JSON and YAML output: times in ISO 8601, missing values as null. */
 export function viewHost(entry: HostEntry) {
   const { host, claim } = entry;
   const {
@@ -34,7 +34,7 @@ export function viewHost(entry: HostEntry) {
     state,
     reason: reason ?? null,
     cluster: claim?.cluster.name ?? null,
-    /** null for a host in use means that it is part of the cluster's load balancer. */
+    /** Name of the Machine on the host; null if the host is free or runs the cluster's load balancer. */
     machine: claim?.machine ?? null,
     facts: facts === undefined ? null : { ...facts, at: time(facts.at) },
     findings,

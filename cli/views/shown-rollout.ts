@@ -12,8 +12,8 @@ export type ShownRollout = {
 };
 
 /**
- * Returns the rollout status of an owner, or of the whole cluster. The status of one owner is complete when that owner
- * is, but includes what currently stops the cluster.
+ * Returns the rollout status of a control plane or MachineDeployment, or of the whole cluster. The former ignores the progress
+ * of the others, but includes what currently stops the whole cluster.
  */
 export function selectShown(state: ClusterState, nodes: Observed<readonly ObservedNode[]>, owner: Owner | undefined): ShownRollout {
   const status = rolloutStatus(state, nodes);

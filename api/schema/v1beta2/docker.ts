@@ -11,7 +11,7 @@ export const failureDomainsV1Beta2 = list(object({ name: text(checkFailureDomain
   max: 100,
   key: ({ name }) => name,
 })
-  // Converts the list to the map by name that v1beta1 has.
+  // Converts v1beta2's list of failure domains to v1beta1's map by name.
   .transform((domains) => Object.fromEntries(domains.map(({ name, ...fields }) => [name, fields])));
 
 /** Fields of a v1beta2 DockerCluster, which spec.backend.docker of a DevCluster has too. */
