@@ -39,7 +39,7 @@ export function createAutoscalerActivities({
       return { changes: entry.changes };
     },
 
-    /** Looks at the cluster again and keeps only those removals whose Machines are still not needed. */
+    /** Repeats the autoscaler's decision with current facts, and keeps only the removals of Machines that are still unneeded. */
     async confirmRemovals({
       cluster,
       decision: id,

@@ -57,8 +57,8 @@ export function createBackupRequestActivities(deps: {
     sealed === undefined ? keys.list() : parseExportedKeys(Buffer.from(deps.box.unseal(sealed, 'backup-key')).toString('utf8')).keys;
 
   /**
-   * Writes a damage mark next to the backup. If that fails, for example on a read-only disk, only reports it, so that
-   * the caller still throws the damage itself.
+   * Marks a backup as damaged at its destination. A failure to write the mark, for example on a read-only disk, does not throw, so that the
+   * caller still throws the error about the damage.
    */
   const markDamaged = async (backupKey: string, error: Error): Promise<void> => {
     const damage = { at: deps.now(), reason: error.message };
@@ -75,7 +75,8 @@ export function createBackupRequestActivities(deps: {
     async findBackupSource(request: { cluster: string; uid?: string }): Promise<BackupSource> {
       const state = await findManaged(clusters, request.cluster);
       const { identity, desired, machines, steps } = state;
-      // Leaves the schedule that asked for this backup alone, because it may belong to the new cluster by now.
+      // Refuses a backup for a deleted cluster whose name was reused. Keeps the backup schedule, which may belong to the new cluster by
+      // now.
       if (request.uid !== undefined && request.uid !== identity.uid) {
         throw new ClusterNotFoundError(
           `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,

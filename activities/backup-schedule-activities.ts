@@ -13,7 +13,7 @@ import { findManaged } from './find-managed.ts';
 
 const pollMs = 200;
 /**
- * Milliseconds to wait until Temporal has the cluster's schedule. Short if updating it has failed, because a user is
+ * Milliseconds to wait until Temporal has the cluster's backup schedule. Shorter if updating the schedule has failed, because a user is
  * waiting at a terminal.
  */
 const patienceMs = { failing: 10_000, slow: 50_000 } as const;
@@ -66,10 +66,7 @@ export function createBackupScheduleActivities(deps: {
       await (schedule === undefined ? schedules.remove(cluster.name) : schedules.ensure({ cluster, schedule, source, actor }));
     },
 
-    /**
-     * Carries out the change and returns the resulting schedule. @throws AdmissionRefusedError if the cluster has no
-     * schedule
-     */
+    /** Changes a cluster's backup schedule and returns the result. @throws AdmissionRefusedError if the cluster has no schedule */
     async changeBackupSchedule({
       cluster,
       change,

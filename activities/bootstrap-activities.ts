@@ -83,8 +83,8 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
     },
 
     /**
-     * Resets the Machine to its state before kubeadm, so that the next generation starts clean. Keeps everything if
-     * only a command of the manifest failed.
+     * Resets the Machine to its state before kubeadm, so that the next bootstrap attempt starts clean. Resets nothing if only a command
+     * that the manifest runs before or after kubeadm has failed.
      */
     async resetMachine(
       task: MachineTask & { readonly generation: number },

@@ -4,7 +4,7 @@ import type { Provider } from './seams/provider.ts';
 
 /** The ways in which a call identifies its cluster: by UID, by a request with its identity, or by the identity itself. */
 type OfCluster = { readonly clusterUid: string } | { readonly cluster: ClusterIdentity } | ClusterIdentity;
-/** A request without a cluster that the store knows. Its Machines' specification decides the provider. */
+/** A request that names no stored cluster. The infrastructure in its Machine specification selects the provider. */
 type OfSpec = { readonly infrastructure: MachineInfrastructure };
 
 /** Combines all providers into one that forwards each call to the provider of its cluster. There is no default provider. */

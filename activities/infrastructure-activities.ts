@@ -38,7 +38,7 @@ export function createInfrastructureActivities(deps: {
 
   const ensureMachine = async (task: ProvisionedMachine): Promise<void> => {
     const { cluster, allocation, machine, serviceSubnets } = task;
-    // Does not create the cluster's certificates: the manifest may provide them, and ensureInfrastructure knows that.
+    // Creates only SSH keys. The certificate authorities are left to ensureInfrastructure, which knows whether the manifest provides them.
     const [sshAuthorizedKey, hostKey] = await Promise.all([secrets.ensureSshKey(cluster), secrets.ensureHostKey(cluster.uid, machine.uid)]);
     await provider.machines.ensure(
       {
@@ -71,8 +71,8 @@ export function createInfrastructureActivities(deps: {
 
   return {
     /**
-     * Claims the cluster's network and the places of its first Machines, named in `names`. Machines in `others` keep
-     * their places. Releases places that an earlier attempt claimed.
+     * Claims a new cluster's network, and an SSH port or a host for each Machine in `names`. Machines in `others` keep their claims.
+     * Releases the claims that an earlier attempt made for any other Machine.
      */
     async allocateNewCluster({
       names,
@@ -82,8 +82,8 @@ export function createInfrastructureActivities(deps: {
     }: Omit<AllocationRequest, 'firstPlace'> & PlacesRequest): Promise<ClusterAllocation & { readonly places: MachinePlaces }> {
       const claim = (): Promise<MachinePlaces> =>
         provider.addresses.claimPlaces({ cluster: request.cluster, names, ...defined({ others, hosts, endpoint: request.endpoint }) });
-      // Hosts have their own addresses, and the first may become the endpoint, so they are claimed first. Other
-      // providers take places from the allocated network.
+      // Claims hosts before the cluster's network, because the first host's address may become the API endpoint. Other providers claim
+      // their Machines' SSH ports afterwards.
       const claimed = hosts === undefined ? undefined : await claim();
       const firstPlace = claimed?.[names[0] ?? ''];
       const allocation = await provider.addresses.allocate({ ...request, ...defined({ firstPlace }) }, cancellationSignal());
@@ -106,7 +106,7 @@ export function createInfrastructureActivities(deps: {
     /** Creates a Machine and waits until it answers over SSH with its pinned host key. */
     async provisionMachine(task: ProvisionedMachine): Promise<void> {
       await ensureMachine(task);
-      // Half as long as the waitForSsh activity waits, because Temporal makes twice as many attempts of this one.
+      // Waits for SSH half as long as the waitForSsh activity does, because Temporal attempts this activity twice as often.
       await waitForSsh(task, 90_000);
     },
     /** Installs missing software on a Machine whose host was not made from Slipway's image. */

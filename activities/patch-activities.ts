@@ -4,7 +4,7 @@ import { cancellationSignal, currentAttempt, reportProgress } from './progress.t
 import type { Bootstrapper } from './seams/bootstrapper.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
-/** System updates of a Machine's host. */
+/** Activities that find and install operating system updates on a Machine's host. */
 export function createPatchActivities({ bootstrapper }: { readonly bootstrapper: Pick<Bootstrapper, 'findUpdates' | 'installUpdates'> }) {
   return {
     async findUpdates(task: MachineTask): Promise<SystemUpdates> {

@@ -85,10 +85,7 @@ export function createPlanActivities(deps: {
       return nodes.known ? findNodeDrift(request.desired, request.machines, nodes.value) : [];
     },
 
-    /**
-     * Returns the manifest as admitCluster would, without storing anything. Secrets become the references that they
-     * would get.
-     */
+    /** Returns a manifest's specification with each secret replaced by the reference that admitCluster would give it. Stores nothing. */
     async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {
       const { desired, uid = 'new' } = request;
       const owners = [desired.controlPlane, ...desired.machineDeployments];

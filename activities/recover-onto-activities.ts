@@ -126,7 +126,7 @@ export function createRecoverOntoActivities(
       reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
       const { pki, interned, delivered } = read.secrets;
-      // With `keys` 'own', drops authorities that the manifest provides: they would be those of the backed-up cluster.
+      // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
       const { pki: provided, ...rest } = read.manifest.desired;
       const before: DesiredCluster = keys === 'own' || provided === undefined ? rest : { ...rest, pki: provided };
       const wanted = new Set(collectSecrets(before).flatMap(({ value }) => ('ref' in value ? [value.ref] : [])));

@@ -28,7 +28,7 @@ export function createRemovalActivities(deps: {
   const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeStanding> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
-    // The state of the underlying machine only matters if the kubelet has stopped reporting.
+    // Asks the provider whether the Machine's container or host runs only if the kubelet has stopped reporting.
     if (node?.ready !== 'Unknown') return 'answers';
     const machine = (await provider.machines.list(task.cluster, signal)).find((found) => found.machine === name);
     return judgeNode({ node, machine: machine?.state ?? 'absent', now: now() });

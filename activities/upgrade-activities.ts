@@ -30,7 +30,7 @@ type UpgradeTask = MachineTask & {
   readonly desired: DesiredCluster;
   /** Kubernetes version to upgrade to. */
   readonly version: string;
-  /** Generation of the workflow step. Each step runs its part once. */
+  /** Identifies the workflow step. The Machine runs the upgrade command once for each value. */
   readonly step: number;
   /** Attempt number of the workflow step. It increases with each attempt. */
   readonly generation: number;
@@ -43,7 +43,7 @@ const pollMs = 500;
 
 type Seen = { readonly nodes: readonly ObservedNode[]; readonly components: readonly ObservedComponent[] };
 
-/** Returns what an upgraded Machine still waits for. Undefined: nothing. */
+/** Describes what an upgraded Machine still lacks: the new kubelet, a Ready Node or a healthy static Pod. Undefined if it has all three. */
 function missingAfterUpgrade({ name, version }: { readonly name: string; readonly version: string }, seen: Seen): string | undefined {
   const node = seen.nodes.find((each) => each.name === name);
   if (node?.kubeletVersion !== version) return `a kubelet of ${version} to report`;

@@ -15,7 +15,7 @@ const tellMs = 2000;
 
 type Workflows = typeof workflows;
 
-/** The workflows that are steps. The type asks for exactly those that return a step's report. */
+/** The workflows that a cluster's workflow runs as steps. The type requires exactly those that return a StepReport. */
 const steps: { [Type in keyof Workflows as ReturnType<Workflows[Type]> extends Promise<StepReport> ? Type : never]: true } = {
   configureDetector: true,
   deleteCluster: true,
@@ -79,7 +79,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
       const handle = this.#context.client.workflow.getHandle(workflowExecution.workflowId, workflowExecution.runId);
       await Promise.race([handle.signal(retriedSignal, { attempt, activityId }), sleep(tellMs, undefined, { ref: false })]);
     } catch {
-      // The failures of an activity also contain the number of attempts.
+      // A lost retry signal is harmless, because an activity's failure also contains the number of attempts.
     }
   }
 

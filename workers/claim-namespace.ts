@@ -66,7 +66,7 @@ export async function claimNamespace(request: {
     );
   }
   const keyId = payloadKeys?.current ?? usedKey;
-  // Writes only changes, because Temporal's authorizer asks for the role admin.
+  // Updates the namespace only if its data has changed, because that requires Temporal's admin role.
   if (claimed[storeKey] === storeId && claimed[hostKey] === owner && copiedAt === usedCopy && keyId === usedKey) return;
   const data = { [storeKey]: storeId, [hostKey]: owner, [copyKey]: String(copiedAt), [payloadKey]: keyId };
   await connection.workflowService.updateNamespace({ namespace, updateInfo: { data } });

@@ -82,7 +82,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
   const records = createClusterRecords(store);
   const secrets = createClusterSecrets({ store, box });
   const credentials = createCredentials({ secrets, now });
-  // Describes the endpoint at the time of connecting, because the user may choose another Docker context later.
+  // Notes the Docker engine's address when connecting, because the user may switch to another Docker context later.
   const [docker, engine] = [connectEngine(), describeEndpoint(dockerEndpoint())];
   const apiClients = createApiClients({ credentials, now });
   const hosts = createHostAccess({ store, box, docker });
@@ -198,7 +198,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     now,
   });
   const host = {
-    // For workers of other hosts, which forward these.
+    // The host queue also serves the activities that workers of other provider hosts forward to this host.
     ...Object.fromEntries(Object.entries(local).filter(([name]) => name in routed)),
     ...createJoinActivities(backups.destination),
     ...createAutoscalerActivities({ autoscaler, ledger }),
@@ -299,7 +299,7 @@ async function isRunning(client: Client, workflowId: string): Promise<boolean> {
   }
 }
 
-/** Milliseconds. Short, because Alertmanager waits for the answer, and repeats the message if it fails. */
+/** Timeout for signalling alerts to a cluster's workflow. Short, because Alertmanager waits for the answer and retries on failure. */
 const tellWithinMs = 5_000;
 
 /** Creates the function that signals alerts to the clusters' workflows. */
@@ -333,7 +333,7 @@ function composeAutoscaler({ client, ...deps }: AutoscalerDependencies & { reado
         workflowId: `${clusterWorkflowId(cluster.name)}/autoscaler`,
         taskQueue: hostTaskQueue(deps.host),
         args: [input],
-        // Only one decision runs at a time, because it changes the facts for the next one.
+        // A cluster carries out one autoscaler decision at a time, because each changes the input of the next.
         workflowIdConflictPolicy: 'USE_EXISTING',
         typedSearchAttributes: [{ key: clusterNameKey, value: cluster.name }],
         staticSummary: `decision ${decided.id}`,

@@ -17,7 +17,7 @@ export async function acceptReaders(client: WorkflowClient): Promise<void> {
   );
 }
 
-/** Returns the sink that starts a workflow for each such query. The worker answers the query after the sink has returned. */
+/** Returns the sink that starts a workflow for each query of a read-only user. The worker answers the query after the sink has returned. */
 export function readerSinks(client: WorkflowClient): InjectedSinks<ReaderSinks> {
   return {
     readers: {

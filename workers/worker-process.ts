@@ -111,7 +111,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
 
   const stopped = new AbortController();
   const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, stopped.signal);
-  // The signal also ends queries, which would otherwise wait for the workers that have just stopped.
+  // Stopping also aborts the health checks' workflow queries, which would otherwise wait for workers that have just stopped.
   const watching = client.withAbortSignal(stopped.signal, () =>
     keepWatching(activities.watch, {
       signal: stopped.signal,
@@ -132,7 +132,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal: stopped.signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${activities.store.id}, host ${config.host}\n`);
   const renewing = temporal.keepRenewing(workers, stopped.signal);
-  // After a failure the caller ends the process, because the calls below could wait for a Temporal that refuses them.
+  // If a worker fails, the clean-up below is skipped, because it could hang on a Temporal server that refuses its calls.
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();

@@ -65,7 +65,7 @@ function daemonSet({ image, apiServer }: Parameters<typeof flannelObjects>[0]) {
     name: 'flanneld',
     image,
     imagePullPolicy: 'IfNotPresent',
-    // flannel checks its iptables rules as often as kube-proxy does. Its default of 5 s takes a twentieth of an idle Node's work.
+    // flannel checks its iptables rules every 30 s, as kube-proxy does. Its default of 5 s causes 5 % of an idle Node's load.
     args: ['--ip-masq', '--kube-subnet-mgr', '--iptables-resync=30'],
     resources: { requests: { cpu: '50m', memory: '50Mi' } },
     securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },

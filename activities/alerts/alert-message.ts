@@ -36,7 +36,7 @@ export function readAlertMessage(bytes: Uint8Array): AlertMessage | { readonly w
     const parsed = alertMessage.safeParse(JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)));
     if (!parsed.success) return { wrong: z.prettifyError(parsed.error) };
     const { alerts, groupKey, receiver, externalURL, truncatedAlerts } = parsed.data;
-    // The hash contains the sender's address, because several Alertmanagers may use the same group key.
+    // The ID of an alert group includes the sender's URL, because several Alertmanagers may use the same group key.
     const group = createHash('sha256')
       .update(JSON.stringify([externalURL, receiver, groupKey]))
       .digest('base64url')

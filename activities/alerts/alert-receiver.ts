@@ -10,7 +10,7 @@ export type ListenAddress = { readonly host: string; readonly port: number };
 
 const path = '/alerts';
 const longestMessage = 1024 * 1024;
-/** Timeout for receiving a whole request. Clients send messages that they already have, so this is enough. */
+/** Timeout for receiving a whole HTTP request. Short, because Alertmanager sends a finished message at once. */
 const patienceMs = 10_000;
 
 type Answer = { readonly status: number; readonly text: string; readonly headers?: Readonly<Record<string, string>> };

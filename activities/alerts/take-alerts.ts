@@ -10,15 +10,15 @@ import type { SentAlert } from './alert-message.ts';
 
 /** Maximum characters kept of an alert's own text. */
 const longestMessage = 300;
-/** Labels may have any text, and the store refuses keys with other characters. */
+/** Form of a valid cluster name. An alert's label may hold any text, and the store refuses keys with other characters. */
 const clusterName = /^[a-z0-9][a-z0-9-]{0,62}$/;
-/** Maximum number of alert names remembered as already logged. */
+/** The worker logs an ignored alert once per alert name, and remembers at most this many names. */
 const mostNames = 1000;
 /** Milliseconds after which a repeated alert is passed on again, because the cluster's workflow lets alerts expire. */
 const renewMs = 30 * 60_000;
 
 /**
- * Passes alerts on to the clusters' workflows. `group` is that of AlertMessage.
+ * Passes alerts on to the clusters' workflows. `group` identifies their Alertmanager group if `alerts` contains all of its alerts.
  * @throws if a workflow could not be reached, so that Alertmanager sends the alerts again
  */
 export type AlertTaker = (alerts: readonly SentAlert[], group?: string) => Promise<void>;
@@ -57,7 +57,7 @@ export function createAlertTaker(deps: {
     for (const change of changes) told.set(change.key, { ...change, at: Date.now() });
   };
 
-  /** Loads the clusters that the alerts name or that have alerts already. An alert without a cluster may be of any. */
+  /** Loads the clusters that the alerts name or that have alerts already. Loads all clusters if an alert names no cluster. */
   const loadConcerned = async (alerts: readonly SentAlert[]): Promise<readonly ClusterRecord[]> => {
     const { records } = deps;
     const named = alerts.map(({ labels }) => readAlertLabels(labels)).filter(({ place }) => place !== '');

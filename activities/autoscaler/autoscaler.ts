@@ -41,11 +41,11 @@ type Followed = {
   isScaled: boolean;
 };
 
-/** The facts for a decision. `warnings` lists annotations of node groups that cannot be parsed. */
+/** The input of an autoscaler decision. `warnings` lists annotations of node groups that cannot be parsed. */
 export type Look = {
   readonly input: AutoscalerInput;
   readonly warnings: readonly string[];
-  /** Returns why the cluster would refuse this change now, or undefined if it would accept it. */
+  /** Returns why the cluster workflow would refuse this change of a node group now, or undefined if it would accept it. */
   readonly whyRefused: (change: GroupChange) => string | undefined;
 };
 
@@ -133,7 +133,7 @@ export function createAutoscaler(deps: {
    */
   const findState = async ({ uid, name }: ClusterIdentity, own: Followed): Promise<ClusterState | undefined> => {
     const { version, deletedAt } = { version: undefined, deletedAt: undefined, ...(await deps.records.load(uid)) };
-    // Stops watching deleted clusters, so the callback `meet` is not called for them.
+    // Stops scaling a deleted cluster here, because the periodic health check may no longer pass its record to the autoscaler.
     if (deletedAt !== undefined) leave(uid);
     if (own.seen !== undefined && own.seen.version === version && unfinishedOperations(own.seen.state).length === 0) return own.seen.state;
     const state = await deps.findCluster(name);

@@ -120,8 +120,8 @@ export class ClusterObjects implements ObjectsSeen {
           this.#lost.delete(path);
         },
         failed: (reason) => {
-          // The known objects are outdated now. Only the first failed path is reported, because an unreachable API
-          // server makes all of them fail.
+          // After a failed watch, the cached objects of this kind are outdated. Reports only the first failed watch, because an unreachable
+          // API server makes all of them fail.
           if (this.#lost.size === 0) failed(path, reason);
           this.#lost.add(path);
           this.#missing.add(path);

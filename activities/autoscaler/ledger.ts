@@ -6,7 +6,7 @@ import type { Store } from '../seams/store.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';
 import { clusterKey } from '../store/store-keys.ts';
 
-/** Version of the form in which inputs are stored. Incremented when the meaning of a field changes. */
+/** Format version of the stored inputs of autoscaler decisions. Incremented when the meaning of a field changes. */
 const format = 2;
 type StoredInput = AutoscalerInput & { readonly format?: number };
 
@@ -62,8 +62,8 @@ function key(uid: string, id: string, part: 'input' | 'entry'): string {
 }
 
 /**
- * Converts an input that an earlier release stored, which has no `format`. Its default maximum of 320,000 now counts as
- * thousandths of cores and would limit a cluster to 320 cores, so it is replaced by today's default.
+ * Converts an autoscaler input that an earlier release stored without `format`. Its default limit of 320,000 cores would now be read as
+ * millicores, so today's default replaces it.
  */
 function upgradeInput({ format: written, ...input }: StoredInput): AutoscalerInput {
   const { settings } = input;
@@ -71,7 +71,7 @@ function upgradeInput({ format: written, ...input }: StoredInput): AutoscalerInp
   return isUnlimited ? { ...input, settings: { ...settings, coresTotal: DEFAULT_SETTINGS.coresTotal } } : input;
 }
 
-/** A shallow validation is enough, because only `add` writes these values. */
+/** Checks a stored autoscaler input only shallowly, because only this module writes such values. */
 function isInput(value: unknown): value is StoredInput {
   return typeof value === 'object' && value !== null && 'nodeGroups' in value && 'memory' in value;
 }

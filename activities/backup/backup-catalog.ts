@@ -107,7 +107,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
         });
         await Promise.all(read);
       }
-      // If no backup can be read, the credentials are wrong in general, and not only for single objects.
+      // If access was refused and no backup could be read, throws the refusal, because the credentials are wrong for the whole destination.
       if (backups.length === 0 && refusal !== undefined) throw refusal;
       return {
         location: destination.location,

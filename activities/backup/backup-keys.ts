@@ -48,7 +48,7 @@ export function createBackupKeys(deps: { readonly store: Store; readonly box: Se
     const known = (await list()).map(({ keyId }) => keyId);
     for (const keyId of keyIds) if (known.includes(keyId)) await store.createIfAbsent(exportedKey(keyId), encodeJson({ at: now(), actor }));
   };
-  /** Creates the key with the next number. Each number is created only once, so two parallel callers get the same key. */
+  /** Creates the next backup key. Keys are numbered and each number is created only once, so two parallel callers get the same key. */
   const makeNext = async (count: number): Promise<BackupKey> => {
     const name = `${PREFIX}${String(count + 1).padStart(6, '0')}`;
     await store.createIfAbsent(name, box.encrypt(JSON.stringify(createBackupKey(now())), name));

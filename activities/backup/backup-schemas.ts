@@ -46,7 +46,7 @@ export const headerSchema: z.ZodType<BackupHeader> = z.object({
   recipient: z.object({ keyId: z.string().regex(/^[0-9a-f]{16}$/), sealedKey: z.string() }),
 });
 
-/** Checks only the outer fields. `desired` and `machines` were checked when the manifest was accepted. */
+/** Checks only the outer fields of a backup's manifest. `desired` and `machines` were checked when the cluster's manifest was accepted. */
 const manifestEnvelope = z.looseObject({
   ...common,
   host: z.string(),

@@ -6,7 +6,7 @@ import { parseJson } from '../store/store-json.ts';
 
 const markSchema = z.object({ at: z.number(), reason: z.string() });
 
-/** Maximum size of a damage mark that is read. Reasons are shorter. */
+/** Maximum bytes read of the file that marks a backup as damaged. The reason in it is always shorter. */
 const MARK_LIMIT_BYTES = 64 * 1024;
 
 /** Returns the key of a backup's damage mark. Its extension keeps it out of lists of backups. */

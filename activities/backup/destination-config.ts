@@ -5,10 +5,8 @@ export type DestinationConfig =
   | {
       readonly kind: 'directory';
       readonly path: string;
-      /**
-       * Whether to create a missing directory. Only true for the default one, because another may be a disk that is not
-       * mounted.
-       */ readonly create: boolean;
+      /** Whether to create a missing backup directory. Only true for the default directory, because another may be on an unmounted disk. */
+      readonly create: boolean;
     }
   | {
       readonly kind: 's3';

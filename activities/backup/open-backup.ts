@@ -98,7 +98,7 @@ async function* checked(entry: Entry, part: BackupPart, where: string): AsyncGen
 }
 
 /**
- * Yields the archive's entries. If reading fails, throws the opener's error, because errors of the later stages only
+ * Yields the entries of a backup's tar archive. If decrypting fails, throws that error, because errors of decompressing and unpacking only
  * follow from it.
  */
 async function* readEntries(archive: ReturnType<typeof extract>, opener: Readable, where: string): AsyncGenerator<Entry> {

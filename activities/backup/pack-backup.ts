@@ -88,7 +88,7 @@ async function addEntry(
   const entry = archive.entry({ name: path, size: bytes, mode: 0o600 }, (error) =>
     error instanceof Error ? ended.reject(error) : ended.resolve(undefined),
   );
-  // The entry's callback already handles this error, but without a listener it would end the process.
+  // The tar entry's callback handles write errors, but an 'error' event without a listener would end the process.
   entry.on('error', () => undefined);
   const given = once(archive, 'close').then(() => {
     throw new Error(`the backup's upload has stopped; ${path} was not written`);

@@ -26,7 +26,7 @@ export function bucketRegion(request: {
       );
       return BucketRegion ?? region;
     } catch (error) {
-      // Ignores other errors here, because the request that needs the region will report them.
+      // S3's error answers also name the bucket's region. The error itself is ignored, because the next request will report it.
       if (error instanceof S3ServiceException) return error.$response?.headers['x-amz-bucket-region'] ?? region;
       throw error;
     } finally {

@@ -15,7 +15,7 @@ const CIPHER = 'aes-256-gcm';
 type StreamKey = {
   /** AES-256 key, used for this stream only. */
   readonly key: KeyObject;
-  /** Data in front of the encrypted stream. Chunks can only be decrypted together with it. */
+  /** The unencrypted bytes in front of the stream, used as associated data. Decryption fails if they were altered. */
   readonly context: Uint8Array;
 };
 
@@ -36,7 +36,7 @@ export function createOpener(streamKey: StreamKey, where: string): Transform {
   return chunked(SEALED_BYTES, (sealed, index, isLast) => {
     const opened = open(streamKey, sealed, nonce(index, isLast));
     if (opened !== undefined) return opened;
-    // The last chunk is valid as one from the middle, so the chunks after it are missing.
+    // If the final chunk decrypts with the nonce of a middle chunk, the backup was truncated after it.
     if (isLast && open(streamKey, sealed, nonce(index, false)) !== undefined) throw new BackupTruncatedError(where);
     if (isLast) throw new BackupDamagedError(where, "the backup's last chunk was altered or cut off");
     throw new BackupDamagedError(where, `chunk ${index} was altered`);

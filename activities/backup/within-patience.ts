@@ -11,7 +11,7 @@ export async function withinPatience<T>(
 ): Promise<T> {
   return withinTime(signal, ms, async (limited) => {
     try {
-      // Uses raceAbort, because the search for credentials and region ignores the signal.
+      // Uses raceAbort, because the AWS SDK ignores the abort signal while it looks for credentials and region.
       return await raceAbort(limited, work(limited));
     } catch (error) {
       signal.throwIfAborted();

@@ -37,8 +37,7 @@ export function createDockerAddresses(deps: {
       await alive.whileAlive(cluster, () => restoreClaims({ store, host, cluster, allocation, places }));
     },
     async ensureNetwork(scope, signal) {
-      // Also probes the engine's limits now, while the certificates are generated, so that the first Machine need not
-      // wait for that.
+      // Also probes which container privileges the Docker engine grants, so that the first Machine need not wait for the probe.
       await alive.whileAlive(scope.cluster, async () => {
         await Promise.all([ensureClusterNetwork(docker, scope, signal), limitsOf(scope.cluster, signal)]);
       });

@@ -60,7 +60,7 @@ export async function releaseClaims(
   return own.map((claim) => `claim ${scope.kind.slice(0, -1)} ${claim.value}`);
 }
 
-/** Returns undefined if the claim was deleted since its key was listed. */
+/** Reads the claim of a subnet or port. Returns undefined if it was deleted since its key was listed. */
 async function readClaim(store: Store, key: string): Promise<Claim | undefined> {
   const bytes = await store.get(key);
   if (bytes === undefined) return undefined;

@@ -69,7 +69,7 @@ async function removeNetworks({ docker, cluster, signal }: Removal): Promise<rea
   );
   await Promise.all(
     networks.map(async ({ Id, Name }) =>
-      // 403 means that a container is still attached. The next round removes it first.
+      // HTTP 403 means that a container is still attached to the network. The caller's next pass removes that container first.
       ignoreStatus([403, 404, 409], () =>
         callEngine(`remove network ${Name}`, signal, (options) => docker.getNetwork(Id).remove({ ...options })),
       ),

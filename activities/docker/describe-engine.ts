@@ -4,7 +4,7 @@ import { callEngine } from './engine.ts';
 import { DockerPermissionError, DockerUnreachableError } from './errors.ts';
 import { listNodeVersions } from './check-images.ts';
 
-/** Timeout in milliseconds. Must be shorter than the time that the CLI waits for the installation's state. */
+/** Timeout for asking the Docker engine for its version and images. Must be shorter than the CLI's wait for the answer. */
 const patienceMs = 5_000;
 
 export type EngineDescription = {

@@ -11,7 +11,7 @@ type LimitsRequest = { readonly image: string; readonly labels: Labels; readonly
 
 const probeTimeoutMs = 60_000;
 
-/** Limit on probes: each attempt discovers one of three features that the engine's host may lack. */
+/** Maximum number of probe containers. Each failed probe reveals one of three features that the Docker host may lack. */
 const maxAttempts = 5;
 
 /**
@@ -49,8 +49,8 @@ async function probe(docker: Dockerode, request: LimitsRequest, remapsUsers: boo
 }
 
 /**
- * Returns the limits without the thing that the error says is missing. Returns undefined if the error has another
- * cause.
+ * Returns the Docker host's limits, corrected for the missing feature that made a probe container fail. Returns undefined if the probe
+ * failed for another reason.
  */
 async function learn(
   docker: Dockerode,

@@ -59,7 +59,7 @@ async function create(wanted: WantedContainer): Promise<boolean> {
   }
 }
 
-/** Brings an existing container to the state running. Returns false if the caller has to look again. */
+/** Gets an existing container running. Returns false if the caller has to inspect the container again. */
 async function bringUp(wanted: WantedContainer, container: Dockerode.Container, status: string): Promise<boolean> {
   const name = wanted.spec.name ?? '';
   switch (status) {

@@ -56,7 +56,7 @@ export function ownedBy(cluster: ClusterIdentity, machineUid?: string): { label:
   };
 }
 
-/** Returns undefined if the container is no Machine, such as the load balancer, or lacks a label. */
+/** Reads a Machine's identity from its container's labels. Returns undefined for other containers, or if a label is missing. */
 export function readMachineLabels(labels: Labels): Omit<ObservedMachine, 'state'> | undefined {
   const role = labels[label.role];
   const machine = labels[label.machine];

@@ -41,7 +41,7 @@ export function createDockerMachines(deps: {
     },
     async delete({ cluster, machine, machineUid, madeAgain }, signal) {
       await removeOwned({ docker, cluster, machineUid, signal });
-      // Machine names are never reused, so the port is released. `madeAgain` keeps it for the recreated Machine.
+      // Releases the Machine's SSH port, unless the Machine will be recreated under the same name (`madeAgain`).
       if (madeAgain !== true) await releaseClaims({ store, kind: 'ports', host }, cluster.uid, (claim) => claim.name === machine);
     },
     async list(cluster, signal) {

@@ -70,7 +70,7 @@ export async function askFirstServing<T>(
   }
 }
 
-/** Milliseconds. An answer usually takes some tenths of a second. */
+/** Milliseconds to wait for one etcd member before also asking the next. An answer usually takes some tenths of a second. */
 const momentMs = 2000;
 
 function servingMachines({ machines, except }: { readonly machines: readonly Machine[]; readonly except?: string }): readonly Machine[] {

@@ -12,9 +12,8 @@ export const snapshotFolder = (id: string): string => `${SNAPSHOTS}/${id}`;
 export const snapshotOperation = (id: string): string => `etcd-snapshot-${id}`;
 
 /**
- * Returns a script that takes a snapshot, packs the files, measures both and prints the facts, one per line. If the
- * snapshot exists, it only prints the facts. `etcdctl snapshot save` has no --command-timeout, so that it can take as
- * long as it needs.
+ * Returns a script that takes an etcd snapshot, archives the given files, and prints sizes, checksums and the snapshot's status. An
+ * existing snapshot is reused. `etcdctl snapshot save` gets no --command-timeout, so that it can take as long as it needs.
  */
 export function takeSnapshotScript(request: { readonly id: string; readonly files: readonly string[] }): string {
   const folder = snapshotFolder(request.id);

@@ -15,7 +15,7 @@ import { NoHostKeyError, readHostKey } from './read-host-key.ts';
 import { createRunOnHost } from './run-on-host.ts';
 
 const keyTimeoutMs = 10_000;
-/** Milliseconds. Restarting a kubelet can take a while, because it has to stop first. */
+/** Timeout for giving a host's kubelet a new address. That restarts the kubelet, which can be slow to stop. */
 const moveTimeoutMs = 60_000;
 
 export type AddedHost =
@@ -79,8 +79,8 @@ export async function addHost({
       refused: { kind: 'unfit', what: `${describeAddress({ host: address, port })}: ${look.failure.message}`, next: [look.failure.next] },
     };
   }
-  // Saves the host before judging it. If two conflicting hosts are added at the same time, at least one of them then
-  // sees the other.
+  // Saves the host before checking it for conflicts with other hosts. If two conflicting hosts are added at the same time, at least one of
+  // the checks then finds the conflict.
   await inventory.save(host, privateKey);
   await inventory.noteAddress(host, known?.host);
   const findings = judgeHost({ ...matched.known, host, ...look, others: await inventory.list() });

@@ -39,8 +39,8 @@ export function createHostAddresses(deps: {
     while (left.length > 0) {
       const { chosen, without } = chooseHosts(left, await inventory.list());
       if (without.length > 0) {
-        // Releases all claims if one host is missing. Otherwise two clusters could each hold half of the hosts that
-        // they need, and both would wait forever.
+        // Releases the hosts of all requested Machines if one Machine gets none. Otherwise two clusters could each hold half of the hosts
+        // that they need, and both would wait forever.
         await giveBack(
           cluster,
           [...(await listOwn(cluster))].filter(([machine]) => requests.some((request) => request.machine === machine)),
@@ -52,7 +52,7 @@ export function createHostAddresses(deps: {
           (await inventory.claim(chosen.get(request.machine) ?? '', { cluster, machine: request.machine })) ? [] : [request],
         ),
       );
-      // Another cluster claimed these hosts first. Tries again with the remaining ones.
+      // Chooses again for the Machines whose chosen host another cluster claimed first.
       left = lost.flat();
     }
   };
@@ -86,7 +86,7 @@ export function createHostAddresses(deps: {
       if (endpoint?.loadBalancer !== undefined) await claimLoadBalancer(inventory, cluster, endpoint.loadBalancer.hosts);
       const before = await listOwn(cluster);
       if (others !== undefined) {
-        // Releases claims of an attempt whose answer was lost. Slipway has not changed anything on these hosts yet.
+        // Releases hosts that an earlier attempt claimed for Machines which the cluster does not have. These hosts are still untouched.
         const left = [...before].filter(
           ([machine, entry]) => !names.includes(machine) && !others.includes(machine) && entry.claim?.made === undefined,
         );

@@ -63,7 +63,7 @@ export async function checkHosts({
             : [look.failure]
           : [...judgeHost({ ...entry, ...look, others }), ...between];
       const facts = 'failure' in look ? undefined : summarizeFacts(look.facts, now());
-      // A host in use does not keep its findings, because they would be outdated once it is cleaned.
+      // Does not store the problems found on a host in use, because they would be outdated once the host is cleaned.
       const kept = entry.claim === undefined ? { findings } : {};
       const host = await inventory.update(name, (before) => ({ ...before, ...kept, ...defined({ facts }) }));
       return { ...entry, host: { ...host, findings } };

@@ -32,7 +32,7 @@ export async function cleanFreeHost({
   };
   const { quarantined: before } = await refuseUse();
   await setQuarantine(inventory, name, { ...before, ...note(beingCleaned) });
-  // Checks again, because a Machine may have claimed the host before the quarantine was set. From now on none can.
+  // Checks again that the host is unused, because a Machine may have claimed it before the quarantine was set.
   const host = await refuseUse().catch(async (error: unknown) => {
     await setQuarantine(inventory, name, before);
     throw error;

@@ -5,12 +5,12 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import { SshError } from '../ssh/errors.ts';
 import { hostTarget } from './host-target.ts';
 
-/** Resetting a control plane with many containers takes one to two minutes. */
+/** Timeout for cleaning a host. Resetting a control plane with many containers takes one to two minutes. */
 export const cleanTimeoutMs = 5 * 60_000;
 
 /**
- * Removes everything that a Machine or a load balancer left on the host, and checks the result. Idempotent. `script`
- * can be given if it is known which of the two it was.
+ * Removes everything that a Machine or a load balancer left on the host, and checks the result. Idempotent. Callers that know what ran
+ * there can pass a more specific `script`.
  * @returns why the host is not clean, or undefined if it is
  */
 export async function cleanHost(

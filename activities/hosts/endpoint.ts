@@ -2,15 +2,12 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import { OwnersEndpointError } from './errors.ts';
 
-/**
- * Used if the endpoint is the only control plane itself, or a load balancer that Slipway does not manage. Slipway
- * changes nothing there.
- */
+/** An Endpoint that changes nothing, for clusters whose API address is their only control plane or a load balancer of the user's. */
 const ownersEndpoint: Endpoint = {
   ensure: async () => undefined,
   setBackends: async () => undefined,
   listBackends: async () => {
-    // An empty list would mean a load balancer without any backends.
+    // Throws instead of returning an empty list, which callers would take for a load balancer without backends.
     throw new OwnersEndpointError();
   },
 };

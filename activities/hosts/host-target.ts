@@ -1,7 +1,7 @@
 import type { Host } from '../../domain/hosts/host.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
 
-/** Replaces the cluster UID for connections that use the inventory's own SSH keys. */
+/** Stands in for the cluster UID in SSH targets that log in with a host's key from the inventory, not with a cluster's key. */
 const inventoryUid = 'hosts';
 
 /**

@@ -8,10 +8,7 @@ import type { Inventory } from './inventory.ts';
 import { requireSuccess } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
 
-/**
- * Hosts receive the images of their Kubernetes version together with its programs. This transfers all other images over
- * SSH.
- */
+/** Transfers container images to hosts over SSH. Kubernetes' own images do not need this, because they are installed with its programs. */
 export function createHostImages({
   inventory,
   runner,

@@ -115,7 +115,7 @@ export function createInventory({
       return changed;
     },
     async noteAddress({ hostKey: key, address: host, port }, before) {
-      // Deletes the entry for the current address. A host can then return to an address that it had before.
+      // Deletes any forwarding entry for the host's current address, so that a host can return to an address that it had before.
       await store.delete(movedKey(key, { host, port }));
       if (before === undefined || (before.address === host && before.port === port)) return;
       await store.put(movedKey(key, { host: before.address, port: before.port }), encodeJson({ host, port } satisfies HostAndPort));
@@ -162,7 +162,7 @@ function isHeldBy(claim: HostClaim | undefined, { cluster, machine }: Claimant):
   return claim?.cluster.uid === cluster.uid && claim.machine === machine;
 }
 
-/** Checks only the outer fields. The rest was checked when the host was added. */
+/** Checks only the outer fields of a stored host. The rest was checked when the host was added. */
 function isHost(value: unknown): value is Host {
   return hostSchema.safeParse(value).success;
 }

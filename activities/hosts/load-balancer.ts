@@ -22,8 +22,7 @@ import { createRunOnHost } from './run-on-host.ts';
 import { lookAtCarrier, nodeAddress, renderHaproxyFiles, setUpCarriers } from './set-up-load-balancer.ts';
 
 /**
- * Timeout for a host of a load balancer. Shorter than that of callers that ask for a cluster's state, because a host
- * may not answer at all.
+ * Timeout for reading the state of one load balancer host. Shorter than the callers' timeouts, so that a silent host does not fail them.
  */
 const lookTimeoutMs = 3_000;
 const changeTimeoutMs = 10_000;
@@ -44,7 +43,7 @@ export function createHostLoadBalancer(deps: {
   const { inventory, runner } = deps;
   const run = createRunOnHost(runner);
 
-  /** Returns the hosts of the load balancer that the cluster has claimed. A user may have taken one away. */
+  /** Returns the load balancer hosts that the cluster still has claimed. These may be fewer than its allocation names. */
   const findOwn = async ({ cluster, allocation }: ClusterScope): Promise<readonly Host[]> => {
     const { hosts: names } = loadBalancerOf(allocation);
     const own = (await inventory.listOf(cluster)).filter(({ host, claim }) => names.includes(host.name) && claim?.machine === undefined);

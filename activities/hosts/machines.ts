@@ -154,7 +154,10 @@ async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal
   ];
 }
 
-/** Reports the caller's timeout and a failing power command for this host alone, so that the other hosts stay known. */
+/**
+ * Returns whether a Machine's host runs. A timeout or a failing power command makes only this host's state unknown and does not throw, so
+ * that the states of the other hosts are still reported.
+ */
 async function lookAtState(runner: CommandRunner, host: Host, signal: AbortSignal): Promise<Pick<ObservedMachine, 'state' | 'unknown'>> {
   const silent = `host ${host.name} did not answer SSH within ${answerTimeoutMs / 1000} s`;
   try {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const timeoutMs = 8 * 60_000;
 
 type PackedFile = {
-  /** Describes the file's content, and is part of its name. Older files with the same subject are deleted. */
+  /** Beginning of the archive's file name, which says what it contains. Older archives with the same subject are deleted. */
   readonly subject: string;
   /** Twelve characters that change with the file's content. */
   readonly id: string;
@@ -14,7 +14,7 @@ type PackedFile = {
   readonly pack: (path: string, signal: AbortSignal) => Promise<void>;
 };
 
-/** Returns files for hosts. Each file is packed once and then kept, however many hosts need it. */
+/** Returns the content of an archive to send to hosts. Each archive is packed once and cached on disk, however many hosts need it. */
 export type PackedFiles = (file: PackedFile, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
 
 export function createPackedFiles(folder: string): PackedFiles {

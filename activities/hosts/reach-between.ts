@@ -73,7 +73,7 @@ async function* inputAt(last: Promise<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield await last;
 }
 
-/** Returns what the host printed, or undefined if the connection failed. The next check of the host reports that. */
+/** Returns a command's output, or undefined if the SSH connection failed. The next check of the host reports that failure. */
 async function unlessCutOff(running: Promise<{ readonly stdout: string }>): Promise<string | undefined> {
   try {
     return (await running).stdout;

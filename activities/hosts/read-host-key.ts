@@ -23,8 +23,7 @@ export class NoHostKeyError extends Error {
 export async function readHostKey({ host, port, timeoutMs }: HostAndPort & { readonly timeoutMs: number }): Promise<FoundHostKey> {
   const client = new Client();
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  // Stays registered, because rejecting the key below causes an error too, and an error without a listener ends the
-  // process.
+  // The error listener stays registered, because rejecting the host key below also emits an error, which would otherwise end the process.
   client.on('error', reject);
   client.on('close', () => reject(new Error('the connection was closed during the handshake')));
   try {

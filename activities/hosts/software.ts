@@ -10,10 +10,7 @@ import { label } from '../docker/labels.ts';
 import { createEngineImages, type EngineImages } from './engine-images.ts';
 import { createPackedFiles } from './packed-files.ts';
 
-/**
- * Timeout for taking the software out of the image. It takes about a minute on two slow cores that are busy with other
- * work.
- */
+/** Timeout for extracting Kubernetes' software from the Machine image. That takes about a minute on two slow, busy cores. */
 const timeoutMs = 8 * 60_000;
 
 /** Provides the software of a Kubernetes version for hosts: a tar of programs, systemd units and container images. */

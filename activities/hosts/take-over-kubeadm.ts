@@ -96,8 +96,8 @@ export async function takeOverKubeadm(
     signal,
   );
   const createdAt = Math.min(...machines.map((machine) => machine.createdAt));
-  // Stores the authorities last, together with the record. A new cluster that is created under this name after an
-  // interruption must not get them.
+  // Stores the certificate authorities last, together with the cluster's record. Otherwise a new cluster that is created under this name
+  // after an interrupted take-over would get them.
   await secrets.restore(cluster.uid, { pki, interned: {}, delivered: {} });
   await save(deps.records, {
     schemaVersion: 1,
@@ -141,8 +141,8 @@ async function noteMachine(
 ): Promise<void> {
   const { name, uid, role, owner, version, failureDomain } = machine;
   await inventory.noteMade(host.name, { cluster, machine: name }, { uid, role, owner, version, ...defined({ failureDomain }) });
-  // Removes findings about the existing cluster. They kept other clusters off this host, and no longer apply once the
-  // host is cleaned.
+  // Removes the host check's findings that the adopted cluster caused. They kept other clusters off this host, and will no longer apply
+  // once the host is cleaned.
   await inventory.update(host.name, ({ findings, ...rest }) => ({
     ...rest,
     ...defined({ findings: findings?.filter(({ check }) => !ofItsCluster.includes(check)) }),
@@ -183,7 +183,7 @@ async function bringTools(
   );
 }
 
-/** Saves the record with a higher version if an earlier attempt saved a different one. */
+/** Saves the adopted cluster's record, with a higher version if an earlier attempt saved a different record. */
 async function save(records: KubeadmTakeOver['records'], record: ClusterRecord): Promise<void> {
   const before = await records.load(record.identity.uid);
   if (before === undefined) return void (await records.save(record));

@@ -17,7 +17,7 @@ const filesTimeoutMs = 30_000;
 const readTimeoutMs = 10_000;
 const stopTimeoutMs = 30_000;
 const kubeadmTimeoutSeconds = 480;
-/** kubeadm waits up to five minutes for each of four static Pods, and must have the time to restore them after that. */
+/** Timeout for upgrading a Node. kubeadm waits up to five minutes for each of four static Pods, and then needs time to roll back. */
 const nodeUpgradeTimeoutSeconds = 30 * 60;
 const resetTimeoutSeconds = 120;
 const restartTimeoutSeconds = 45;
@@ -144,10 +144,7 @@ function stillToWrite(files: readonly RemoteFile[], written: string): readonly R
     : [...files, { path: writtenFilesPath, content: note, mode: '0600' }];
 }
 
-/**
- * True if both generations belong to the same attempt of a step (same thousands), whose activity attempts share their
- * result.
- */
+/** True if two command generations (step generation × 1000 + activity attempt) have the same step generation, and so share a result. */
 function isSameTry(a: number, b: number): boolean {
   return Math.floor(a / 1000) === Math.floor(b / 1000);
 }

@@ -52,7 +52,7 @@ export async function deliverObjects(request: {
     } catch (error) {
       signal.throwIfAborted();
       if (strategy === 'ApplyOnce' && statusOf(error) === 409) continue;
-      // Stops here, because the other objects would fail too. The step retries once the API server answers.
+      // Stops at an unreachable API server, because the other objects would fail too. The step retries later.
       if (error instanceof ApiUnreachableError) throw error;
       failed.push(`${object.kind} ${object.metadata.name}: ${describe(error)}`);
       mayPass &&= isForNow(error);

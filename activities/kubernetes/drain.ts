@@ -23,7 +23,7 @@ const unreachableGraceSeconds = 1;
 
 export type DrainResult = {
   readonly outcome: 'drained' | 'timeout' | 'unreachable';
-  /** At most twenty Pods that remain, each with its reason. */
+  /** Up to twenty Pods that remain on the Node after the drain, each with the reason. */
   readonly left: readonly string[];
 };
 

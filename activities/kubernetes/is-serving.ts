@@ -30,7 +30,7 @@ function answersAt(
         resolve(true);
       },
     );
-    // Refused, no route, a timeout or a foreign certificate: not a server of this cluster.
+    // A refused connection, a timeout or a certificate of another authority means that no API server of this cluster answers here.
     asked.on('error', () => resolve(false));
     asked.end();
   });

@@ -35,7 +35,7 @@ export async function moveEndpoint(clients: ApiClients, move: EndpointMove, sign
 async function moveKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: AbortSignal): Promise<void> {
   const configMap = await ifThere(() => clients.core(signal).readNamespacedConfigMap(kubeProxy));
   const kubeconfig = configMap?.data?.[kubeconfigKey];
-  // The cluster runs without kube-proxy, so another program replaces it.
+  // Without kube-proxy's kubeconfig the cluster does not run kube-proxy, so there is nothing to update.
   if (kubeconfig === undefined) return;
   const moved = moveKubeconfig(kubeconfig, to);
   if (moved !== undefined) {

@@ -34,7 +34,7 @@ export async function waitForKubelet(
     const { missing, reportedAt } = await whatIsMissing(clients, { node, since, signal });
     if (reportedAt !== undefined) heardAt ??= Date.now();
     if (missing === undefined && reportedAt !== undefined && heardAt !== undefined) {
-      // Kubernetes rounds this time down to whole seconds.
+      // Adds a second, because Kubernetes rounds the Node's heartbeat time down to whole seconds.
       if (reportedAt + 1000 > since || Date.now() - heardAt >= statusWithinMs) return;
     }
     signal.throwIfAborted();
@@ -44,8 +44,8 @@ export async function waitForKubelet(
 }
 
 /**
- * Returns what the caller still has to wait for. `reportedAt` says when the kubelet last wrote its Node's status, in
- * epoch milliseconds; undefined if the kubelet does not report yet.
+ * Checks that the kubelet has renewed its lease after `since` and that its Node is Ready; `missing` describes what is not so yet.
+ * `reportedAt` is the Node's last heartbeat in epoch milliseconds, or undefined until the lease is renewed.
  */
 async function whatIsMissing(
   { core, coordination }: Clients,

@@ -121,7 +121,7 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
     async apply(access, wanted, signal) {
       const { objects } = await clientsOf(access);
       const api = objects(signal);
-      // Applies them in order, because a namespace must exist before the objects in it.
+      // Applies the objects one after the other, because a namespace must exist before the objects in it.
       for (const object of wanted) await api.send(object, 'apply');
     },
 

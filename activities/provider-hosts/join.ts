@@ -29,7 +29,7 @@ type Joining = {
   readonly host: string;
   /** Identity of this worker's Docker engine. Undefined: no engine answers. */
   readonly engine: string | undefined;
-  /** Identity of the engine that this one replaces, as the user has confirmed. */
+  /** Identity of this provider host's previous Docker engine, if the user has confirmed that it was replaced. */
   readonly replacedEngine: string | undefined;
   readonly destination: BackupDestination;
   readonly runOn: (...call: Parameters<RunOnHost>) => Promise<ProbeAnswer>;
@@ -66,7 +66,7 @@ export async function joinInstallation(joining: Joining): Promise<void> {
   } catch (error) {
     if (error instanceof ForeignHostError) throw error;
     const [what, reason] = ['could not check that the provider hosts share their backups', String(error)];
-    // A host that has joined before may carry clusters, which need their worker even while backups fail.
+    // A failed check of the backup destination only stops a new provider host. A known one may have clusters that need its worker.
     if (!hosts.includes(host)) throw new ForeignHostError(`${what}: ${reason}. Nothing was started. Start this worker again.`);
     joining.warn(what, { reason });
   }
@@ -98,7 +98,7 @@ async function requireSharedBackups({ host, destination, runOn, isPolled }: Join
 
 type ProbeAnswer = { readonly isFound: boolean; readonly location: string };
 
-/** Answers the check of a host that joins. */
+/** Creates the activity with which a joining provider host checks that this host sees the same backup destination. */
 export function createJoinActivities(destination: BackupDestination) {
   return {
     async findBackupProbe({ key }: { readonly key: string }): Promise<ProbeAnswer> {

@@ -71,7 +71,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
 
   const hasOthers = async (): Promise<boolean> => (await listHosts()).some((host) => host !== own);
 
-  /** Lists the hosts, the one with the fewest Docker clusters first. */
+  /** Lists the provider hosts, the one with the fewest Docker clusters first. */
   const countHosts = async () => {
     const hosts = await Promise.all((await listHosts()).map(async (name) => ({ name, clusters: await deps.countClusters(name) })));
     return hosts.toSorted((a, b) => a.clusters - b.clusters);

@@ -13,7 +13,7 @@ export type AllocationRequest = {
   readonly apiServerPort: number;
   /** Endpoint as the manifest gives it. Only set where Machines are hosts. */
   readonly endpoint?: DesiredEndpoint;
-  /** Place of the first control-plane Machine, whose address is the endpoint if the manifest names none. */
+  /** Address and SSH port of the first control-plane Machine. Its address is the API endpoint if the manifest names none. */
   readonly firstPlace?: MachinePlace;
 };
 
@@ -32,9 +32,8 @@ export interface Addresses {
   /** Claims a free subnet and a free API server port. The same cluster UID always gets the same answer. */
   allocate(request: AllocationRequest, signal: AbortSignal): Promise<ClusterAllocation>;
   /**
-   * Claims a place for each Machine in `names`; a place claimed earlier is kept. `others` names all other Machines of
-   * the cluster. Places of Machines in neither list are released: an earlier attempt claimed them, and its answer was
-   * lost.
+   * Claims an SSH port or a host for each Machine in `names`; an existing claim is kept. `others` names all other Machines of the cluster.
+   * Claims for Machines in neither list are released, because they come from an attempt whose answer was lost.
    */
   claimPlaces(request: PlacesRequest): Promise<MachinePlaces>;
   /**

@@ -67,8 +67,8 @@ export interface Bootstrapper {
   /** Resolves with any exit code. Rejects only if the command did not start or its outcome is unknown. */
   run(target: SshTarget, command: StageRequest & { readonly generation: number }, options: BootstrapOptions): Promise<CommandResult>;
   /**
-   * Runs a part of an upgrade, with files or software that were written earlier. `step` identifies the workflow
-   * step: each step runs its part once.
+   * Runs one kubeadm command of an upgrade, with files or software that were written earlier. It runs once for each value of `step`, which
+   * identifies the workflow step.
    */
   runUpgrade(
     target: SshTarget,

@@ -32,7 +32,7 @@ export type DurableCommand = {
   readonly generation: number;
   /** POSIX shell script, run as root. Must not contain secrets; pass those with writeFiles. */
   readonly script: string;
-  /** Operations that this command reverts. Once it starts, they count as never run. */
+  /** Names of the durable commands that this command reverts. Once it starts, they count as never run. */
   readonly undoes?: readonly string[];
   readonly timeoutSeconds: number;
 };

@@ -19,5 +19,5 @@ export interface Store {
   list(prefix: string): Promise<readonly string[]>;
 }
 
-/** The keys and values of a directory or database, which need not be a store yet. */
+/** Key-value access to a directory or database that may not have a store ID yet. */
 export type StoreValues = Omit<Store, 'id'>;

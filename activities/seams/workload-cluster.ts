@@ -28,7 +28,7 @@ export type EndpointMove = {
   /** URL of the other cluster's API server, "https://172.30.4.2:6443". */
   readonly from: string;
   readonly to: string;
-  /** 'own': the restored cluster stops trusting everything that the other cluster's keys signed. */
+  /** With 'own', the restored cluster has new keys and stops trusting everything that the backed-up cluster's keys signed. */
   readonly keys: RecoveryKeys;
 };
 

@@ -22,7 +22,9 @@ export function createSimulatedAddresses({ client, host }: { readonly client: Si
       );
       return Object.fromEntries(Object.entries(claimed).map(([name, sshPort]) => [name, { sshPort }]));
     },
-    /** Repeats the claims in order, because a simulator that has lost the cluster assigns the same ports again. */
+    /**
+     * Claims the subnet and the ports again in their original order, so that a simulator that has lost the cluster assigns the same ports.
+     */
     async restoreClaims({ cluster, allocation, places }, signal) {
       await client.call(
         'allocate',

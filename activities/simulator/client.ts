@@ -16,7 +16,7 @@ const longPollMs = 20_000;
 /** The first long poll is shorter, so that the user soon sees what is being waited for. */
 const firstPollMs = 2000;
 
-// Created once, because zod compiles each schema at its first use.
+// These schemas are created once and not per request, because zod compiles each schema at its first use.
 const answered = z.object({ value: z.unknown() });
 const progress = z.union([z.object({ done: z.literal(false), waitingFor: z.string() }), z.looseObject({ done: z.literal(true) })]);
 

@@ -89,8 +89,7 @@ export function openConnection({ target, privateKey, pinned, limits }: ConnectRe
     },
   };
 
-  // Stays registered until the connection ends, because ssh2 can report several errors, and an error without a listener
-  // ends the process.
+  // The error listener stays registered, because ssh2 can report several errors, and an error without a listener ends the process.
   client.on('error', (error) => {
     firstError ??= error;
     if (!ready) {

@@ -24,7 +24,7 @@ function isFrameType(type: string | undefined): type is DurableFrame['type'] {
   return type !== undefined && TYPES.has(type);
 }
 
-/** The received bytes are no frames, so another program answered. */
+/** The Machine's output is not in the frame format of Slipway's script for durable commands, so another program answered. */
 export class FrameError extends Error {
   override readonly name = 'FrameError';
 }

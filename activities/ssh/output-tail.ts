@@ -4,7 +4,7 @@ export const OUTPUT_LIMIT = 64 * 1024;
 /** Keeps the last bytes of a stream. */
 export type OutputTail = {
   readonly append: (chunk: Buffer) => void;
-  /** Returns them as UTF-8. Drops a character that was cut at the beginning; invalid bytes become U+FFFD. */
+  /** Returns the kept bytes as UTF-8 text. Drops a partial character at the beginning; invalid bytes become U+FFFD. */
   readonly text: () => string;
 };
 

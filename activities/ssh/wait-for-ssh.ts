@@ -17,7 +17,7 @@ type WaitForSshRequest = {
   readonly target: SshTarget;
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
-  /** Called once each time the Machine is found to lack something else. */
+  /** Called each time the reason for waiting changes, for example from SSH to systemd. */
   readonly onProgress: (waitingFor: string) => void;
 };
 
@@ -61,7 +61,7 @@ export async function waitForSsh({ runner, target, signal, timeoutMs, onProgress
   }
 }
 
-/** Returns what is missing, or undefined if the Machine is ready. The states are those of systemctl(1). */
+/** Returns whether a booting Machine still waits for systemd or containerd, as text for the user. Undefined means that it is ready. */
 function whatIsMissing(stdout: string): string | undefined {
   const stateOf = (unit: string): string => new RegExp(`^${unit}=(.+)$`, 'm').exec(stdout)?.[1] ?? 'unknown';
   const [systemd, containerd] = [stateOf('systemd'), stateOf('containerd')];

@@ -14,8 +14,8 @@ type Deps = {
 };
 
 /**
- * Cleans up after attempts that were terminated before they could call concludeSeed. They leave keys and secrets under
- * a UID that no cluster uses. Skips attempts that still run.
+ * Cleans up after terminated workflows that were creating a cluster from a backup. They leave keys and secrets under a UID that no cluster
+ * uses. Skips workflows that still run.
  */
 export async function clearAbandonedSeeds(deps: Deps): Promise<void> {
   for (const seed of await deps.seeds.list()) {
@@ -30,8 +30,8 @@ async function isUsed({ records, clusters }: Deps, { name, uid }: ClusterSeed): 
 }
 
 /**
- * Ends an attempt to create a cluster with stored data. If the cluster exists, it takes the name; otherwise its secrets
- * are deleted.
+ * Ends an attempt to create a cluster from a backup. If the cluster exists, assigns the name to it; otherwise deletes the secrets that were
+ * stored for it.
  */
 export async function concludeSeed(
   { seeds, records, secrets, now }: Pick<Deps, 'seeds' | 'records' | 'secrets' | 'now'>,

@@ -32,7 +32,7 @@ export type ClusterRecord = {
 
 const SCHEMA_VERSION = 1;
 
-/** Checks only the outer fields. The rest was checked when the manifest was accepted. */
+/** Checks only the outer fields of a cluster's record. The rest was checked when the manifest was accepted. */
 const envelopeSchema = z.looseObject({
   schemaVersion: z.literal(SCHEMA_VERSION),
   version: z.int().nonnegative(),

@@ -52,7 +52,7 @@ export type ClusterRecords = {
 };
 
 const VERSION_DIGITS = 12;
-/** Prefix of an empty value for each cluster whose record has or had alerts. */
+/** Key prefix of an index with one empty entry for each cluster whose record has or had alerts. */
 const ALERTED = 'alerted/';
 const RECORD_KEY = /^clusters\/([a-z0-9-]+)\/records\/\d+\.json$/;
 
@@ -65,7 +65,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
 
   const versionKeys = (uid: string): Promise<readonly string[]> => store.list(clusterKey(uid, 'records', ''));
 
-  /** Newest record by UID. Keys never change their content, and idle clusters are read every few seconds. */
+  /** Cache of each cluster's newest record, by UID, because records are read every few seconds. A store key's content never changes. */
   const known = new Map<string, { readonly key: string; readonly record: ClusterRecord }>();
 
   const loadNewest = async (uid: string): Promise<ClusterRecord | undefined> => {
@@ -130,8 +130,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
       return (await Promise.all(found)).filter((record) => record !== undefined);
     },
     async findByName(name) {
-      // A cluster that is being restored from a backup has only a seed entry until it claims its name, so this reads seeds before
-      // names.
+      // A cluster that is being created from a backup is listed as a pending "seed" until it claims its name. Reading seeds before names
+      // finds it in either state.
       const seeded = (await createClusterSeeds(store).list()).filter((seed) => seed.name === name).map(({ uid }) => uid);
       const records = await Promise.all([...new Set([...seeded, ...(await listUids(store, name))])].toSorted().map(load));
       const live = records.filter((record) => record !== undefined).filter(({ deletedAt }) => deletedAt === undefined);
@@ -181,7 +181,7 @@ async function settle(outcome: {
  */
 async function assertSameContent(check: { readonly store: Store; readonly key: string; readonly bytes: Uint8Array }): Promise<void> {
   const existing = await check.store.get(check.key);
-  // Undefined means that a later version was saved and deleted this one.
+  // A missing key is no conflict: saving a later version of the record has deleted it.
   if (existing === undefined || isDeepStrictEqual(parseJson(existing), parseJson(check.bytes))) return;
   throw new RecordConflictError(
     `${check.key} exists with other content: two writers used the same version. Nothing was changed. Look for a second workflow or installation that manages this cluster.`,

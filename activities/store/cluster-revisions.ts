@@ -46,7 +46,7 @@ export function createRevisions(store: Store): Revisions {
       const key = clusterKey(uid, 'revisions', `${String(revision).padStart(8, '0')}.json`);
       if (await store.createIfAbsent(key, encodeJson({ revision, ...content }))) return;
       const existing = await read(key);
-      // Compares the JSON forms, where an absent field equals an undefined one.
+      // Compares the specifications as JSON, where an absent field equals an undefined one.
       const desired = parseJson(encodeJson(content.desired));
       if (existing !== undefined && isDeepStrictEqual(existing.desired, desired)) return;
       throw new RecordConflictError(

@@ -91,7 +91,7 @@ export function createClusterSecrets(dependencies: {
   const values = createSecretValues(dependencies);
   const resolveSecret = async (ref: string): Promise<string> => {
     const { uid, fingerprint } = REFERENCE.exec(ref)?.groups ?? {};
-    // The message does not contain the text, because an invalid reference may be a secret itself.
+    // The error does not quote an invalid reference, because it may be a secret itself.
     if (uid === undefined || fingerprint === undefined) throw new SecretNotFoundError('the value is not a reference to a secret');
     const delivered = deliveredKey(uid, fingerprint);
     return values.load((await store.get(delivered)) === undefined ? internedKey(uid, fingerprint) : delivered);
@@ -110,7 +110,7 @@ export function createClusterSecrets(dependencies: {
     ensureSshKey,
     async ensure(identity, provided = {}) {
       const { uid } = identity;
-      // Runs one after the other, so that no SSH key is generated after the certificates were refused.
+      // Creates the certificate authorities first, so that no SSH key is generated if that fails.
       await values.ensure({
         uid,
         key: pkiKey(uid),

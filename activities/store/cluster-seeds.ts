@@ -15,7 +15,7 @@ export type ClusterSeed = { readonly uid: string; readonly name: string; readonl
  * can be cleaned up.
  */
 export type ClusterSeeds = {
-  /** Writes the entry. Repeating it in the same attempt changes nothing. */
+  /** Records that secrets are being stored for a new cluster. Repeating this in the same workflow run changes nothing. */
   begin(seed: ClusterSeed): Promise<void>;
   end(uid: string): Promise<void>;
   list(): Promise<readonly ClusterSeed[]>;

@@ -25,7 +25,7 @@ export async function copyStore(from: Place, openDestination: () => Promise<Plac
   if (leftovers.length > 0 && (leftovers.includes(IDENTITY_KEY) || (await readCopyMark(to.values))?.store !== id)) {
     throw new StoreCopyError(`${to.shown} is not empty: name a new directory, or a database without a store`);
   }
-  // A copy is always newer than its source, even if this host's clock is behind.
+  // The copy's timestamp must be later than its source's, even if this host's clock is behind.
   const at = Math.max(now, ((await readCopyMark(from.values))?.at ?? 0) + 1);
   await to.values.put(COPY_KEY, encodeJson({ store: id, at }));
   await inBatches(await listContent(to.values), (key) => to.values.delete(key));

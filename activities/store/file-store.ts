@@ -22,7 +22,7 @@ export async function openFileStore(directory: string): Promise<Store> {
 }
 
 /**
- * Opens the values of a directory. Without `create` it changes nothing, and a missing directory has no values.
+ * Opens a directory as key-value storage. Without `create`, opening creates nothing, and a missing directory counts as empty.
  * @throws StoreUnavailableError
  */
 export async function openFileValues(root: string, { create }: { readonly create: boolean }): Promise<StoreValues> {

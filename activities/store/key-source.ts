@@ -7,7 +7,7 @@ export type KeySource =
   | {
       readonly kind: 'file';
       readonly path: string;
-      /** Whether a new store may create the file. Only true for the default one, because another may not be mounted yet. */
+      /** Whether a new store may create the key file. Only true for the default path, because another may not be mounted yet. */
       readonly create: boolean;
     }
   | { readonly kind: 'environment'; readonly text: string }

@@ -12,14 +12,14 @@ const word = /[^\s'"`=:;,()<>|&]{8,}/g;
  * and may print them. It searches for their text, while scrub() recognizes secrets by their form.
  */
 export function createKnownSecretFilter(secrets: readonly string[]): (text: string) => string {
-  // Longest first, so that a line is removed whole even if another secret is its beginning.
+  // Replaces the longest secrets first, so that a secret is removed whole even if another secret is its prefix.
   const parts = [...new Set(secrets.flatMap(partsOf))].toSorted((a, b) => b.length - a.length);
   return (text) => parts.reduce((rest, part) => rest.replaceAll(part, REMOVED), text);
 }
 
 function partsOf(secret: string): readonly string[] {
   const lines = secret.split('\n').map((line) => line.trim());
-  // A shell with `set -x` prints commands without their original quotes.
+  // Also matches a secret's lines without quotes, because a shell with `set -x` prints commands that way.
   const printed = [...lines, ...lines.map((line) => line.replaceAll(/['"]/g, ''))];
   return [...printed.filter((line) => line.length >= shortestLine && !armor.test(line)), ...(secret.match(word) ?? []).filter(looksMade)];
 }

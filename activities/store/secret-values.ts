@@ -3,7 +3,7 @@ import { SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
 import { assertNotDeleted } from './tombstones.ts';
 
-/** Encrypted texts in the store. Each can only be decrypted under its own key. */
+/** Encrypted texts in the store. Each is bound to its store key, so a value that is copied to another key cannot be decrypted. */
 export type SecretValues = {
   /**
    * Returns the stored value, or stores and returns the result of `make`. Parallel callers all get the value that was

@@ -5,7 +5,7 @@ import { StoreUnavailableError, StoreVersionError } from './errors.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 
 export const IDENTITY_KEY = 'store.json';
-/** A copy writes this key first and the identity last, so an unfinished copy has this key but no identity. */
+/** Marks a store as a copy. Copying writes this key first and the store's ID last, so an unfinished copy has this key but no ID. */
 export const COPY_KEY = 'copied.json';
 /** Incremented only when older Slipway versions would misread the store. They refuse to open it then. */
 const SCHEMA_VERSION = 1;
@@ -34,7 +34,7 @@ export async function ensureStoreIdentity(store: StoreValues, location: string):
   return (await store.createIfAbsent(IDENTITY_KEY, encodeJson(made))) ? made.id : readIdentity(await store.get(IDENTITY_KEY), location);
 }
 
-/** Returns undefined for a store that is no copy. */
+/** Returns from which store this one was copied and when, or undefined if it is no copy. */
 export async function readCopyMark(store: StoreValues): Promise<CopyMark | undefined> {
   return copySchema.safeParse(parseJson((await store.get(COPY_KEY)) ?? '')).data;
 }

@@ -8,7 +8,7 @@ import { StoreKeyFileError } from './errors.ts';
 
 /** The store's keys as KeyObjects, which show no key material when they are logged or serialized. */
 export type StoreKey = {
-  /** 16 hex digits. Each encrypted value begins with it, so that keys can be rotated. */
+  /** ID of the encryption key, 16 hex digits. Each encrypted value contains it, so that keys can be rotated. */
   readonly keyId: string;
   /** AES-256 key that encrypts the store's secrets. */
   readonly encryptionKey: KeyObject;

@@ -6,7 +6,7 @@ import { clusterKey } from './store-keys.ts';
 
 const tombstoneSchema = z.object({ deletedAt: z.number() });
 
-/** Marks a cluster as deleted for good, because UIDs are never reused. A second call keeps the first time. */
+/** Marks a cluster as deleted for good, because UIDs are never reused. A second call keeps the original deletion time. */
 export async function markDeleted(store: Store, uid: string, at: number): Promise<void> {
   await store.createIfAbsent(tombstoneKey(uid), encodeJson({ deletedAt: at }));
 }

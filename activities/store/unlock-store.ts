@@ -21,7 +21,7 @@ type KeyMark = z.infer<typeof markSchema>;
  */
 export async function unlockStore(store: Store, source: KeySource): Promise<SecretBox> {
   const recorded = await readMark(store);
-  // A store of an earlier release has no record of its key, but each of its secrets names the key.
+  // A store of an earlier release does not record the ID of its encryption key, but each of its encrypted secrets contains that ID.
   const secrets = recorded === undefined ? await sampleSecrets(store) : new Map<string, Samples>();
   const knownIds = recorded === undefined ? [...secrets.keys()] : [recorded.keyId];
 

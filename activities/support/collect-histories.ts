@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import type { WorkflowHistories } from '../seams/workflow-histories.ts';
 import type { Findings } from './findings.ts';
 
-/** Compressed size in bytes after which an answer ends. The last history may exceed it. */
+/** Compressed bytes of workflow histories after which one call stops collecting. The last history may exceed the limit. */
 const answerBytes = 300_000;
 const maxHistoryBytes = 500_000;
 

@@ -6,7 +6,7 @@ export type Findings = {
   readonly text: (path: string, content: string) => void;
   readonly json: (path: string, value: unknown) => void;
   readonly missing: (path: string, reason: string) => void;
-  /** Returns the result of `look`. If it fails, records the reason as missing and returns undefined. */
+  /** Returns the result of `look`. If it fails, lists `path` as missing from the support bundle, with the reason, and returns undefined. */
   readonly attempt: <T>(path: string, look: () => Promise<T>) => Promise<T | undefined>;
   readonly files: readonly SupportFile[];
   readonly missed: readonly MissingFile[];

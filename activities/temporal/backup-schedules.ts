@@ -90,7 +90,7 @@ export function createBackupSchedules(deps: {
         });
       } catch (error) {
         if (!(error instanceof ScheduleAlreadyRunning)) throw error;
-        // The wanted schedule has not changed, so a pause or resume by the user stays.
+        // Leaves an up-to-date backup schedule untouched, so that a pause or resume by the user stays.
         if (await startsAs(handleOf(cluster.name), { input, taskQueue: start.taskQueue })) return;
         await handleOf(cluster.name).update((before) => {
           const last = readInput(before);

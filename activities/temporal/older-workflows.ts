@@ -21,8 +21,8 @@ const recordingActivity = 'recordCluster';
 const reason = 'a newer Slipway has taken over';
 
 /**
- * Checks the fields that are needed to continue. domain/recovery/upgrade-state.ts converts the rest to the current
- * form.
+ * Checks the fields of an older workflow's cluster state that a take-over needs. domain/recovery/upgrade-state.ts converts the rest to the
+ * current form.
  */
 const stateSchema = z.looseObject({
   state: z.looseObject({

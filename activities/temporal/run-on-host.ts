@@ -19,7 +19,7 @@ type Call = { readonly host: string; readonly activity: string; readonly input: 
  */
 export type RunOnHost = <Result>(call: Call, limits: { readonly signal: AbortSignal; readonly timeoutMs: number }) => Promise<Result>;
 
-/** Milliseconds in which a worker must take the activity, by whether one has polled the host's queue lately. */
+/** Milliseconds in which a worker must start the activity. Shorter if no worker has polled the provider host's task queue lately. */
 const startWithinMs = { polled: 8_000, silent: 1_000 };
 /** Milliseconds after which a poller counts as gone. A poll lasts up to a minute. */
 const pollerGoneMs = 75_000;
@@ -37,7 +37,7 @@ export function createRunOnHost(
     readonly workflowType: string;
     readonly taskQueue: string;
     readonly hostQueue: (host: string) => string;
-    /** Starts a workflow outside of Temporal's list (ADR 26). */
+    /** Starts a workflow that is hidden from Temporal's list of workflows (ADR 26). */
     readonly unlisted: <Handle>(begin: (attributes: SearchAttributePair[]) => Promise<Handle>) => Promise<Handle>;
   },
 ): RunOnHost {
@@ -60,7 +60,7 @@ export function createRunOnHost(
       return await client.withAbortSignal(signal, () => handle.result());
     } catch (error) {
       if (error instanceof WorkflowFailedError) throw translate(call.host, error.cause);
-      // If this fails, the workflow's timeout ends it.
+      // Ignores a failure to terminate the workflow, because its timeout ends it anyway.
       await handle.terminate('the caller has gone').catch(() => undefined);
       throw error;
     }

@@ -13,7 +13,7 @@ export function createStepLookup(client: WorkflowClient): StepLookup {
         if (status.name === 'RUNNING') return undefined;
         if (status.name !== 'COMPLETED') return without({ kind: 'cancelled' });
         const report = await handle.result();
-        // The result belongs to an earlier generation, so the requested one never started.
+        // A report of another generation comes from an earlier run of the step. The requested run never started, so it counts as cancelled.
         return report.generation === generation ? report : without({ kind: 'cancelled' });
       } catch (error) {
         if (error instanceof WorkflowNotFoundError) return without({ kind: 'cancelled' });

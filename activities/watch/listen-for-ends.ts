@@ -3,7 +3,7 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { ControlPlaneWatch } from './watch-control-planes.ts';
 
-/** Milliseconds to wait before asking an engine again that did not answer. */
+/** Milliseconds to wait before subscribing to a Docker engine's events again after their stream has ended or failed. */
 const againMs = 5_000;
 
 /**

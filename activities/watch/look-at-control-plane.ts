@@ -61,7 +61,7 @@ export function createControlPlaneLook(deps: {
     const serves = apiServer.known && apiServer.value;
     const expiring = ends === undefined ? {} : { expiring: findExpiring(ends, { now: now(), ...certificateDates(desired.controlPlane) }) };
     const etcd = serves ? undefined : await askEtcd(cluster, machines, signal);
-    // Other problems are only looked for if the control plane works.
+    // Checks load balancer, kubeadm configuration and add-ons for drift only if the API server answers or etcd has its quorum.
     const isWell = serves || (etcd?.members !== undefined && !hasLostQuorum(etcd.members));
     const beside = isWell ? await lookForDrift(request, observe, nodes) : {};
     return { infrastructure, apiServer, ...beside, ...expiring, ...defined({ etcd, nodes }) };

@@ -12,11 +12,11 @@ import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 
-/** Milliseconds between two checks of a cluster. A difference must be confirmed by a second check before it is reported. */
+/** Milliseconds between two health checks of a cluster. A change is only reported once a second check confirms it. */
 const lookEveryMs = 20_000;
 /**
- * Delays before the two extra checks after a machine stopped. The first may be too early, because the list of machines
- * can still contain it, or it may be restarting.
+ * Delays before the two extra health checks after a machine stopped. The first check may be too early, because the provider may still list
+ * the machine as running, or the machine may be restarting.
  */
 const looksAfterMs = [300, 1_000] as const;
 /** Number of clusters that are checked in parallel. */
@@ -129,7 +129,7 @@ export function createControlPlaneWatch(deps: {
   return {
     async lookAt({ name, uid }, signal) {
       if (watched.has(name) && watched.get(name)?.uid !== uid) return;
-      // Passing `healthy: true` uses what is known of the cluster, and asks its workflow if it was never checked.
+      // `healthy: true` lets the check reuse the cluster's cached health report instead of querying its workflow, if that report is clean.
       const listed = { name, healthy: true };
       for (const waitMs of looksAfterMs) {
         await delay(waitMs, undefined, { signal }).catch(() => undefined);

@@ -4,7 +4,7 @@ import type { SshTarget } from '../seams/command-runner.ts';
 
 type Asked = { readonly bootstrapper: Pick<Bootstrapper, 'kubeletProblem'>; readonly target: SshTarget; readonly signal: AbortSignal };
 
-/** Milliseconds between two questions. A healthy kubelet has its certificate and Node before the first one. */
+/** Milliseconds between two reads of the kubelet's errors. A healthy kubelet has registered its Node before the first read. */
 const everyMs = 5000;
 
 /**
