@@ -108,8 +108,8 @@ function withSettingsOfBefore(
 }
 
 /**
- * Keeps a Machine from before the operation, unless another operation asked to remove it. A newer Machine is marked to
- * be removed first, whatever its owner's deletePolicy says.
+ * Returns a Machine as an abort leaves it. Its removal is called off, unless another operation asked for it. A Machine that the aborted
+ * operation created is marked to be removed first, whatever its owner's deletePolicy says.
  */
 function asBefore({ deletion, ...machine }: Machine, { since, isAsked }: { readonly since: number; readonly isAsked: boolean }): Machine {
   const kept = deletion !== undefined && (isAsked || deletion.beside === true) ? { ...machine, deletion } : machine;

@@ -111,8 +111,8 @@ function resumeStopped(state: ClusterState, request: ApplyRequest, now: number):
   const { actor, reason, onFailureByDefault } = request;
   const stopped = unfinishedOperations(state).filter(({ phase }) => phase !== 'Running');
   const newest = stopped.at(-1);
-  // A kept cluster may be in use although its creation has failed. A later apply without --on-failure must not remove it,
-  // although `undo` is the default without a terminal.
+  // Without --on-failure, the stopped operation's setting stays. Otherwise `undo`, the default without a terminal, could remove a cluster
+  // that was kept after a failed create and is in use.
   const onFailure = onFailureByDefault === true ? (newest?.onFailure ?? 'block') : request.onFailure;
   return startOperation(state, {
     verb: newest?.verb ?? 'create',

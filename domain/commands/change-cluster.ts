@@ -17,8 +17,6 @@ import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
 
-/** Values for the new operation that a changing command starts. */
-
 export type ChangeRequest = {
   readonly actor: string;
   readonly reason?: string;
@@ -121,7 +119,7 @@ export function changeDesired(
   changeRequest: ChangeRequest,
 ): ClusterState {
   const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), [state.desired, desired]) : undefined;
-  // Other commands may change templates, so the plan agreed before does not apply to them.
+  // Only `scale` and `restart` keep the plan that the user confirmed earlier, because other commands may change templates.
   const plan = changeRequest.plan ?? (verb === 'scale' || verb === 'restart' ? agreedBefore(state, scope) : undefined);
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });
 }
@@ -152,7 +150,7 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 
 /** Stores a new specification. Removes approvals and skipped phases that applied only to the old one. */
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
-  // Until now the cluster matched `desired`, so `published` may be missing. It is stored before the two differ.
+  // Computes `published` from the old specification, which the cluster still matches, in case the state does not have it yet.
   const published = publishedBefore(state);
   const words = wordsThatCount({ ...state, desired });
   const { skipped = [], ...rest } = state;
@@ -177,12 +175,12 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
 export function wholeBefore(state: ClusterState): Pick<ClusterState, 'previous' | 'previousSettings'> {
   const { desired, previous, overrides, backupSchedule } = state;
   const isWhole = unfinishedOperations(state).length === 0 && !hasRolloutLeft(state);
-  // `previous` was stored when the first unfinished operation started.
+  // While an earlier change is unfinished, `previous` stays as it is, so that an abort returns to the state before that change.
   if (!isWhole && previous !== undefined) return {};
   return { previous: desired, previousSettings: defined({ overrides, backupSchedule }) };
 }
 
-/** Removes pauses of owners that no longer exist, and approvals and upgrade ways of an earlier change. */
+/** Removes pauses of owners that no longer exist. Also removes approvals and choices of in-place upgrades made for an earlier rollout. */
 function wordsThatCount({ rollouts, desired }: Pick<ClusterState, 'rollouts' | 'desired'>): Pick<ClusterState, 'rollouts'> {
   if (rollouts === undefined) return {};
   const { paused = [], approvals = [], ways, ...others } = rollouts;

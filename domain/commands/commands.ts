@@ -64,7 +64,7 @@ export const commandNames: readonly CommandName[] = Object.keys(table).filter(is
 /** Deletes the cluster with everything that belongs to it. */
 function deleteCluster(state: ClusterState, request: Caller, now: number): Decision {
   const operation = currentOperation(state);
-  // Includes a delete that has just succeeded: the cluster workflow is about to close and could not run another one.
+  // A delete that has just succeeded counts as under way, because the cluster workflow is about to close and could not run another one.
   const isUnderWay = operation?.verb === 'delete' && (operation.phase === 'Running' || operation.phase === 'Succeeded');
   const cluster = state.identity.name;
   if (isUnderWay || operation?.phase === 'Undone') {

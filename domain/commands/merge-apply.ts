@@ -37,7 +37,7 @@ export function mergeApply(request: {
     const override = overrides.find(({ field }) => field === storedName(change.field));
     return override === undefined || override.instead !== undefined || restarted.has(override.field) ? [] : [{ change, override }];
   });
-  // An override remains only if the manifest leaves its field out. A manifest that names the field takes it over.
+  // A value set by a command stays an override only if the manifest leaves that field out. Otherwise the manifest owns the field again.
   return { desired, changes, conflicts, overrides: overrides.filter(({ field }) => leftOut.has(field)) };
 }
 

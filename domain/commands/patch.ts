@@ -57,7 +57,7 @@ function refuseImages({ identity, desired }: ClusterState): Refusal | undefined 
 }
 
 export type PatchScheduleRequest = Caller & {
-  /** Undefined: removes the schedule. */ readonly schedule?: Pick<PatchSchedule, 'cron' | 'timeZone'>;
+  /** Undefined removes the cluster's patch schedule. */ readonly schedule?: Pick<PatchSchedule, 'cron' | 'timeZone'>;
 };
 
 /** Sets or removes the schedule of a cluster's patches. */

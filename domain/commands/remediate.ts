@@ -219,7 +219,8 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const waiting = remediationsUnderWay(state).filter(
     (each) => isOwn(each.owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
-  // A replacement that fails adds a remediation too, so each one that ends needs a Node that has become Ready for it.
+  // Several remediations may wait for one new Machine, because a failed replacement starts another. Each Node that has become Ready
+  // therefore ends only one of them.
   const decidedAt = tried.at(-1)?.at ?? now;
   const served = (state.remediations ?? []).filter(
     (each) => isOwn(each.owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,

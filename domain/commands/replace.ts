@@ -27,7 +27,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   const fixed = whyIrreplaceable(state.desired, owner);
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const operation = operationOfOwner(state, owner);
-  // Only an open operation can be followed. A cancelled one will not remove the Machine.
+  // The command attaches to an existing removal only if its operation is open, because a cancelled one will not remove the Machine.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is already being removed`;
     return accept(confirmReplacement(state, name, actor), 'attached', { reasons: [message], message });
@@ -53,8 +53,8 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
 }
 
 /**
- * Returns the scope of a replacement: only the Machine. If a stopped operation on its owner has to be replaced first,
- * returns that operation's whole scope.
+ * Returns the scope of the operation that replaces a Machine: normally only that Machine. If it has to supersede a stopped operation on the
+ * Machine's owner, it takes that operation's scope.
  */
 function scopeOfReplace(state: ClusterState, machine: Machine): Scope {
   if (!mayBeSideBySide(state)) return undefined;

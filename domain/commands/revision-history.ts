@@ -20,9 +20,7 @@ export type UndoTargetChoice =
   | { readonly action: 'found'; readonly target: UndoTarget; readonly reasons: readonly string[] }
   | { readonly action: 'none'; readonly reasons: readonly string[] };
 
-/**
- * Maximum size of an answer, the same as for a page of the journal. It is far below Temporal's limit for one payload.
- */
+/** Maximum size of the revision history in one answer, as JSON. It is far below Temporal's limit for one payload. */
 const maxBytes = 300_000;
 const maxChanges = 40;
 const maxLine = 500;
@@ -92,8 +90,8 @@ export function chooseUndoTarget(
 }
 
 /**
- * Returns the revision of a restart since `since`, if there is one. Undoing a restart must not also undo the upgrade
- * before it.
+ * Returns the newest revision after `since` that restarted the owner's Machines by setting rollout.after. `undo` checks this, because a
+ * user who wants to undo a restart does not expect the upgrade before it to be undone.
  */
 function restartSince(
   revisions: readonly Revision[],

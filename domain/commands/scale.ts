@@ -51,7 +51,10 @@ function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): D
   return accept(startOperation(kept, start), 'resumed', { reasons });
 }
 
-/** Returns why the operation can be resumed by this scale. Empty: it has not stopped, or it does something else. */
+/**
+ * Returns why a repeated `scale` resumes this stopped operation: it scaled the same owner, or left one of its Machines half removed. Empty:
+ * the operation is not resumed.
+ */
 function reasonsToResume(state: ClusterState, owner: Owner, { id, phase, verb, changes = [] }: Operation): readonly string[] {
   const isStopped = phase === 'Blocked' || phase === 'Cancelled' || phase === 'Failed';
   if (!isStopped || verb === 'create' || verb === 'adopt' || verb === 'recover') return [];

@@ -2,8 +2,8 @@ import { defined } from '../../api/defined.ts';
 import type { HealthReport } from '../state/control-plane-health.ts';
 
 /**
- * Combines two successive looks of the watch into a report. A finding changes only if both looks agree on it. If only
- * the last look differs, the finding stays as it was reported before, without delaying the others.
+ * Combines two successive health checks of the watch into a report. A finding appears or disappears only if both checks agree on it.
+ * Otherwise it stays as it was last reported.
  */
 export function confirmHealth(
   told: HealthReport,
@@ -32,7 +32,7 @@ export function confirmHealth(
     ...defined({
       quorumLost,
       unseen,
-      // Keeps the list of Machines that still have to report until a second check confirms that the API server is back.
+      // Keeps the list of Machines whose kubelets have not reported yet, until a second check confirms that the API server is back.
       returning: unseen === undefined ? undefined : (seen.returning ?? told.returning),
       expiring: unlessEmpty(
         agree(

@@ -25,7 +25,7 @@ export type WatchedFacts = {
   readonly etcd?: MembersAnswer;
   /** Certificates that expire soon. Undefined: not known. */
   readonly expiring?: readonly CertificateEnd[];
-  /** Parts that were compared with the manifest, with the differences found. */
+  /** Parts of the cluster that the watch has checked for drift, each with the difference found, if any. */
   readonly drift?: readonly SeenPart[];
   /** API servers as the load balancer sees them. Undefined: not read this time. */
   readonly backends?: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
@@ -76,7 +76,10 @@ export function judgeControlPlane(
   };
 }
 
-/** True if a Machine runs, and its API server is not down. Its Node alone cannot tell, because it stays Ready for 50 s. */
+/**
+ * True if the Machine runs and the load balancer does not report its API server as down. The Node is no proof of that, because it stays
+ * Ready for 50 s after a failure.
+ */
 function isUp(machine: string, { infrastructure, backends }: WatchedFacts): boolean {
   const runs = infrastructure.known && infrastructure.value.some(({ name, state }) => name === machine && state === 'running');
   return runs && !(backends?.known === true && backends.value.some(({ name, state }) => name === machine && state === 'down'));

@@ -46,7 +46,7 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   }
   const faults = all.filter((seen) => isAskedFor(seen) || (seen.signal.startsWith('Ready=') && seen.signal !== nodeReady));
   if (phase === 'Running') return faults;
-  // The step that joins a Machine waits for its Node, so only a MachineHealthCheck judges that Node.
+  // A Machine that is not Running yet gets signals only if a MachineHealthCheck selects it, because its join step waits for the Node.
   if (!isChecked(machine, desired)) return [];
   return faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
 }

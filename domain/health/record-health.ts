@@ -60,8 +60,8 @@ function partsOf(health: ControlPlaneHealth | undefined): readonly unknown[] {
 }
 
 /**
- * True if an operation has succeeded since the watch began to look. It may have restored what this look found missing.
- * If something is still missing, the next report says so.
+ * True if an operation has succeeded since the watch began this health check. The drift that the check found may be corrected by now; if it
+ * is not, the next check finds it again.
  */
 function isOvertaken({ operations }: ClusterState, lookedAt = Number.POSITIVE_INFINITY): boolean {
   return operations.some(({ phase, endedAt = 0 }) => phase === 'Succeeded' && endedAt >= lookedAt);
@@ -73,7 +73,7 @@ function isSameEnds(before: readonly CertificateEnd[] | undefined, now: readonly
   );
 }
 
-/** Removes the report of a lost etcd majority, because the planner has just found a majority and its look is newer. */
+/** Clears the watch's report that etcd has lost its quorum, because the planner has since seen a quorum. */
 export function forgetQuorumLost(state: ClusterState): ClusterState {
   if (state.health?.quorumLost === undefined) return state;
   const { quorumLost: _found, ...health } = state.health;

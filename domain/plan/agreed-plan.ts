@@ -25,9 +25,9 @@ import { planUpgrade } from '../rollout/upgrade-way.ts';
 const ordered: readonly StepKind[] = ['UploadConfig', 'UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RemoveMachine'];
 
 export type PlanFollowed =
-  /** `state` holds what is left of the agreed plan after these steps. */
+  /** The steps may start. In `state` they are removed from the plan that the user confirmed. */
   | { readonly action: 'follow'; readonly state: ClusterState; readonly reasons: readonly string[] }
-  /** `agreedIn` is the ID of the operation that has the agreed plan. */
+  /** The steps deviate from the plan that the user confirmed. `agreedIn` is the ID of the operation with that plan. */
   | { readonly action: 'stop'; readonly agreedIn: string; readonly reasons: readonly string[] };
 
 /**
@@ -100,9 +100,10 @@ export function planChanged(cluster: string, reasons: readonly string[]): Eviden
 export const planChangedError = 'PlanChangedError';
 
 /**
- * free     the step is always allowed
- * asked    a user wants the Machine removed; if the plan contains such a removal anywhere, this step uses it up
- * ordered  the step must be the next one of its lane
+ * How a step is checked against the plan that the user confirmed.
+ * `free`: it is always allowed.
+ * `asked`: it removes a Machine at a user's request; it may run out of order, and ticks off a matching removal in the plan.
+ * `ordered`: it must be the next step in the plan of its control plane or MachineDeployment.
  */
 type Rule = 'free' | 'asked' | 'ordered';
 
@@ -124,10 +125,7 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   return deletion !== undefined || isHeld(state, machine, deployment) || like === 'for good' ? 'asked' : 'ordered';
 }
 
-/**
- * True if a planned removal of this owner was postponed. This Machine is then removed instead, or it is the postponed
- * one.
- */
+/** True if the removal of a Machine with the same owner was postponed. This step then stands in for that removal in the plan. */
 function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
   const leaving = machines.find((machine) => machine.name === name);
   return machines.some(({ takenBack, role, owner }) => takenBack === true && role === leaving?.role && owner === leaving.owner);
@@ -143,8 +141,8 @@ function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachi
 }
 
 /**
- * Returns whether the Machine's replacement will have the same template, as after a restart. 'for good': that template
- * is the desired one. 'for now': the replacement will be replaced again.
+ * Says whether the Machine's replacement gets the Machine's own template, as after a restart. 'for good': yes, and that template is the
+ * final one. 'for now': yes, but a later template follows. Undefined: no.
  */
 function comesBack({ desired, machines }: ClusterState, machine: Machine): 'for now' | 'for good' | undefined {
   const [now, inTheEnd] = [machines, []].map((of) => {

@@ -6,9 +6,9 @@ import type { Step, StepReport } from '../state/step.ts';
 import { joinPlans, type ClusterStepPlan } from './plan-steps.ts';
 
 /**
- * Maximum number of steps on worker Machines that run at the same time. A worker process of a host handles as many.
- * Each step that ends sends up to two events to the cluster workflow, and if more than a hundred arrive during one
- * workflow task, Temporal's server restarts the task again and again.
+ * Maximum number of steps on worker Machines that run at the same time; one Temporal worker handles that many. Each step that ends sends up
+ * to two events to the cluster workflow, and if more than a hundred arrive during one workflow task, Temporal's server restarts the task
+ * again and again.
  */
 export const workersAtOnce = 40;
 

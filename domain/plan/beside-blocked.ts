@@ -15,9 +15,9 @@ import type { PlanFacts } from './plan-facts.ts';
 import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
 
 /**
- * Decides which owners get replacements for Machines while an operation is Blocked, and up to how many replicas.
- * Changes that the Blocked operation itself wants wait for a person: more replicas, a rollout without a new Machine
- * that runs, and every change of a control plane that has a Blocked step.
+ * Decides which owners get replacements for Machines while an operation is Blocked, and up to how many replicas. These changes wait for a
+ * person: additional replicas, a rollout none of whose new Machines is Running yet, and every change of a control plane that has a Blocked
+ * step.
  */
 
 /**
@@ -26,7 +26,7 @@ import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
  */
 const allowReplacements: readonly OperationVerb[] = ['apply', 'scale', 'replace', 'restart', 'undo'];
 
-/** Error of an operation that no step can help. The affected owner is named only in the message for people. */
+/** Error name of an operation that is Blocked because the planner finds no safe next step. */
 export const noSafeStepError = 'NoSafeStep';
 
 /**
@@ -51,7 +51,7 @@ function isStuck(state: ClusterState, operation: Operation, { name }: Machine): 
   return blockedSteps(state, operation).some(({ machine }) => machine === name);
 }
 
-/** Returns `desired` with the number of Machines that may exist now. Owners whose operation is in another phase get 0. */
+/** Returns `desired` with the replicas up to which new Machines may be named now. An owner gets 0 unless its operation is in `phase`. */
 export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
   const desired = heedSpareHosts(state);
   const { controlPlane, machineDeployments } = desired;
@@ -73,8 +73,7 @@ export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'
 function controlPlaneReplicas(state: ClusterState, operation: Operation): number | undefined {
   const machines = state.machines.filter(({ role }) => role === 'control-plane');
   const { replicas } = state.desired.controlPlane;
-  // Blocked steps without a Machine also count for the control plane: backup, configuration, add-ons, removal of an
-  // etcd member.
+  // A Blocked step without a Machine (backup, configuration, add-ons, removal of an etcd member) also stops replacements of control planes.
   if (blockedSteps(state, operation).some(({ machine }) => machine === undefined || machines.some(({ name }) => name === machine))) {
     return undefined;
   }
@@ -89,7 +88,7 @@ function poolReplicas(state: ClusterState, operation: Operation, name: string): 
   if (deployment === undefined || before === undefined) return undefined;
   const own = workersOf(state.machines, name);
   const stuck = blockedSteps(state, operation).filter(({ machine }) => own.some((candidate) => candidate.name === machine));
-  // Another Machine would only repeat the step that has just failed.
+  // If a step other than a removal is Blocked, the pool gets no replacements, because they would fail at the same step.
   if (stuck.some(({ kind }) => kind !== 'RemoveMachine')) return undefined;
   const outdated = outdatedWorkers(state, deployment);
   if (outdated.size > 0 && deployment.rollout?.strategy !== 'OnDelete') {
@@ -99,10 +98,7 @@ function poolReplicas(state: ClusterState, operation: Operation, name: string): 
   return Math.min(deployment.replicas, before.replicas);
 }
 
-/**
- * Returns the specification from before the current operation. Additional replicas belong to the operation and are not
- * a replacement.
- */
+/** Returns the specification from before the current operation. Its replicas limit replacements while that operation is Blocked. */
 function wantedBefore({ previous, desired }: ClusterState): DesiredCluster {
   return previous ?? desired;
 }
@@ -150,7 +146,7 @@ function replaceControlPlanes(state: ClusterState, operation: Operation, facts: 
   };
 }
 
-/** Phases from nearest to farthest from a Ready Node. Machines that are nearest count first. */
+/** Order in which Machines that have not joined are chosen as replacements: those closest to joining come first. */
 const order: readonly MachinePhase[] = ['Bootstrapping', 'Provisioned', 'Provisioning', 'Pending'];
 
 type Pool = {

@@ -20,7 +20,7 @@ export type ClusterPlan = {
   /** Changed fields, one line each, for example "MachineDeployment/demo-md-0.spec.replicas: 1 → 3". */
   readonly changes: readonly string[];
   readonly steps: readonly ProjectedStep[];
-  /** Parts that could not be planned to the end, with the reasons. */
+  /** Parts of the cluster, such as a MachineDeployment, whose steps could not be planned to the end, with the reasons. */
   readonly waiting: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
   /** Conditions that the steps have to wait for and that become true without help. They are not part of `order`. */
   readonly waits?: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
@@ -43,8 +43,8 @@ export function hasChanges({ action }: ClusterPlan): boolean {
 }
 
 /**
- * True if the plan may leave fewer Machines than before. A replaced Machine does not count, because a new one takes its
- * place. Returns true if a part is waiting, because its steps are not known yet.
+ * True if the plan removes more Machines of an owner than it creates. Also true if the plan is incomplete, because the unknown steps might
+ * do so.
  */
 export function mayLoseMachines({ steps, waiting }: Pick<ClusterPlan, 'steps' | 'waiting'>): boolean {
   const count = (wanted: ProjectedStep['kind'], owner: string | undefined): number =>

@@ -20,8 +20,8 @@ export function concludeOperations(
   { operations, surge }: Pick<ClusterStepPlan, 'operations' | 'surge'>,
   now: number,
 ): ClusterState {
-  // A plan with a surge has just added Machines to the state, also for operations that started after the plan was made.
-  // Its result "finished" is therefore outdated.
+  // If the plan has a surge, Machines were added to the state after it was made. An operation that the plan calls "finished" may therefore
+  // still have work to do.
   const isOutOfDate = ({ action }: StepPlan): boolean => surge !== undefined && action === 'finished';
   return [...operations]
     .filter(([, plan]) => !isOutOfDate(plan))
@@ -96,10 +96,7 @@ function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): Clu
   };
 }
 
-/**
- * Copies the current replicas into the specification that an abort would restore, because the aborted operation did not
- * change them.
- */
+/** Copies the current replicas into the specification that an abort restores, so that a later abort does not undo a finished scale. */
 function withReplicasOf(previous: DesiredCluster, { controlPlane, machineDeployments }: DesiredCluster): DesiredCluster {
   return {
     ...previous,

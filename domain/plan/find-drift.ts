@@ -3,11 +3,11 @@ import { hasJoined, isStaying, type Machine, type MachineRole } from '../state/m
 import type { PlanFacts } from './plan-facts.ts';
 import { quorumOf } from '../quorum/membership.ts';
 
-/** Something that the cluster's record lists and that does not exist. */
+/** A control plane or MachineDeployment with Machines that are stopped, gone or without a Node. */
 export type Drift = {
   readonly subject: string;
   readonly reasons: readonly string[];
-  /** Commands that restore what is missing. */
+  /** CLI commands that replace the lost Machines, or recover the cluster from a backup if etcd has lost its quorum. */
   readonly next: readonly string[];
 };
 

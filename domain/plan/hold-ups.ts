@@ -34,8 +34,8 @@ const soonMs = 500;
 const settlingMs = 15_000;
 
 /**
- * Returns the milliseconds until the workflow reads the facts again. For the first 15 seconds after a change it does so
- * every half second. While steps are running it keeps to `recheckMs`, because their reports cause the next look.
+ * Returns the milliseconds until the cluster workflow checks again what holds up its plan: half a second for the first 15 seconds after the
+ * reasons changed, else `recheckMs`. Running steps also mean `recheckMs`, because their reports cause a check anyway.
  */
 export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan, 'recheckMs'>, now: number): number | undefined {
   if (recheckMs === undefined || runningSteps(state).length > 0) return recheckMs;

@@ -17,8 +17,8 @@ import { toStepPlan, type StepPlan } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
 
 /**
- * `after`: what the stage waits for. `plan`: the steps that may start now, and why others have to wait. Without `facts`,
- * the running cluster has not been read yet.
+ * A stage of a cluster's life. `after`: its precondition. `plan`: returns the steps that may start now, and why others have to wait;
+ * `facts` is undefined until the running cluster has been read.
  */
 type Stage = {
   readonly after?: (state: ClusterState) => boolean;
@@ -66,7 +66,7 @@ function withoutLeaving(planned: readonly PlannedStep[]): readonly PlannedStep[]
 function createInfrastructure({ infrastructureReady, identity }: ClusterState, { scope }: Operation): readonly LanePlan[] {
   if (infrastructureReady) return [];
   const reasons = ['network, endpoint and secrets come first'];
-  // An operation with a limited scope does not own this step, so it waits for it.
+  // An operation that changes only some owners does not run EnsureInfrastructure itself, so it waits for that step.
   const waiting = scope === undefined ? [] : [{ subject: identity.name, reasons }];
   return [{ start: [{ kind: 'EnsureInfrastructure', reasons }], waiting }];
 }

@@ -97,7 +97,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
   };
 }
 
-/** Returns the same view for a running step. The step knows only the Machines and its own change. */
+/** Returns the control plane as `domain/quorum/` takes it, for a check by a running step, which has the Machines but no cluster state. */
 export function viewMachines(machines: readonly Machine[], facts: PlanFacts): ControlPlaneView {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   return {

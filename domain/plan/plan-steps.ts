@@ -178,8 +178,8 @@ function waitForAnother(
   state: ClusterState,
   { machine, owner, other }: { readonly machine: string; readonly owner: Owner; readonly other: Operation },
 ): readonly Wait[] {
-  // The other operation is a finished restart: it ends now, and this one takes over its Machines. If both ended, a surplus Machine
-  // would stay.
+  // If the other operation is a restart that has done its work, this one waits for it to end and then takes over its Machines. If both
+  // ended together, neither would remove a surplus Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
     return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
   }

@@ -20,7 +20,7 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
   };
 }
 
-/** Returns why a host's Machine is replaced instead of upgraded in place. Empty unless the step replaces its version. */
+/** Returns why a Machine on an SSH host is replaced instead of upgraded in place. Empty unless the step removes it for a new version. */
 function whyNotInPlace(state: ClusterState, { kind }: PlannedStep, machine: Machine | undefined): readonly string[] {
   if (kind !== 'RemoveMachine' || machine?.infrastructure.ssh === undefined || !isStaying(machine)) return [];
   if (machine.version === (findOwner(state.desired, machine) ?? machine).version) return [];

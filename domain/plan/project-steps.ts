@@ -71,9 +71,9 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
 
 /** Returns the time at which a projected step ends. It matters only where the planner compares it with other times. */
 function endOf(kind: StepKind, facts: PlanFacts): number {
-  // A planned uncordon gets the latest possible time, because it counts only if it ends after the removal was cancelled.
+  // A simulated uncordon gets the latest possible time, because the planner ignores one that ended before the removal was cancelled.
   if (kind === 'UncordonNode') return Number.MAX_SAFE_INTEGER;
-  // An upgrade in place renews certificates.
+  // An upgrade in place needs a real time, because the expiry of the Machine's renewed certificates is calculated from it.
   return kind === 'UpgradeMachine' ? facts.nodes.at : 0;
 }
 
@@ -127,8 +127,8 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
 }
 
 /**
- * Returns the highest number used so far. Includes new Machines that the plan has already removed again, because their
- * steps still carry their names.
+ * Returns the highest N among the placeholder names "…(new N)". It searches the steps too, because they still name Machines that the plan
+ * has removed again.
  */
 function newNamesSoFar({ machines, steps }: ClusterState): number {
   const names = [...machines.map(({ name }) => name), ...steps.map(({ machine = '' }) => machine)];

@@ -78,8 +78,8 @@ export function finished(reason: string): StepPlan {
 const rollingOut: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
 
 /**
- * True if only rollouts remain that do not belong to the operation. Either a person holds them, or they wait
- * for other rollouts and another operation will do them.
+ * True if the operation waits only for rollouts that are not its own work, so it may finish: a person holds them, or another operation will
+ * carry them out.
  */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
@@ -98,8 +98,8 @@ function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: na
 }
 
 /**
- * True if the operation continues a rollout. This includes a `replace` whose scope is more than single Machines: it was
- * requested where a rollout had stopped, and continues that rollout.
+ * True if the operation carries out a rollout. A `replace` does if its scope is wider than single Machines, because it has then taken the
+ * place of a stopped rollout.
  */
 function isRollingOut({ verb, scope }: Operation): boolean {
   return rollingOut.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);

@@ -84,8 +84,8 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
         }),
       };
       const operation = operationServedBy(state, step);
-      // The planner starts the step again at once, as a workflow of its own that can wait until the failed connection
-      // is back.
+      // A connection error of a step inside the cluster workflow does not block the operation. The planner starts the step again as a child
+      // workflow, which can wait for the connection.
       const isBegunAgain = step.runsIn === 'cluster' && passingErrors.includes(outcome.evidence.error);
       return bump(
         operation === undefined || isBegunAgain || !mattersToOperation(ended, operation, step)
@@ -96,8 +96,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
     case 'cancelled': {
       const ended = bump({
         ...state,
-        // A postponed removal returns its Machine to service until it is planned again. It may be the only one that
-        // serves.
+        // If the step has postponed its removal, the Machine returns to service meanwhile, because it may be the only one that works.
         machines:
           outcome.reasons === undefined ? forgetIfTooFar(machines, step, report) : takeBack(machines, { names: [step.machine], now }),
         steps: replaceStep(state.steps, { ...step, state: 'Cancelled', endedAt: now, ...factsOf(report), ...putOff(outcome.reasons) }),
@@ -132,7 +131,7 @@ function putOff(reasons: readonly string[] | undefined): Pick<Step, 'evidence'> 
   return reasons === undefined ? {} : { evidence: `put off: ${reasons.join('; ')}`.slice(0, 1000) };
 }
 
-/** Shortens the evidence for the step. The full text of the first failure is kept in the operation. */
+/** Returns a step's error as a text of at most 1000 characters. The operation keeps the full evidence of its first failure. */
 function summarize({ error, message }: Evidence): string {
   return `${error}: ${message}`.slice(0, 1000);
 }
@@ -169,7 +168,7 @@ function recordFact(state: ClusterState, step: Step): ClusterState {
   if (step.kind === 'EnsureInfrastructure') return { ...state, infrastructureReady: true };
   if (step.kind === 'UncordonNode') return recordUncordoned(state, step.machine);
   if (step.kind === 'InstallAddons') return { ...state, addonsReady: true };
-  // The member, the Node and the infrastructure are gone. Only now may another Machine get the address.
+  // The Machine is forgotten only now that its etcd member, Node and infrastructure are gone, so that its address is not reused earlier.
   if (step.kind === 'RemoveMachine') return { ...state, machines: state.machines.filter(({ name }) => name !== step.machine) };
   return recordPublished(state, step);
 }

@@ -20,9 +20,10 @@ export const passingErrors: readonly string[] = [
 ];
 
 /**
- * full          the step needs this phase and waits for it
- * whileItRuns   the same, but if the Machine is stopped or gone, the step creates it again
- * none          the step has an alternative and uses it at once
+ * Whether a phase of a step waits for a lost connection to return.
+ * `full`: it waits.
+ * `whileItRuns`: it waits unless the Machine is stopped or gone, in which case the step creates the Machine again.
+ * `none`: it does not wait, because the step has an alternative.
  */
 export type Patience = 'full' | 'whileItRuns' | 'none';
 

@@ -24,7 +24,7 @@ export function recordUncordoned(state: ClusterState, name: string | undefined):
   return changeMachine(state, name, ({ cordonedForPatch: _before, ...machine }) => machine);
 }
 
-/** Takes the step's Machine off the list of the open patch. */
+/** Removes the step's Machine from the Machines that the open patch still has to update. */
 export function passHost(state: ClusterState, { machine }: Pick<Step, 'machine'>): ClusterState {
   const patch = openPatch(state);
   if (patch === undefined) return state;

@@ -3,7 +3,7 @@ import type { Machine } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import type { Step, StepReport } from '../state/step.ts';
 
-/** Marks the Machine of an UpgradeMachine step that starts. A mark that is still there means that kubeadm may have run. */
+/** Sets `upgrading` on the Machine when its UpgradeMachine step starts. If it is still set, an earlier step may have run kubeadm. */
 export function recordUpgradeStarted(machines: readonly Machine[], { machine: name, upgrade }: PlannedStep): readonly Machine[] {
   if (upgrade === undefined) return machines;
   return machines.map((machine) =>
@@ -14,8 +14,8 @@ export function recordUpgradeStarted(machines: readonly Machine[], { machine: na
 }
 
 /**
- * Records the end of an UpgradeMachine step. The Machine gets its new version if the step is done, and loses its mark
- * if kubeadm has never started. Otherwise the mark stays, because the host may have parts of both versions.
+ * Records the end of an UpgradeMachine step. If it is done, the Machine gets its new version. If it stopped after kubeadm may have started,
+ * `upgrading` stays set, because the host may have parts of both versions.
  */
 export function recordUpgradeEnded(
   machines: readonly Machine[],

@@ -11,8 +11,8 @@ import type { Step, StepReport } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
 
 /**
- * Phases of a removal after which the Machine is still complete. The next phase removes the backend of a control plane,
- * or the container of a worker. Evicted Pods run elsewhere by then, as after any drain.
+ * Phases of a removal after which the Machine can still return to service. Later phases remove a control plane from the load balancer, or
+ * delete a worker's container.
  */
 const harmless: readonly string[] = ['still not Ready', 'cordon', 'drain', 'volumes detached', 'preflight'];
 
@@ -128,7 +128,7 @@ export function isBeingUncordoned(state: ClusterState, { kind, machine }: Planne
   return kind === 'RemoveMachine' && runningSteps(state).some((step) => step.kind === 'UncordonNode' && step.machine === machine);
 }
 
-/** Clears the marks of an abort when the operation ends. The Machine is then like any other. */
+/** Clears `takenBack` and `madeInVain`, which affect the order of removals only until the current operation ends. */
 export function settleAborted(machine: Machine): Machine {
   const { takenBack, madeInVain, ...rest } = machine;
   return takenBack === undefined && madeInVain === undefined ? machine : rest;

@@ -114,7 +114,7 @@ const checksFor: Readonly<Record<PreflightRequest['kind'], Checks>> = {
   ],
 };
 
-/** Runs the checks of `more` only if etcd's member list is known and etcd has its majority. */
+/** Checks that etcd's member list is known and that etcd has its majority. If both hold, also runs the checks in `more`. */
 function etcdChecks(view: ControlPlaneView, more: (members: readonly EtcdMember[]) => readonly Condition[]): readonly Condition[] {
   const known = etcdMembersKnown(view);
   if (!view.etcd.known || known.status !== 'True') return [known];

@@ -7,7 +7,7 @@ export type MembershipChange = { readonly kind: 'add' } | { readonly kind: 'remo
 export type TargetMembership = {
   readonly safe: boolean;
   readonly before: Membership;
-  /** Membership after the change. A new member counts as unhealthy, unless it joins a single one. */
+  /** etcd's membership after the change. A new member counts as unhealthy, unless etcd has only one member so far. */
   readonly after: Membership;
   readonly reasons: readonly string[];
 };
@@ -35,8 +35,8 @@ export function targetMembershipSafe(members: readonly EtcdMember[], change: Mem
 }
 
 /**
- * Returns why a member is not complete yet. An unstarted member has no name. It may be a voter already (kubeadm#3287),
- * but it is still joining.
+ * Returns why an etcd member is still joining: it is a learner, or it has not started and so has no name. An unstarted member may already
+ * be a voter (kubeadm#3287).
  */
 function stillLearning(member: EtcdMember): readonly string[] {
   if (member.learner) return [`${describeMember(member)} is still a learner`];

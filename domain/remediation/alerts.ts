@@ -74,7 +74,7 @@ export function recordAlerts(state: ClusterState, { uid, firing, resolved }: Ale
  */
 const validMs = 13 * 3_600_000;
 
-/** Removes alerts that Alertmanager no longer repeats. For alerts that an older version stored, the time begins now. */
+/** Removes alerts that Alertmanager no longer repeats. An alert without `heardAt`, stored by an older version, counts as received now. */
 export function expireAlerts(state: ClusterState, now: number): ClusterState {
   const { identity, alerts } = state;
   if (alerts === undefined) return state;

@@ -22,9 +22,8 @@ export type RemediationDecision =
 /** How long a new remediation of a Machine waits after its last one, its upgrade or its patch, because older signals may still arrive. */
 const settleMs = 45_000;
 /**
- * How long a signal about a Node must last after a restart before the Machine is replaced. A silent Node may return,
- * which takes two more looks of the watch to see. Another restart would do no harm, but a replacement removes the
- * Machine.
+ * How long a restarted Machine's Node must be unhealthy again before the Machine is replaced. The Node may still return, which the watch
+ * needs two more checks to see, and a replacement cannot be undone.
  */
 const surelyMs = 60_000;
 /** If a Machine fails again within this time after a restart, it is replaced and not restarted again. */

@@ -33,7 +33,7 @@ export type Hold = {
  */
 const usualRetries = 3;
 
-/** Returns what holds a remediation now. Undefined: it may start. */
+/** Returns why the remediation of a Machine has to wait. Undefined: it may start. */
 export function findHold(state: ClusterState, wanted: Wanted, now: number): Hold | undefined {
   const { asked } = wanted;
   const upgrade = forUpgrade(state, wanted);

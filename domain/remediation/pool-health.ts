@@ -66,8 +66,8 @@ function count(state: ClusterState, isCounted: (machine: Machine) => boolean): P
 }
 
 /**
- * How long the Machines of a pool have time to recover after too many were unhealthy at once. The common cause has
- * ended then, and those that are still unhealthy afterwards have another one.
+ * How long remediations of a pool still wait after too many of its Machines were unhealthy at once, so that the rest can recover from the
+ * common cause by themselves.
  */
 const coolDownMs = 5 * 60_000;
 

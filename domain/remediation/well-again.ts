@@ -6,7 +6,7 @@ import { lastAction, remediationOf, type Remediation } from '../state/remediatio
 import { currentAlerts } from './alerts.ts';
 import { replaceRemediation } from './record-remediation.ts';
 
-/** Signals that have ended when the machine runs and its Node is Ready. */
+/** Health signals that are certainly over once the Machine runs and its Node is Ready. */
 const ofReadiness: readonly Signal[] = [
   'Ready=Unknown',
   'Ready=False',
@@ -16,9 +16,9 @@ const ofReadiness: readonly Signal[] = [
 ];
 
 /**
- * Returns the remediation that replaces a Machine, if it ends when the Machine recovers. It does not end if a person
- * asked for it, if the removal has gone beyond the drain, or if the Node was deleted and so has lost its labels and
- * taints. Once the drain has begun, only signals of readiness count, because the drain itself may end the others.
+ * Returns the remediation that is replacing this Machine, if the Machine's recovery would call it off. That is not so if a person asked for
+ * it, if the removal is past the drain, or if the Node was deleted and has lost its labels and taints. Once the drain has begun, the
+ * remediation must also be about readiness, because the drain itself may clear other signals.
  */
 export function revocableReplacement(state: ClusterState, name: string): Remediation | undefined {
   const remediation = remediationOf(state, name);

@@ -100,15 +100,15 @@ export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined 
   return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine is of the new version'] };
 }
 
-/** True if the control planes have their new template, and kube-proxy and CoreDNS still have the version before. */
+/** True if all control-plane Machines are up to date, but kube-proxy and CoreDNS have not been upgraded yet. */
 function areAddonsBehind(state: ClusterState): boolean {
   if (state.published === undefined || outdatedControlPlanes(state).size > 0) return false;
   return state.published.addons !== wantedPublished(state.desired, wantedTemplates(state).controlPlane).addons;
 }
 
 /**
- * Returns the names of the control planes from which a new Machine needs images of kube-proxy and CoreDNS: those of
- * another version, or all while the add-ons still have the version before.
+ * Returns the names of the control planes from which a new Machine copies images of kube-proxy and CoreDNS: those of another Kubernetes
+ * version, or all of them while the add-ons are not upgraded yet.
  */
 export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
   const own = state.machines.find(({ name }) => name === machine);

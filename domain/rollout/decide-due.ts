@@ -10,10 +10,8 @@ import { certificateDaysOf, certificatesDueAt } from './outdated.ts';
 type Due = { readonly at: number; readonly why: string; readonly owner: Owner };
 
 /**
- * Returns the next date at which Machines become outdated without a change of the manifest: rollout.after, or
- * certificates that expire soon. Dates before the owner's last operation are left out, because that operation has
- * handled them. Past dates are left out while no operation may start; the change of state that ends this calls the
- * function again. Undefined: no such date.
+ * Returns the next date at which Machines become outdated through rollout.after or expiring certificates. Undefined: there is none. Leaves
+ * out dates before the owner's last operation, which has handled them, and past dates while no rollout may start.
  */
 export function nextDue(state: ClusterState, now: number): Due | undefined {
   return dates(state)

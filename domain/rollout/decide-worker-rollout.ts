@@ -1,6 +1,6 @@
 import { selectWorkerVictims, type DeletePolicy, type WorkerMachine } from '../scale/select-worker-victims.ts';
 
-/** A Machine of a pool that is not being removed. Machines in Deleting are only counted, in PoolGoal. */
+/** A worker Machine as a rolling update sees it. Machines in Deleting are not described this way; PoolGoal only counts them. */
 export type PoolMachine = WorkerMachine & {
   readonly outdated: boolean;
   /** True if the Machine's Node has been Ready for minReadySeconds. False if that is not known. */
@@ -62,8 +62,8 @@ function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }
 }
 
 /**
- * Returns how many Machines to create beyond the missing ones. With maxSurge 0 that is none: each removed Machine is
- * then missing and is replaced as such.
+ * Returns how many surge Machines to create. With maxSurge 0 there are none: an old Machine is removed first, and its replacement is
+ * created like any missing Machine.
  */
 function countNew(
   machines: readonly PoolMachine[],

@@ -63,7 +63,7 @@ export function etcdStuckReasons(state: ClusterState): readonly string[] {
   );
 }
 
-/** Returns the same reasons with the etcd versions that are read now, before an operation starts. */
+/** Returns why a rollout is refused before it starts: the etcd members, as just read, are too old for the new version. */
 export function refusedReasons(state: ClusterState, { etcd }: { readonly etcd: Observed<readonly EtcdMember[]> }): readonly string[] {
   return etcdStuckReasons(recordEtcdVersions(state, etcd));
 }

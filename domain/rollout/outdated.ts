@@ -14,7 +14,7 @@ export type OutdatedBy = {
   readonly rollout?: { readonly after?: number; readonly certificatesExpiryDays?: number };
   /** Validity of the Machine's certificates in days. Undefined: a year. */
   readonly certificateDays?: number;
-  /** Epoch milliseconds. Dates after it belong to a later operation. */
+  /** Cut-off in epoch milliseconds: a rollout.after or a certificate deadline after it does not make the Machine outdated yet. */
   readonly asOf: number;
 };
 

@@ -74,12 +74,12 @@ function canReturn({ desired }: ClusterState, controlPlanes: readonly Machine[],
   return controlPlanes.some((machine) => isOf(versionAhead(machine), readVersion(version)));
 }
 
-/** Returns the newest version that the Machine may run. */
+/** Returns the Kubernetes version that the Machine is being upgraded to, else its current one. */
 function versionAhead({ version, upgrading }: Machine): string {
   return upgrading?.version ?? version;
 }
 
-/** Returns the Machines that are certainly members. One in Deleting may lose its membership at any moment. */
+/** Returns the Machines that are certainly etcd members. One in Deleting may lose its membership at any moment. */
 function members({ machines }: ClusterState): readonly Machine[] {
   return joinedControlPlanes(machines);
 }

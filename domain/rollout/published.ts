@@ -27,12 +27,10 @@ const publishedOf = remember(({ controlPlane, machineDeployments, remediation }:
   };
 });
 
-/** Stands for "not installed" in `Published.detector`. */
+/** Value of `Published.detector` if node-problem-detector is not installed. */
 export const noDetector = 'none';
 
-/**
- * Returns what was last written into the cluster. Before the first change this is what the cluster was created with.
- */
+/** Returns the hashes of the configuration and add-ons that Slipway last wrote into the cluster, at its creation or since. */
 export function publishedBefore(state: ClusterState): Published {
   return state.published ?? wantedPublished(state.desired, state.desired.controlPlane);
 }

@@ -26,7 +26,7 @@ export function outdatedWorkers(state: ClusterState, deployment: DesiredMachineD
   return collect(state, { role: 'worker', owner: deployment, template: wantedTemplates(state).workers.get(deployment.name) });
 }
 
-/** Always the same array, because `wantedTemplates` caches its result by array. */
+/** A shared empty list of Machines, because `wantedTemplates` caches its result by the identity of the list. */
 const none: readonly Machine[] = [];
 
 /**
@@ -50,8 +50,8 @@ function collect(state: ClusterState, { role, owner, template }: Wanted): Outdat
   if (template === undefined) return new Map();
   const { name, infrastructure, rollout } = owner;
   const certificateDays = certificateDaysOf(owner);
-  // Dates that pass while an operation runs belong to the next operation, because the user has not seen them in the
-  // plan.
+  // A rollout.after or certificate deadline that passes during an operation is left to the next one, because the plan that the user
+  // confirmed does not contain those replacements.
   const wanted = { template, infrastructure, asOf: lastChange(state, { role, name }), ...defined({ rollout, certificateDays }) };
   const own = state.machines.filter((machine) => machine.role === role && machine.owner === name && isStaying(machine));
   const reasons = own.map((machine) => [machine.name, [...outdatedReasons(machine, wanted), ...etcdReasons(machine, template)]] as const);

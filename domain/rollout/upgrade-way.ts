@@ -128,8 +128,8 @@ export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts>
 }
 
 /**
- * Returns how many hosts the owners that use the same hosts will give back when they have their replicas. Negative:
- * they will take that many more.
+ * Returns how many hosts become free once all owners that draw on the same hosts as `owner` have their desired replicas. Negative: they
+ * need that many more.
  */
 function surplusBeside({ desired, machines }: ClusterState, owner: Owner): number {
   const rivals = ownersIn(desired).filter((other) => hostsOf(desired, other) === hostsOf(desired, owner));

@@ -69,10 +69,7 @@ export function oldestServing(machines: readonly Machine[]): string | undefined 
   return oldestVersion(machines.filter((machine) => machine.role === 'control-plane' && mayHaveJoined(machine)));
 }
 
-/**
- * Returns an ID for the current combination of templates. It does not depend on the Machines. An approval is valid for
- * one such ID.
- */
+/** Returns the ID of a rollout: a hash of all desired templates and rollout.after dates. An approval is valid for one such ID. */
 export function rolloutId({ controlPlane, machineDeployments }: DesiredCluster): string {
   const workers = machineDeployments.map((deployment) => [
     deployment.name,

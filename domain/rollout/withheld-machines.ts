@@ -6,7 +6,7 @@ import { poolHeldUp } from './plan-pool.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { outdatedWorkers } from './rollout-turn.ts';
 
-/** Phases in which the join of a Machine has failed if no step runs on it. */
+/** A Machine in one of these phases without a running step has failed to join. */
 const failed: readonly MachinePhase[] = ['Bootstrapping', 'Joined'];
 
 /**

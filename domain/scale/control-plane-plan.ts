@@ -18,7 +18,7 @@ export type ControlPlaneGoal = {
   readonly failureDomains: readonly string[];
 };
 
-/** A step that changes nothing in etcd and may therefore run at any time. */
+/** A control-plane step that does not change etcd's membership and may therefore run beside other steps. */
 export type FreeStep =
   /** Runs the part of a join that does not change etcd's membership. */
   | { readonly action: 'prepare'; readonly machine: string; readonly reasons: readonly string[] }

@@ -72,7 +72,7 @@ function waitForMachines(members: readonly EtcdMember[]): QuorumStep {
   return alarms.status === 'True' ? wait([], ['the missing Machines must be created first']) : wait([alarms]);
 }
 
-/** Returns `done` if each Machine has its etcd member. It does not judge the health of the control plane. */
+/** Concludes the control plane's plan: `done` if no Machine has to go and etcd's members match the Machines, else `wait`. */
 function conclude(view: ControlPlaneView, { goal, sorted }: { readonly goal: ControlPlaneGoal; readonly sorted: Sorted }): QuorumStep {
   const leavers = [...sorted.leaving, ...sorted.surplus.map(({ machine }) => machine)];
   if (leavers.length > 0) {

@@ -84,7 +84,7 @@ function changeOf(view: ControlPlaneView, { machine, stage }: { readonly machine
   return { before: countMembership(members), after: countMembership(members.filter(({ id }) => id !== own?.id)) };
 }
 
-/** True if one voter can be spared: its replacement votes already, or cannot join before there is room for it. */
+/** True if a voting etcd member may be removed now: its replacement already votes, or can join only after the removal. */
 function maySpareVoter(view: ControlPlaneView, { staying }: Sorted, target: number): boolean {
   const voters = view.machines.filter((machine) => isVoter(machine, view)).length;
   return voters > target || (voters === target && staying.every(hasJoined));

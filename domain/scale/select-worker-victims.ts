@@ -37,7 +37,7 @@ const tiers: readonly Tier[] = [
   { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 
-/** Index in `tiers` from which deletePolicy decides which of several equal Machines goes first. */
+/** Index of the first entry of `tiers` in which deletePolicy orders the Machines. */
 const policyTier = tiers.findIndex(({ reason }) => reason === 'it is outdated');
 
 /**

@@ -30,7 +30,7 @@ export function sortMachines(view: ControlPlaneView, goal: ControlPlaneGoal): So
   const leaving = live.filter(isLeaving).toSorted(byAge);
   const candidates = live.filter((machine) => !isLeaving(machine));
   const count = candidates.length - (goal.target ?? goal.replicas);
-  // A rollout removes old Machines, so new ones are not selected even if they are not healthy yet.
+  // If there are enough outdated Machines, the surplus is chosen among them only. A new Machine that is not healthy yet must stay.
   const outdated = candidates.filter((machine) => machine.outdated === true);
   const surplus = selectControlPlaneVictims(view, {
     candidates: outdated.length >= count ? outdated : candidates,

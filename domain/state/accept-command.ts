@@ -78,8 +78,8 @@ function supersede(operation: Operation, { by, now }: { readonly by: string; rea
 }
 
 /**
- * Keeps the newest operations of people and of Slipway apart, because frequent automatic operations would otherwise
- * push out what people did. The journal keeps all.
+ * Drops the oldest finished operations from the state. Automatic operations have a limit of their own, because they are frequent and would
+ * otherwise push out those of users. The journal keeps all.
  */
 function forgetOldest(operations: readonly Operation[]): readonly Operation[] {
   const newest = new Set([

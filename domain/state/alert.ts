@@ -10,7 +10,10 @@ export type MachineAlert = {
   readonly message: string;
   /** Epoch milliseconds when the alert began to fire, by the clock of the sender. */
   readonly since: number;
-  /** Epoch milliseconds (workflow time) of the newest report. Undefined in reports, and in states of older versions. */
+  /**
+   * When Alertmanager last sent this alert (epoch milliseconds, workflow time). Undefined in an incoming report, and if an older version
+   * stored the alert.
+   */
   readonly heardAt?: number;
   /** Alertmanager group that the alert came with. Undefined: the sender's messages do not list the whole group. */
   readonly group?: string;

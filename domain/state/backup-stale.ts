@@ -1,14 +1,14 @@
 import type { Condition } from './conditions.ts';
 
 /**
- * `since`: epoch milliseconds from which a recovery would lose more data than the backup schedule allows, or would be
- * impossible. `reasons`: why.
+ * Says that a cluster has no recent backup. `since`: epoch milliseconds from which a recovery would be impossible, or would lose more data
+ * than the backup schedule allows.
  */
 export type BackupStale = { readonly since: number; readonly reasons: readonly string[] };
 
 /**
- * Reasons of the condition BackupsHealthy that send a notice. A key that was never exported does not: only `describe`
- * shows it.
+ * Reasons of the condition BackupsHealthy for which Slipway notifies people. A backup key that was never exported is not among them: only
+ * `describe` shows it.
  */
 const worthTelling: readonly string[] = ['TooOld', 'NoBackup', 'DestinationUnavailable'];
 

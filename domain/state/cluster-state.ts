@@ -45,7 +45,7 @@ export type ClusterState = {
   readonly previous?: DesiredCluster;
   /** Overrides and backup schedule before the current operation changed them. An abort restores them. */
   readonly previousSettings?: Pick<ClusterState, 'overrides' | 'backupSchedule'>;
-  /** Hashes of what was last written into the cluster. Undefined: still what `desired` was at creation. */
+  /** Hashes of the configuration and add-ons that Slipway last wrote into the cluster. Undefined: unchanged since its creation. */
   readonly published?: Published;
   readonly recovery?: Recovery;
   /** Problems of the control plane as the watch last reported them. Undefined: none. */
@@ -62,15 +62,18 @@ export type ClusterState = {
   readonly backupStale?: BackupStale;
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;
-  /** True after a claim of ports failed without a clear result. The next claim releases ports that none of its Machines has. */
+  /**
+   * True after a failed attempt to reserve SSH ports or hosts for new Machines. Some may be reserved anyway, so the next attempt releases
+   * those that no Machine uses.
+   */
   readonly claimsUnsure?: true;
   /** Paused rollouts of single owners, and approvals of rollout gates. */
   readonly rollouts?: RolloutControl;
   /** Actions of the newest plan that still have to wait, with the reasons. */
   readonly holdUps?: readonly HoldUp[];
-  /** Notices that are true now, with the state of their delivery. */
+  /** Current notices to people, such as a lost etcd quorum, each with the state of its delivery. */
   readonly notices?: readonly ToldNotice[];
-  /** Chores of the cluster workflow that fail and are retried. */
+  /** Background tasks of the cluster workflow that have failed and are being retried. */
   readonly failures?: readonly Failure[];
   /**
    * Set while a person has paused the cluster. Slipway then starts nothing new, except for deletes and for recoveries

@@ -10,7 +10,7 @@ export type Drift = { readonly part: 'endpoint' | 'nodes' | 'network add-on' | '
 /** A condition of a Machine's Node that says it is unhealthy, or the fact that the Node no longer exists. */
 export type NodeSignal = { readonly machine: string; readonly signal: Signal; readonly message: string };
 
-/** Signal of a Machine that is still joining and has a Node. It ends nodeStartupTimeout, and no rule acts on it. */
+/** Health signal of a joining Machine whose Node has registered. It stops nodeStartupTimeout and never causes a remediation. */
 export const nodeRegistered = 'NodeRegistered';
 
 /** Signal of a Machine that Slipway is replacing, and in which the watch finds no fault any more. */
@@ -31,7 +31,7 @@ export type HealthReport = {
   readonly expiring?: readonly CertificateEnd[];
   /** Changes made outside of Slipway. Undefined: none were found. */
   readonly drift?: readonly Drift[];
-  /** Undefined: all Nodes are healthy, or the watch cannot read them. */
+  /** Health signals from the conditions of Nodes. Undefined: all Nodes are healthy, or the watch cannot read them. */
   readonly nodes?: readonly NodeSignal[];
   /**
    * Why the watch cannot read whether Nodes are Ready, for example "the API server does not answer". Undefined: it can.

@@ -2,7 +2,7 @@
 export type Evidence = {
   /** Step and phase that failed, for example "cluster/demo/machine/demo-cp-x2f9k/init: kubeadm init". */
   readonly at: string;
-  /** ID of the step that failed. With `phase` it has the same content as `at`, in separate fields. */
+  /** ID of the step that failed. */
   readonly step?: string;
   readonly phase?: string;
   /** Class of the error, for example "KubeadmFailedError". */

@@ -12,7 +12,7 @@ export type HoldUp = {
   readonly role?: MachineRole;
   /** Reasons, for example "EtcdMemberHealthy: demo-cp-x2f9k: its member does not answer". */
   readonly reasons: readonly string[];
-  /** True if the reasons come from a check of the running cluster. They are dropped when the next plan does not repeat them. */
+  /** True if the reasons come from a check of the running cluster, which the cluster workflow has to repeat. */
   readonly recheck?: true;
   /** Epoch milliseconds (workflow time) since when exactly these reasons apply. */
   readonly since: number;

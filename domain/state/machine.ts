@@ -63,7 +63,7 @@ export type Machine = SshReach & {
    * finished.
    */
   readonly returnsTo?: 'Joined' | 'Running';
-  /** True if the current operation took back the Machine's removal. It is then selected last for another removal. */
+  /** True if the current operation stopped the Machine's removal and returned it to service. It is then the last choice for removal. */
   readonly takenBack?: true;
   /**
    * True if the operation that created the Machine was aborted, or the Machine that it replaces has recovered. Among

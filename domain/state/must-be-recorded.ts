@@ -3,7 +3,7 @@ import { runningSteps } from './plan-parts.ts';
 import { standingOf } from './standing.ts';
 import { draining, type StepKind } from './step.ts';
 
-/** Steps that may wait for days, for Pods or for people. */
+/** Kinds of steps that may take days. While one of them runs, the cluster workflow saves every change of its state at once. */
 const patient: readonly StepKind[] = [...draining, 'TakeBackup', 'UpgradeAddons'];
 
 /**
@@ -16,7 +16,7 @@ export function mustBeRecorded(state: ClusterState, recorded: ClusterState | und
   const running = runningSteps(state);
   if (recorded === undefined || running.length === 0 || running.some(({ kind }) => patient.includes(kind))) return true;
   const known = new Set(runningSteps(recorded).map(({ id, generation }) => `${id} ${generation}`));
-  // Steps that run inside the cluster workflow send no generation number to a Machine.
+  // Only steps with a workflow of their own count, because only they send a generation number to a Machine.
   const hasBegun = running.some(({ id, generation, runsIn }) => runsIn === undefined && !known.has(`${id} ${generation}`));
   return hasBegun || !hasSameMachines(state, recorded) || saidOf(state) !== saidOf(recorded);
 }

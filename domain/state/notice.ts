@@ -43,7 +43,7 @@ export type Notice = {
 /** State of a notice's delivery. `off`: no receiver is configured. */
 export type Delivery = 'underWay' | 'delivered' | 'off' | 'failed';
 
-/** A notice that is true now, and the state of its delivery. */
+/** A notice to people about a problem that still exists, with the state of its delivery. */
 export type ToldNotice = Notice & { readonly delivery: Delivery; /** Why the delivery failed. */ readonly problem?: string };
 
 /** Result of a delivery, sent to the cluster workflow by the workflow that delivers notices. */

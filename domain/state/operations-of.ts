@@ -23,8 +23,8 @@ export function operationsToTell(state: Pick<ClusterState, 'operations'>): reado
 }
 
 /**
- * Returns the operation that decides about an owner's steps: the newest unfinished one that changes the whole owner,
- * else the newest that changes a single Machine of it. Undefined: nothing changes the owner.
+ * Returns the operation in charge of a control plane or MachineDeployment: the newest unfinished one that changes all of it, else the
+ * newest that changes one of its Machines. Undefined: no operation changes it.
  */
 export function operationOfOwner(state: Pick<ClusterState, 'operations'>, owner: Owner): Operation | undefined {
   const unfinished = unfinishedOperations(state);
@@ -64,7 +64,7 @@ export function operationServedBy(state: ClusterState, step: Step): Operation | 
   return step.kind === 'PatchMachine' ? own : (own ?? operationOfOwner(state, ownerOfStep(state, step)));
 }
 
-/** Returns the running steps for owners that this operation decides about. Those of a patch belong to it alone. */
+/** Returns the running steps of the owners that this operation is in charge of. A PatchMachine step counts only for its own patch. */
 export function runningStepsOf(state: ClusterState, operation: Operation): readonly Step[] {
   return runningSteps(state).filter(
     (step) => (step.kind === 'PatchMachine' ? step.operation : operationOfOwner(state, ownerOfStep(state, step))?.id) === operation.id,

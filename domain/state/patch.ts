@@ -16,8 +16,8 @@ export function machinesToPatch({ machines }: Pick<ClusterState, 'machines'>, { 
 }
 
 /**
- * Returns the operation that goes before the next host of a patch. One that waits for a person's decision does not,
- * unless it has left a Machine with parts of two Kubernetes versions.
+ * Returns the operation that a patch must wait for before it updates the next host: one that is Running or Cancelling. While a Machine is
+ * half upgraded, the patch waits for any unfinished operation.
  */
 export function beforePatch(state: ClusterState): Operation | undefined {
   const isHalfUpgraded = state.machines.some(({ upgrading }) => upgrading !== undefined);

@@ -28,7 +28,7 @@ export type PlannedSurge = {
   readonly role: MachineRole;
   readonly count: number;
   readonly reasons: readonly string[];
-  /** True if the Machine is created before it may join. If no host is free for it, it is created when it may join. */
+  /** True if the Machine is created early, before it may join. If no host is free now, its creation waits until it may join. */
   readonly ahead?: true;
 };
 

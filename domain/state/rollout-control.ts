@@ -49,6 +49,6 @@ export type RolloutControl = {
    * was decided for. Undefined: free hosts have not been counted for the current templates.
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[] };
-  /** Total number of decisions, and those that are not in the journal yet. */
+  /** How many decisions users have made about rollouts, and the decisions that are not in the journal yet. */
   readonly said?: { readonly count: number; readonly unsaved: readonly RolloutSaying[] };
 };

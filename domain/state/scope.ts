@@ -8,8 +8,8 @@ export type ScopePart = Owner & { readonly machine?: string };
 export type Scope = readonly ScopePart[] | undefined;
 
 /**
- * True if all of `inner` lies within `outer`. A single Machine is a part of its own: an operation that scales its owner
- * does not include it.
+ * True if the scope `outer` contains every part of the scope `inner`. An owner does not contain its single Machines here, so that a scale
+ * does not supersede the replacement of one Machine.
  */
 export function includesScope(outer: Scope, inner: Scope): boolean {
   if (outer === undefined) return true;
@@ -35,8 +35,8 @@ function isSamePart(a: ScopePart, b: ScopePart): boolean {
 }
 
 /**
- * Returns `desired` with everything inside the scope taken from `other`. Settings of the whole cluster belong to the
- * control plane.
+ * Returns `desired` with the control plane and MachineDeployments that lie in `scope` replaced by those of `other`. Cluster-wide settings
+ * go with the control plane.
  */
 export function withScopeOf(desired: DesiredCluster, other: DesiredCluster, scope: Scope): DesiredCluster {
   const isWithin = ({ name }: DesiredMachineDeployment): boolean => includesOwner(scope, { role: 'worker', name });

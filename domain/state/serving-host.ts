@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { providerOf } from '../../api/provider-name.ts';
 
-/** Stands for all provider hosts. It is no valid name of a host. */
+/** Stands for "any provider host" in place of a host's name. No real host can have this name. */
 export const anyHost = '*';
 
 /**

@@ -11,8 +11,8 @@ export type Standing = Pick<
 >;
 
 /**
- * Parts of Standing that a recovery into an empty store restores: the decisions of people. Alerts and remediations are
- * reported again.
+ * The settings made by users' commands that a recovery into an empty store restores. Alerts and remediations are left out, because
+ * Alertmanager and the watch report unhealthy Machines again.
  */
 export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 

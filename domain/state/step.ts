@@ -61,9 +61,9 @@ export type PhaseRecord = {
 export type SkippedPhase = { /** Workflow ID of the step. */ readonly step: string; readonly phase: string };
 
 /**
- * Result of a step. `joined` is a milestone of a control plane and not an end: its etcd member votes, so the next
- * member may join, while the step still waits for its Node. `provisioning` and `provisioned` are milestones too: a join
- * makes its Machine again between them. `waiting` is the milestone of a removal whose wait lasts, or has ended.
+ * Result of a step, or a milestone after which it continues. `joined`: the new etcd member votes, so the next control plane may join while
+ * this step waits for its Node. `provisioning`, `provisioned`: a join begins and finishes recreating its Machine. `waiting`: a removal has
+ * waited long for Pods or volumes, or that wait has ended.
  */
 export type StepOutcome =
   | { readonly kind: 'joined' }
@@ -118,9 +118,9 @@ export type Step = {
   readonly reasons: readonly string[];
   readonly state: 'Running' | 'Done' | 'Blocked' | 'Cancelled';
   readonly startedAt: number;
-  /** True while a join makes its Machine again. */
+  /** True while a join step recreates its Machine's infrastructure. */
   readonly provisioning?: boolean;
-  /** When a join had made its Machine again (epoch milliseconds). Undefined: it did not have to. */
+  /** When a join step finished recreating its Machine's infrastructure (epoch milliseconds). Undefined: it did not have to. */
   readonly provisionedAt?: number;
   readonly longWait?: LongWait;
   readonly endedAt?: number;
@@ -136,7 +136,7 @@ export type StepReport = {
   readonly generation: number;
   readonly outcome: StepOutcome;
   readonly phases: readonly PhaseRecord[];
-  /** True if the Machine had joined by then, whatever the result of the step. */
+  /** True if the Machine had joined the cluster at the time of this report, even if the step failed afterwards. */
   readonly joined?: true;
   /**
    * Highest number of attempts of any activity in the step, or of kubeadm if that is more. Undefined in reports that do

@@ -88,7 +88,7 @@ function machinesReady(machines: readonly MachineConditions[], counts: { readonl
   const message = `${ready} of ${desired} Machines are Ready`;
   const unknown = summaries.filter(({ status }) => status === 'Unknown');
   if (ready >= desired) return condition('MachinesReady', 'True', { reason: 'Ready', since: newest(summaries) });
-  // If the missing Machines are only Unknown, the condition is Unknown and not False.
+  // MachinesReady is Unknown, not False, if the Machines of unknown status would make up the desired number.
   if (ready + unknown.length >= desired) {
     return condition('MachinesReady', 'Unknown', { reason: 'NotObserved', message: `${message}, ${unknown.length} Unknown` });
   }
@@ -100,8 +100,8 @@ function machinesReady(machines: readonly MachineConditions[], counts: { readonl
 }
 
 /**
- * Returns a condition if all Machines are Ready, but some not for minReadySeconds yet. This agrees with what the
- * rollout counts as available.
+ * Returns the condition MachinesAvailable=False while fewer Machines than the replicas have been Ready for minReadySeconds. It uses the
+ * rollout's count, so that the two agree.
  */
 function machinesSettling({ desired }: ClusterState, rollout: OwnerRollout | undefined): readonly Condition[] {
   if (rollout?.available === undefined || rollout.available >= rollout.replicas) return [];

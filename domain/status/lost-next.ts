@@ -9,7 +9,7 @@ import type { ClusterObservation } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
 import { machinesDown } from './machines-down.ts';
 
-/** A command that a user can run to continue. `subject`: name of the Machine or of its owner. */
+/** A CLI command that Slipway suggests to the user. `subject`: name of the Machine or owner that it concerns. */
 export type NextCommand = { readonly subject: string; readonly command: string };
 
 /** The cluster's state, with facts that only the CLI has. */
@@ -35,7 +35,7 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
   if (phase === 'Deleting' || open?.verb === 'recover') return [];
   if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextWithoutMajority(seen) }];
-  // If the open operation is not held up by the control plane, the lost Machines do not stop it.
+  // Suggests nothing if the open operation does not wait for the control plane, because the lost Machines do not stop it.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
     .filter(({ name, deletion }) => deletion === undefined && replace(state, { machine: name, actor: 'somebody' }, 0).action !== 'refuse')
@@ -72,8 +72,8 @@ function nextWithoutMajority(seen: Seen): string {
 }
 
 /**
- * Returns what helps without a backup. The data is then only on the disks of the control planes: stopped Machines can
- * be started again, removed ones are lost.
+ * Returns the command to suggest if etcd has lost its quorum and there is no backup. The only copy of the data is then on the control
+ * planes' disks, so it prefers starting stopped Machines.
  */
 function nextWithoutBackup({ state, infrastructure }: Seen): string {
   const { identity, desired, machines } = state;

@@ -5,7 +5,7 @@ import type { Chore, Failure } from '../state/failure.ts';
 
 const patience = { firstMs: 2_000, longestMs: 60_000 } as const;
 
-/** Returns the pause in milliseconds after a number of failures in a row. */
+/** Returns the backoff in milliseconds before a background task is retried after this many failures in a row. */
 export function failurePauseMs(failures: number): number {
   return Math.min(patience.longestMs, patience.firstMs * 2 ** Math.max(0, failures - 1));
 }
@@ -36,7 +36,7 @@ const hinders: Readonly<Record<Chore, string>> = {
   'keep the backup schedule': 'its backups may not be scheduled as the manifest says',
 };
 
-/** Describes the effects and the causes of failed chores, one line each. */
+/** Describes each failed background task of the cluster workflow in one line: its effect and its error. */
 export function describeFailures(failures: readonly Failure[]): readonly string[] {
   return failures.map(
     ({ chore, evidence }) => `${hinders[chore]} (it is tried again at least each minute): ${evidence.error}: ${evidence.message}`,

@@ -28,6 +28,6 @@ export type SupportAnswer = {
   readonly machines: readonly string[];
   readonly files: readonly SupportFile[];
   readonly missing: readonly MissingFile[];
-  /** Position at which the next answer for the same part begins. Undefined: this was the last one. */
+  /** Position from which to request more files of this part of the support bundle. Undefined: there are no more. */
   readonly next?: number;
 };

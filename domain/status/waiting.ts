@@ -42,13 +42,13 @@ export type Waiting = {
   readonly what: string;
   /** Reasons, one line each. */
   readonly why: readonly string[];
-  /** Epoch milliseconds since when it waits. Undefined: not known. */
+  /** When the wait began (epoch milliseconds). Undefined: not known. */
   readonly since?: number;
   /** What has to happen first, worded to complete the sentence "It waits for …". Undefined if `why` already says it. */
   readonly waitsFor?: string;
-  /** True if it continues only after a person has acted. */
+  /** True if the wait ends only after a person has acted. */
   readonly person?: true;
-  /** Epoch milliseconds when it continues by itself. Undefined: something else has to change first. */
+  /** When the wait ends by itself (epoch milliseconds). Undefined: it does not end at a known time. */
   readonly until?: number;
   /** Commands that Slipway accepts in this state, the most useful first. */
   readonly next: readonly string[];

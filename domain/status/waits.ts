@@ -65,7 +65,7 @@ function quorumWaits(seen: Seen, now: number): readonly Waiting[] {
   ];
 }
 
-/** Returns what waits for an API server that does not answer. A lost majority of etcd is reported by `quorumWaits`. */
+/** Returns an APISilent wait while the API server does not answer. If etcd has lost its majority, `quorumWaits` reports that instead. */
 function apiWaits(seen: Seen): readonly Waiting[] {
   const { phase, health, desired } = seen.state;
   const { apiSilentSince: since, unseen } = health ?? {};
@@ -114,7 +114,7 @@ function blockedWait(state: ClusterState, operation: Operation): Waiting {
   };
 }
 
-/** Says what a Blocked patch holds up besides the host that failed. */
+/** Returns a line that tells the user that a Blocked patch also stops the updates of all other hosts. Empty for other operations. */
 function stoppedHosts(state: ClusterState, operation: Operation): readonly string[] {
   if (operation.verb !== 'patch') return [];
   const left = machinesToPatch(state, operation).length;
@@ -202,7 +202,7 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
   return [{ ...wait, why: reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
 }
 
-/** Returns a patch that waits between two hosts for another operation. */
+/** Returns the wait of a patch that lets another operation finish before it updates the next host. */
 function patchWaits(state: ClusterState): readonly Waiting[] {
   const [patch, other] = [openPatch(state), beforePatch(state)];
   if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];

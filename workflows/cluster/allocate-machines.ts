@@ -61,9 +61,7 @@ export function allocationEvidence(error: unknown, { identity }: ClusterState): 
   return toEvidence(error, `cluster/${identity.name}: allocating addresses and ports`);
 }
 
-/**
- * Allocates Machines for operations that are Running. `as` may change the state before, to include another operation.
- */
+/** Allocates the missing Machines of Running operations. `as` lets the caller pass a state in which another operation is Running. */
 export async function allocateFor(
   inbox: ClusterInbox,
   { as = (state) => state, surge }: { readonly as?: (state: ClusterState) => ClusterState; readonly surge?: readonly PlannedSurge[] },
@@ -72,7 +70,7 @@ export async function allocateFor(
   await allocateMachines(inbox, replicasToName(as(inbox.current()), 'Running'), surge);
 }
 
-/** Blocks these operations. If a delete has superseded one meanwhile, nothing changes. */
+/** Sets these operations to Blocked. One that a delete has superseded meanwhile stays as it is. */
 function blockAll(state: ClusterState, operations: readonly Operation[], evidence: Evidence): ClusterState {
   return operations.reduce((before, { id }) => blockOperation(before, id, evidence), state);
 }
@@ -90,7 +88,7 @@ export async function nameReplacements(inbox: ClusterInbox): Promise<void> {
     await allocateMachines(inbox, desired);
   } catch (error) {
     inbox.update((current) => ({ ...current, claimsUnsure: true }));
-    // There is no host for this Machine either. It is allocated when the operation that waits for a host continues.
+    // No free host is not an error while an operation already waits for one. The replacement is allocated when that operation continues.
     if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return;
     throw error;
   }
@@ -149,7 +147,7 @@ function hostsFor(missing: readonly NamedMachine[]): HostRequests | undefined {
   return requests.length === 0 ? undefined : Object.fromEntries(requests);
 }
 
-/** Creates the records of new Machines. `subnet` is undefined if each place already has an address. */
+/** Returns the records of new Machines, in phase Pending. `subnet` is undefined if `places` already has an address for each. */
 function pendingMachines(
   missing: readonly NamedMachine[],
   { subnet, taken, places }: { readonly subnet?: string | undefined; readonly taken: readonly string[]; readonly places: MachinePlaces },

@@ -29,8 +29,8 @@ export class ClusterRecorder {
   }
 
   /**
-   * Saves the state if it cannot wait for the next start of a step. Other changes are saved later, because each save
-   * costs a workflow task and a file.
+   * Saves the state to the store if it has changes that must not be lost. Other changes wait for the next start of a step, because each
+   * save costs a workflow task and a file.
    */
   async keepUp(): Promise<void> {
     if (this.owesWord() || mustBeRecorded(this.#inbox.current(), this.#saved)) await this.save();
@@ -64,7 +64,7 @@ function blockUnrecorded(
   state: ClusterState,
   { unrecorded, evidence }: { readonly unrecorded: ClusterState; readonly evidence: Evidence },
 ): ClusterState {
-  // Operations that were accepted after this state was sent were not refused.
+  // Blocks only operations in the state that the store refused, not those accepted since.
   const refused = state.operations.filter(
     ({ id, phase, verb }) => phase === 'Running' && verb !== 'delete' && unrecorded.operations.some((operation) => operation.id === id),
   );
@@ -82,7 +82,7 @@ function storeWith(summary: string) {
   return proxyActivities<ReturnType<typeof createRecordActivities>>({ ...persistent, summary });
 }
 
-/** Returns the text for the timeline: the newest journal entries, or only the version. */
+/** Returns the summary of a save for Temporal's timeline: the state's version and the IDs of the journal entries. */
 function summarize(state: ClusterState, journal: readonly JournalEntry[]): string {
   const news = journal.map(({ id, outcome }) => (outcome === 'accepted' ? id : `${id} ${outcome}`));
   return summaryLine(`store version ${state.version}${news.length === 0 ? '' : `: ${news.join(', ')}`}`);

@@ -110,8 +110,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, commands, short
     }
     summary.withdrawOld(inbox.current());
     const seen = inbox.current().version;
-    // Commands and decisions of people are saved immediately. Reports of steps are saved together with what follows
-    // from them. The next steps wait for neither.
+    // Saves commands and users' decisions to the store at once, without delaying the next steps. Reports of steps are saved later, together
+    // with the steps that follow from them.
     const early = recorder.owesWord() ? recorder.save() : undefined;
     // The store is saved before Temporal's schedule changes, so that the schedule can be restored if Temporal's
     // database is lost.
@@ -196,7 +196,7 @@ class RemediationCounter {
     'repairs',
     'ended remediations of Machines, by action (label rung) and outcome',
   );
-  /** Names of the ended remediations that are counted already. As many as the state keeps. */
+  /** Names of the ended remediations in the state that the metric has already counted. */
   #counted: ReadonlySet<string>;
 
   /** @param state state from the previous run of the workflow, which has counted its ended remediations */

@@ -38,7 +38,7 @@ export async function followAgreed(
 type Own = { readonly operation: string; readonly plan: StepPlan; readonly facts: PlanFacts | undefined };
 
 async function followOne(inbox: ClusterInbox, { operation, plan, facts }: Own): Promise<StepPlan> {
-  // While the operation is Blocked only replacements run, and no plan contains them.
+  // While the operation is Blocked, only replacements of Machines run. They are not part of the confirmed plan, so they are not checked.
   if (currentOperation(inbox.current(), operation)?.phase === 'Blocked') return plan;
   const checked = await checkAtStart(inbox, operation, facts);
   if (checked.action === 'lookAgain') {

@@ -4,7 +4,7 @@ import { commandNames, type CommandName } from '../../domain/commands/commands.t
 import { commandUpdate, type AnsweredUpdate } from '../contracts/messages.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 
-/** Number of answers that are kept. The CLI repeats a command without an answer within minutes, so 30 are enough. */
+/** Number of answers to commands that the workflow remembers. The CLI retries an unanswered command within minutes, so 30 are enough. */
 const remembered = 30;
 
 /**
@@ -16,7 +16,7 @@ export class CommandHandlers {
   readonly #inbox: ClusterInbox;
   readonly #carriedOut: () => void;
 
-  /** `carriedOut` is called before the answer is sent. `answered` has the answers from the previous run. */
+  /** `carriedOut` is called after each command, before its answer is sent. `answered`: the answers from before the continue-as-new. */
   constructor(
     inbox: ClusterInbox,
     { carriedOut, answered = [] }: { carriedOut: () => void; answered: readonly AnsweredUpdate[] | undefined },
@@ -27,7 +27,7 @@ export class CommandHandlers {
     for (const name of commandNames) this.#register(name);
   }
 
-  /** Returns the answers to pass to the next run. */
+  /** Returns the remembered answers to commands, to be passed on at a continue-as-new. */
   answered(): readonly AnsweredUpdate[] {
     return this.#answered;
   }

@@ -42,8 +42,8 @@ export class ShortSteps {
     this.#running.set(stepId, { scope, progress });
     this.#hasStarted = true;
     let tell = (report: StepReport): void => this.#signals.report(report);
-    // Reserves the place of the report one promise turn later, as it happens with child workflows. If two steps end
-    // together, their reports then keep their order.
+    // Reserves the report's position in the signal queue one microtask after the step ends, with the same delay as for a child workflow.
+    // Two steps that end together then report in the order in which they ended.
     const ended = (): void => void Promise.resolve().then(() => (tell = this.#signals.reserve()));
     const surroundings = {
       progress,
@@ -58,9 +58,7 @@ export class ShortSteps {
     tell(report);
   }
 
-  /**
-   * Adds the current progress of these steps to the state, for queries. The state itself has only their last reports.
-   */
+  /** Returns the state with the live progress of the steps that run inside the cluster workflow, for queries. */
   shownIn(state: ClusterState): ClusterState {
     if (!this.isBusy()) return state;
     return { ...state, steps: state.steps.map((step) => ({ ...step, ...this.#running.get(step.id)?.progress.view() })) };

@@ -12,7 +12,7 @@ import type { DeliveryReport } from '../../domain/state/notice.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 
 type Change = (state: ClusterState) => ClusterState;
-/** A place in the queue. `change` is undefined while the report for this place is still being created. */
+/** An entry of the signal queue. `change` is undefined while the entry is only reserved for a step's report. */
 type Place = { change?: Change; /** The step's report, if the signal came from a step. */ report?: StepReport };
 type Holder = { readonly hasState: () => boolean; readonly current: () => ClusterState; readonly update: (change: Change) => void };
 

@@ -119,12 +119,12 @@ export async function cancelSteps(inbox: ClusterInbox, running: readonly Step[],
 }
 
 /**
- * Finds out about steps that an earlier run of the workflow has started: running ones are asked to report their end by
- * signal, and the results of ended ones are read.
+ * Reconnects to steps that an earlier run of the cluster workflow started: asks running ones to report their end by signal, and reads the
+ * results of ended ones.
  */
 export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step[]): Promise<void> {
   if (running.length === 0) return;
-  // The order matters: a step that could not be asked has ended, so the following look-up finds its result.
+  // Signals the steps before it looks them up: a step that misses the signal has ended, so the look-up finds its result.
   await Promise.all(running.map((step) => askToTell(step.id)));
   const found = await lookUpSteps(running.map((step) => ({ stepId: step.id, generation: step.generation })));
   for (const report of found) inbox.signals.report(report);
@@ -150,8 +150,7 @@ export class SkipMessenger {
   readonly #told = new Set<string>();
 
   async deliver(state: ClusterState): Promise<void> {
-    // Steps inside the cluster workflow are left out: they get this list when they start, and none of them can be
-    // interrupted.
+    // Steps inside the cluster workflow get no signal: they learn the skipped phases when they start, and cannot be interrupted.
     const generations = new Map(
       runningSteps(state)
         .filter(({ runsIn }) => runsIn === undefined)

@@ -79,8 +79,7 @@ export async function startWhenFree(
       return await startChild(workflowOf[kind], {
         workflowId: input.stepId,
         args: [input],
-        // Uses the same queue as the step's activities, so that the server can return them to the worker with the
-        // answer to the workflow task.
+        // The step runs on the task queue of its activities, so that Temporal can dispatch them eagerly to the same worker.
         taskQueue: hostTaskQueue(input.host),
         parentClosePolicy: ParentClosePolicy.ABANDON,
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,

@@ -47,7 +47,7 @@ async function tell(input: NoticeInput): Promise<Pick<DeliveryReport, 'delivery'
   }
 }
 
-/** Sends a notice for everything that has become true since the last call. */
+/** Notifies people of the cluster's problems that have appeared since the last call. */
 export async function tellOfNews(inbox: ClusterInbox): Promise<void> {
   const state = inbox.current();
   const { tell: news, notices } = decideNotices(state.notices ?? [], currentNotices(state, Date.now()));
@@ -70,7 +70,7 @@ async function startTelling(input: NoticeInput): Promise<void> {
   }
 }
 
-/** Kinds that may have several notices at the same moment. Their workflow IDs contain the subject. */
+/** Kinds of notices of which a cluster may have several at once. The IDs of their workflows therefore contain the subject. */
 const ofSubjects: readonly NoticeKind[] = ['Blocked', 'MachineLost', 'Breakfix', 'RepairHeld', 'HeldUp', 'Draining'];
 
 function noticeWorkflowId(cluster: string, { kind, subject, since }: Notice): string {

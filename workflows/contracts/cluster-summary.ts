@@ -12,7 +12,7 @@ export function readClusterSummary(memo: Readonly<Record<string, unknown>> | und
   return isSummary(summary) ? summary : undefined;
 }
 
-/** Checks only the top-level keys, because only Slipway's workflows write this value. */
+/** True if a memo's value is a cluster summary. Checking the top-level keys is enough, because only Slipway's workflows write it. */
 function isSummary(value: unknown): value is ClusterSummary {
   return typeof value === 'object' && value !== null && 'cluster' in value && 'machines' in value && 'operations' in value;
 }

@@ -21,8 +21,8 @@ export const workflowGeneration = 12;
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
 /**
- * Returns the task queue of a provider host. Steps and activities that need its Docker engine or networks run there.
- * Work that any host can do uses the control queue, here and in the two functions below.
+ * Returns the task queue of a provider host. Steps and activities that need its Docker engine or networks run there. For `anyHost` it
+ * returns the control queue.
  */
 export function hostTaskQueue(host: string): string {
   return host === anyHost ? controlTaskQueue : `${controlTaskQueue}-host-${host}`;
@@ -106,7 +106,7 @@ export type AutoscaleInput = {
   readonly cluster: ClusterIdentity;
   readonly host: string;
   readonly decision: string;
-  /** The decision. Undefined: it is made again from the data in the ledger. */
+  /** The autoscaler's decision. Undefined: the workflow computes it again from the inputs in the autoscaler's ledger. */
   readonly decided?: LedgerEntry;
 };
 export type AutoscaleResult = { /** Changes that were requested from the cluster workflow. */ readonly changes: readonly GroupChange[] };

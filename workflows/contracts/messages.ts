@@ -46,7 +46,7 @@ export const retriedSignal = defineSignal<[{ readonly attempt: number; readonly 
 export const skipSignal = defineSignal<[{ readonly phase: string }]>('skip');
 
 export const clusterQuery = defineQuery<ClusterState>('cluster');
-/** Sent by a scheduled backup to the cluster workflow. Undefined: the newest backup is recent enough. */
+/** Sent by a scheduled backup to the cluster workflow, to say whether the newest backup is too old. Without an argument, it is not. */
 export const backupStaleSignal = defineSignal<[BackupStale?]>('backupStale');
 
 /** Sent by the watch to a cluster workflow when the health of the cluster has changed. Each report is complete. */

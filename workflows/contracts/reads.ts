@@ -1,7 +1,7 @@
 import { defineQuery } from '@temporalio/workflow';
 import { workflowGeneration } from './contracts.ts';
 
-/** How a user with Temporal's read role asks a worker (ADR 30). */
+/** Messages with which a user who has only Temporal's read role, and so cannot start workflows, sends requests to a worker (ADR 30). */
 
 /** Requests that change nothing and return no credential. */
 const reads = [
@@ -39,10 +39,12 @@ export type ReaderSinks = { readonly readers: { readonly start: (read: Read) => 
 /** Workflow ID of `acceptReaders`, which receives `readQuery`. */
 export const readersWorkflowId = `installation/readers-${workflowGeneration}`;
 
-/** Returns after the worker has started the workflow `readWorkflowId`, whose result is the answer. */
+/**
+ * Query that passes a read request to the worker. It returns once the workflow `readWorkflowId` has started, whose result is the answer.
+ */
 export const readQuery = defineQuery<void, [Read]>('read');
 
-/** The prefix keeps a reader from taking the ID of any other workflow. */
+/** Returns the ID of the workflow that answers a read request. The prefix keeps a reader from taking the ID of any other workflow. */
 export function readWorkflowId({ nonce }: Pick<Read, 'nonce'>): string {
   return `read/${nonce}`;
 }

@@ -53,7 +53,7 @@ export type AdoptKubeadmInput = {
 };
 export type AdoptKubeadmResult = {
   readonly report: KubeadmReport;
-  /** Number of its Machines. Undefined: the cluster was not taken over. */ readonly machines?: number;
+  /** Number of adopted Machines. Undefined: the cluster was not taken over. */ readonly machines?: number;
 };
 
 /**

@@ -21,7 +21,10 @@ export const requestsDivision = {
   value: 'requests',
 };
 
-/** Starts a workflow in the division of requests, or in the main list if the server reserves divisions for itself (ADR 26). */
+/**
+ * Starts a workflow with a namespace division, which hides it from Temporal's default workflow list. If the server refuses that search
+ * attribute, starts the workflow without it (ADR 26).
+ */
 export async function startUnlisted<Handle>(
   start: (attributes: SearchAttributePair[]) => Promise<Handle>,
   onRefusal?: (details: string) => void,

@@ -7,7 +7,7 @@ import type { Operation } from '../../domain/state/operation.ts';
 import { clusterWorkflowId } from '../contracts/messages.ts';
 import { moment, paragraphs, plain, table, verbatim, workflowLink } from './markdown.ts';
 
-/** Maximum number of rows in a list. The rest is only counted, because the Web UI passes the page in an address. */
+/** Maximum number of rows in a list on the workflow's page. Further rows are only counted, because the Web UI puts the page into a URL. */
 const shownRows = 30;
 
 type Waiting = { readonly subject: string; readonly reasons: readonly string[] };

@@ -1,6 +1,6 @@
 /**
- * Functions for Markdown in Temporal's Web UI. Texts have to be short, because the Web UI passes them in an address.
- * All text that does not come from this code is escaped.
+ * Functions for Markdown in Temporal's Web UI. Texts have to be short, because the Web UI puts them into a URL. All text that does not come
+ * from this code is escaped.
  */
 
 /** Escapes a text for Markdown and puts it on one line. */

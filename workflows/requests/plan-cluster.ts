@@ -104,9 +104,8 @@ async function projectChange({
 }
 
 /**
- * An upgrade over several minor versions makes Machines of versions that the manifest does not name: their images must
- * exist, too.
- * @throws the error of the version that has none; of several versions one error with all their messages
+ * Checks that images exist for the intermediate versions of an upgrade over several minor versions, which the manifest does not name.
+ * @throws if a version has no image; for several such versions, one error with all their messages
  */
 async function requireImages(state: ClusterState, versions: readonly string[]): Promise<void> {
   const asked = await Promise.allSettled(

@@ -22,7 +22,10 @@ export async function answerReader({ type, input }: Read): Promise<unknown> {
   return Reflect.apply({ ...requests, ...withOwnAddresses }[type], undefined, [input]);
 }
 
-/** These requests contain addresses. They are replaced by the cluster's own, so that a reader cannot choose where a worker connects. */
+/**
+ * Requests that contain network addresses. The addresses are replaced by the cluster's recorded ones, so that a read-only user cannot
+ * choose where a worker connects.
+ */
 const withOwnAddresses = {
   async observeCluster(request: Parameters<typeof requests.observeCluster>[0]) {
     const { cluster } = await findCluster(request.cluster.identity.name);

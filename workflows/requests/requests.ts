@@ -39,7 +39,7 @@ export const { collectSupport } = proxyActivities<Requests>(once);
 export const { listBackups, describeBackup, observeBackups, locateBackup, listBackupKeys, exportBackupKeys, rotateBackupKey } = answering;
 export const { deleteBackup, confirmBackupKeyExport } = proxyActivities<Requests>(quick);
 export const { verifyBackup, checkBackup } = reading;
-/** The timeout is longer, because the cluster workflow may be busy before it updates its schedule. */
+/** Changing a backup schedule gets a longer timeout than other requests, because it waits for the cluster workflow, which may be busy. */
 export const { changeBackupSchedule } = proxyActivities<Requests>({ ...interactive, startToCloseTimeout: '60 seconds' });
 
 export async function showBackupSchedule({ cluster }: { readonly cluster: string }) {
@@ -83,7 +83,7 @@ export async function runOnHost(call: {
   readonly activity: string;
   readonly input: unknown;
   readonly timeoutMs: number;
-  /** Milliseconds after which the host counts as away. */
+  /** Schedule-to-start timeout in milliseconds. After it, the provider host counts as having no worker. */
   readonly startWithinMs: number;
 }): Promise<unknown> {
   const { host, activity, input, timeoutMs: startToCloseTimeout, startWithinMs: scheduleToStartTimeout } = call;

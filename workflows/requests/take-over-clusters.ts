@@ -12,7 +12,7 @@ type OlderWorkflow = Awaited<ReturnType<typeof findOlderWorkflows>>[number];
 /** Number of workflows that are taken over at the same time. Each needs a few reads and writes in Temporal. */
 const sideBySide = 20;
 
-/** Workflows that are started again, because no other component does it. They check first what is done already. */
+/** Types of workflows that a take-over starts again, because nothing else would. Each skips the work that is already done. */
 const repeated: readonly string[] = [workflowTypes.backup, workflowTypes.recoverLost, workflowTypes.recoverOnto, 'tellPeople'];
 
 /**

@@ -29,7 +29,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
       await run.phase('remove stale etcd member', ({ quick }) => quick.removeStaleEtcdMember({ ...task, machines }));
     }
     if (down !== undefined) {
-      // The backup was on the lost Machine, so the step has to deliver it again.
+      // A restore fails here instead of recreating the Machine, because the backup was on it and has to be copied again.
       if (bootstrap === 'restore') throw down;
       if (bootstrap === 'join-worker') await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
       await provisionAgain(input, run);
@@ -104,7 +104,7 @@ async function runStage(input: StepInput, run: StepRun, { suffix, ...command }: 
   );
 }
 
-/** Stages before which the Machine has no data to keep. If it is stopped or gone, it is created again. */
+/** kubeadm stages that begin on an empty Machine. If the Machine is stopped or gone during one of them, the step creates it again. */
 const beginning: readonly KubeadmStage[] = ['init', 'join', 'prepare'];
 
 function backupOf({ recovery }: StepInput): { readonly backup?: string } {

@@ -29,7 +29,8 @@ export async function outlastFailures<T>(work: () => Promise<T>, surroundings: S
       const cause = error instanceof ActivityFailure ? error.cause : undefined;
       if (isCancellation(error) || !(cause instanceof ApplicationFailure)) throw error;
       const now = Date.now();
-      // An activity that ran longer than this had worked until shortly before, so the waiting time starts again.
+      // If the failed attempt ran for longer than `patienceMs`, the connection worked meanwhile, so the time limit for retries starts
+      // again.
       if (failingSince === undefined || now - startedAt > patienceMs) failingSince = now;
       const type = cause.type ?? 'Error';
       const isLookedAt = machine !== undefined && patience !== 'none' && sshErrors.includes(type);

@@ -70,7 +70,10 @@ async function waitUntilReady(input: StepInput, run: StepRun, since: number): Pr
   });
 }
 
-/** Only records a failure, so that it hides no earlier one. The cluster workflow uncordons the Node when the API server is back. */
+/**
+ * Uncordons the Node. A failure is recorded and not thrown, so that it does not hide an earlier error. The cluster workflow then uncordons
+ * the Node when the API server is back.
+ */
 async function uncordon(input: StepInput, run: StepRun): Promise<void> {
   const left = await run.phase('uncordon', ({ brief }) =>
     brief.uncordonNode(machineTask(input)).then(

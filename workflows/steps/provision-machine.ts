@@ -21,7 +21,7 @@ export async function runBootstrap(input: StepInput, body: (run: StepRun) => Pro
   });
 }
 
-/** Makes a Machine again during its join. The cluster workflow does not count this time towards nodeStartupTimeout. */
+/** Recreates a Machine's infrastructure during its join. The cluster workflow does not count this time towards nodeStartupTimeout. */
 export async function provisionAgain(input: StepInput, run: StepRun): Promise<void> {
   await run.reached({ kind: 'provisioning' });
   await provision(input, run);

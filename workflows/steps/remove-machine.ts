@@ -53,7 +53,7 @@ async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
   const { nodes, infrastructure } = await run.phase('still not Ready', ({ facts }) =>
     facts.observePlanFacts({ cluster, allocation, machines: [] }),
   );
-  // The Node of a machine that was switched off stays Ready for 50 s.
+  // Checks the infrastructure too, because the Node of a machine that was switched off stays Ready for 50 s.
   const runs = infrastructure.known && infrastructure.value.some(({ name, state }) => name === machine.name && state === 'running');
   return runs && nodes.known && nodes.value.some(({ name, ready }) => name === machine.name && ready === 'True');
 }

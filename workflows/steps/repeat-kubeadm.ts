@@ -8,7 +8,7 @@ const attempts = 3;
 /** One of several kubeadm runs. `suffix` marks the phases of repeated runs in timings. */
 export type Attempt = { readonly attempt: number; readonly generation: number; readonly suffix: string };
 
-/** `down`: the error that says that the Machine is stopped or gone. Undefined: kubeadm itself has failed. */
+/** A failed run of kubeadm. `down` is the error if the Machine is stopped or gone, and undefined if kubeadm itself has failed. */
 export type FailedAttempt = Omit<Attempt, 'suffix'> & { readonly down?: unknown };
 
 /**

@@ -84,8 +84,8 @@ async function restartServices(input: StepInput, run: StepRun): Promise<string |
 }
 
 /**
- * Gives a server that takes no commands the time to boot. Its owner may have restarted it, and cutting the power then
- * could break an update of its firmware or disks.
+ * Waits for an unresponsive physical server to boot before its power is cut. An administrator may have restarted it, and cutting the power
+ * then could break an update of its firmware or disks.
  * @returns `failure` if the Node does not become Ready in that time
  */
 async function unlessBooting(input: StepInput, run: StepRun, failure: string): Promise<string | undefined> {

@@ -29,7 +29,7 @@ export async function runStep(input: StepInput, body: StepBody): Promise<StepRep
     show: (outcome) => setCurrentDetails(renderStepDetails({ phases: progress.phases, ...defined({ outcome }) })),
     tell: (joined) => signalReport(input, joined),
   });
-  // If the cluster workflow asks for the report later than this, it finds the step closed and reads the step's result.
+  // Signals the report only if a later run of the cluster workflow has asked for it. One that asks too late reads the step's result.
   if (isFollowed) await signalReport(input, report);
   return report;
 }
