@@ -47,10 +47,7 @@ export async function prepareByHand(): Promise<ByHand> {
   };
 }
 
-/**
- * Returns the same rights as flags of `docker run`, which has one option for the two empty path lists. Devices are not
- * needed here.
- */
+/** Returns the container rights of Slipway's Machines as flags of `docker run`. */
 function runFlags(limits: EngineLimits): readonly string[] {
   const rights = machineRights(limits);
   return [

@@ -22,7 +22,7 @@ export type Link = { readonly span: Span; readonly waitedMs: number };
  */
 export function criticalPath(spans: readonly Span[], operation: { readonly startedAt: number }): readonly Link[] {
   const path: Link[] = [];
-  // Activities of the cluster's workflow only prepare steps, and its records are written beside them.
+  // Skips the cluster workflow's own activities, because they only prepare steps or write records in parallel with them.
   let current = latest(spans.filter(({ step }) => step !== 'cluster'));
   while (current !== undefined) {
     const { scheduledAt, startedAt } = current;
@@ -64,7 +64,7 @@ function isApiServer({ step, phase }: Span): boolean {
 export type PathSummary = {
   /** Milliseconds from the operation's start to the end of the path. */
   readonly totalMs: number;
-  /** Milliseconds of it outside of any activity: waiting for Temporal, workflow code or a free worker. */
+  /** Milliseconds of the critical path outside of any activity: waiting for Temporal, workflow code or a free worker. */
   readonly outsideMs: number;
   /** Milliseconds by phase in the order of the path. Phases with the same name are added up. */
   readonly phases: readonly { readonly phase: string; readonly ms: number }[];

@@ -49,7 +49,7 @@ export async function startFleetInstallation(options: { readonly port: number; r
   const processes = { temporal: server.pid ?? 0, worker: pidOf('worker'), simulator: pidOf('simulator'), client: process.pid };
   const running = started.move();
   const remove = (): Promise<void> => running.disposeAsync();
-  // Worker and simulator would continue after this process has ended.
+  // Stops the worker and the simulator on a signal, because they would otherwise outlive this process.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void remove().finally(() => process.exit(1)));
   return { client: new Client({ connection, dataConverter: compactPayloads }), processes, slipway, [Symbol.asyncDispose]: remove };
 }

@@ -13,7 +13,7 @@ export type HostRound = {
   readonly load: number;
 };
 
-/** Medians of the cost of one host. */
+/** Median time and CPU cost per host when `count` hosts join at the same time. */
 export type PerHost = {
   readonly count: number;
   readonly seconds: number;

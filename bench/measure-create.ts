@@ -18,7 +18,7 @@ export type Measured = {
   readonly idleTasksPerMinute?: number;
 };
 
-/** Creates one cluster in each way. Each is deleted before the next one begins. */
+/** Measures the creation of a cluster by hand with kubeadm, by Slipway and by the peer tool, one cluster at a time. */
 export async function measureCreate(request: {
   readonly byHand: ByHand;
   readonly installation: Installation;

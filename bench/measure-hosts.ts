@@ -10,7 +10,7 @@ import type { Installation } from './installation.ts';
 
 const name = 'bench-hosts';
 
-/** Removes what a host gets with its first Machine, except for the distribution's packages, which the test hosts already have. */
+/** Script that removes the programs and images that Slipway has put on a host. The distribution's packages stay. */
 const forgetSoftware = 'systemctl stop containerd; rm -rf /var/lib/slipway /var/lib/containerd/*; systemctl start containerd';
 
 /** Creates a cluster with the first host as control plane. The other hosts stay free for workers. */

@@ -24,8 +24,8 @@ const palette = [
 const grey = '#b8bdc4';
 
 /**
- * Draws bars with the duration of each way, Slipway's divided by the phases of its critical path. Returns an SVG that
- * is readable on any background.
+ * Returns an SVG bar chart of how long each tool takes to create a cluster, readable on any background. Slipway's bar is divided
+ * into the phases of its critical path.
  */
 export function renderChart(results: CreateResults): string {
   const longest = Math.max(...results.sizes.flatMap((size) => [mediansOf(size).byHand, mediansOf(size).slipway]));
@@ -67,7 +67,7 @@ function group(size: SizeResults, { y, scale, colours }: Place): string {
   ].join('\n');
 }
 
-/** Returns the phases of the median round, scaled to the median's length. */
+/** Draws the segments of Slipway's bar: the phases of the median round, scaled to the median duration. */
 function segments(size: SizeResults, { y, scale, colours }: Place): readonly string[] {
   const round = middleRound(size);
   if (round === undefined) return [];

@@ -24,7 +24,7 @@ export type Medians = {
   readonly byHand: number;
   readonly slipway: number;
   readonly removal: number;
-  /** Ratio of the two medians. */
+  /** Median duration of a create by Slipway, divided by that of a create by hand. */
   readonly ratio: number;
   /** Share of the critical path outside of activities. */
   readonly outside: number;

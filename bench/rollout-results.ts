@@ -22,7 +22,7 @@ export type RolloutRound = {
 export type Replaced = {
   readonly machines: number;
   readonly ms: number;
-  /** Milliseconds of it in which no activity was running. */
+  /** Milliseconds of the operation in which no activity was running. */
   readonly outsideMs: number;
   /**
    * Milliseconds of `outsideMs` in which no step was running either, because the operation waited for the next check
@@ -68,7 +68,7 @@ export function summarizeRollouts({ rounds, upgrade, simulated }: RolloutResults
   ];
 }
 
-/** Returns the time outside of activities, without required waits, divided by the time inside. */
+/** Returns an operation's overhead: its time outside of activities, without required waits, divided by its time in activities. */
 export function overheadOf({ ms, outsideMs, heldMs }: Replaced): number {
   return (outsideMs - heldMs) / (ms - outsideMs);
 }

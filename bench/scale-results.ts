@@ -20,7 +20,7 @@ export type ScaleRound = {
   readonly load: number;
 };
 
-/** Seconds that one more worker took in each try, by the times of its operation. */
+/** Durations of adding one worker, in an installation with few Machines and in one with many. */
 export type GrowthResults = { readonly few: Growth; readonly many: Growth };
 /** `cluster` is the number of Machines in the growing cluster, `machines` that of all clusters, both before the growth. */
 export type Growth = { readonly cluster: number; readonly machines: number; readonly seconds: readonly number[] };

@@ -18,10 +18,10 @@ rmSync(dist, { recursive: true, force: true });
 const { status, error } = spawnSync('tsc', ['-p', join(root, 'packaging')], { stdio: 'inherit' });
 if (status !== 0) throw new Error(`tsc made no package: ${error?.message ?? `exit status ${status}`}`);
 
-// Copied unchanged: set-up runs before anything is installed, and images are identified by the content of their files.
+// These folders are copied unchanged, because set-up runs before any package is installed, and node images are identified by their files.
 for (const folder of ['node-image', 'examples']) cpSync(join(root, folder), join(dist, folder), { recursive: true });
 
-// The CLI is bundled, so of its own files only the program that chooses a Node is needed.
+// Bundles the CLI, and removes the modules that the bundle contains from dist/cli.
 const commands = join(dist, 'commands');
 const program = join(dist, 'cli', 'main.js');
 const bundled = await bundleCommands({ program, to: commands });

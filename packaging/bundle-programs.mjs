@@ -17,13 +17,14 @@ export function bundleCommands(paths) {
  * @param {Paths} paths
  */
 export function bundleWorker(paths) {
-  // Temporal and pino start threads from files of their own. The AWS SDK is loaded only for a bucket.
+  // Temporal and pino stay outside of the bundle, because they start threads from their own files. So does the AWS SDK, which
+  // only backups to S3 load.
   return bundle(paths, [/^@temporalio\//, /^@aws-sdk\//, 'pino']);
 }
 
 /**
  * @param {Paths} paths
- * @param {readonly (string | RegExp)[]} external packages that stay outside
+ * @param {readonly (string | RegExp)[]} external packages that are not bundled
  * @returns {Promise<readonly string[]>} Slipway's own modules in the bundle
  */
 async function bundle({ program, to }, external) {
@@ -56,7 +57,7 @@ async function bundle({ program, to }, external) {
       dir: to,
       entryFileNames: '[name].mjs',
       chunkFileNames: '[name].mjs',
-      // Names stay as they are, for stack traces. With one character beyond Latin-1, V8 would need two bytes for each.
+      // Names are not mangled, for stack traces. The output is ASCII, because one character beyond Latin-1 doubles its size in V8.
       minify: { compress: true, mangle: false, codegen: { asciiOnly: true } },
     },
   });

@@ -1,5 +1,5 @@
 // @ts-check
-/** Bundles the CLI and the worker of a checkout, so that they start sooner. After a source has changed they run without it. */
+/** Bundles the CLI and the worker of a checkout, so that they start sooner. A bundle is ignored once one of its sources changes. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

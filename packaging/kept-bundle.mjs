@@ -16,7 +16,7 @@ export const workflowsBundle = 'node_modules/.cache/slipway-workflows.json';
 /**
  * @param {string} root
  * @param {string} file
- * @returns {Bundle | undefined} nothing where there is none, or a module has another content by now
+ * @returns {Bundle | undefined} undefined if there is no bundle, or one of its source modules has changed
  */
 export function readBundle(root, file) {
   const path = join(root, file);
@@ -33,7 +33,7 @@ export function readBundle(root, file) {
 }
 
 /**
- * Writes the file atomically, so that another process never reads a part of it.
+ * Records a bundle and the state of its source modules. The write is atomic, so that no other process reads a partial record.
  * @param {string} root
  * @param {string} file
  * @param {{readonly modules: readonly string[], readonly code?: string}} made `modules`: their paths

@@ -12,5 +12,5 @@ const { code } = await bundleWorkflowCode({
   // A worker holds several copies of the source map. Stack traces need its positions, but not the text of the sources.
   webpackConfigHook: (config) => ({ ...config, devtool: 'inline-nosources-source-map' }),
 });
-// With one character beyond Latin-1, V8 would need two bytes for each character of the bundle.
+// Escapes characters beyond Latin-1, because with a single one V8 would store the whole bundle with two bytes per character.
 process.stdout.write(code.replace(/[\u0100-\uffff]/g, (wide) => `\\u${wide.charCodeAt(0).toString(16).padStart(4, '0')}`));

@@ -40,7 +40,7 @@ const vitest = (project, { name = `${project} tests`, without = [] } = {}) => {
 const light = 'in-memory|package|take-over';
 
 /**
- * Lowers the priority of checks, because clusters of machines have fixed time limits, such as kubeadm's two seconds for etcd.
+ * Runs these checks with `nice`, so that real clusters running beside them meet time limits such as kubeadm's two seconds for etcd.
  * @param {readonly import('./run-check.mjs').Check[]} row
  */
 const behind = (row) => row.map((check) => ({ ...check, command: ['nice', '-n', '5', ...check.command] }));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** CPU milliseconds for the hash below above which the machine counts as slow. An ordinary machine needs less than half. */
+/** The machine counts as slow if the test hash takes more CPU milliseconds than this. An ordinary machine needs less than half. */
 const slowMs = 300;
 
 /**

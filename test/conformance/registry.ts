@@ -23,8 +23,8 @@ config_path = "/etc/containerd/certs.d"' >>config.toml
 systemctl restart containerd`;
 
 /**
- * Runs `use` while the Machines pull all images from a registry in their Docker network, which has the stand-ins of the
- * Dockerfile. Loading the images beforehand is not enough, because some tests have `imagePullPolicy: Always`.
+ * Runs `use` while the Machines pull all images from a registry in their Docker network, which serves substitutes built from
+ * ./Dockerfile. Loading the images beforehand is not enough, because some tests have `imagePullPolicy: Always`.
  */
 export async function withRegistry(
   { suite, network, machines }: { readonly suite: string; readonly network: string; readonly machines: readonly string[] },

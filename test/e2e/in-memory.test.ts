@@ -37,7 +37,7 @@ async function changed(name: string, from: string, to: string): Promise<string> 
   return file;
 }
 
-/** Sets the fault of all later joins of workers; without an effect they succeed. */
+/** Makes all later joins of workers fail or hang in the simulator. Without `effect`, they succeed again. */
 async function disturbJoins(effect?: { readonly kind: 'fail'; readonly message: string } | { readonly kind: 'hang' }): Promise<void> {
   const client = createSimulatorClient({ accessFile: join(installed().home.run, 'simulator-access.json') });
   const { uid } = await getCluster(installed(), cluster);

@@ -8,8 +8,8 @@ import { unpackReleasedHome } from './harness/released-home.ts';
 
 const shared = ['blocked', 'halfway', 'held', 'rested'];
 /**
- * For each release: the clusters in its installation, the backup schedule of "rested", and how many Machines "blocked" had
- * before the scale that is Blocked.
+ * For each release's saved installation: its commit, its clusters, the backup schedule of cluster "rested", and the number of
+ * Machines that cluster "blocked" had before its Blocked scale.
  */
 const releases = [
   ['8bf4e5a', shared, '*/30 * * * *', 8],
@@ -27,9 +27,9 @@ afterEach(async ({ task }) => {
 }, 120_000);
 
 /**
- * Opens an installation that a released version has created, and checks that everything in it continues after `slipway
- * up` of this version. A new release needs a row here, its home after `slipway down`, and a test for each new kind of
- * cluster.
+ * Opens an installation that a released version has created, and checks that everything in it continues after `slipway up` of
+ * this version. A new release needs a row in `releases`, an archive of its SLIPWAY_HOME after `slipway down`, and a test for each
+ * new kind of cluster.
  */
 describe.each(releases)('an installation of release %s', (release, clusters, schedule, machinesBeforeBlocked) => {
   let told = '';

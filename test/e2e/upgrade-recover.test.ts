@@ -32,7 +32,7 @@ test('a minor upgrade replaces all Machines while a client writes, and no acknow
   const after = await writeManifest(installation, { cluster, spec: ofVersion(to) });
   const foreseen =
     /take a backup[\s\S]*upload kubeadm's configuration[\s\S]*join the control plane[\s\S]*remove[\s\S]*upgrade CoreDNS and kube-proxy/;
-  // The plan ends at static Pods that have just started, so it is repeated until they are ready.
+  // `slipway plan` stops early while static Pods are still starting, so the test repeats it until the plan is complete.
   const isForeseen = async (): Promise<boolean> => {
     const { code, stdout } = await installation.run(['plan', '-f', after]);
     return code === 1 && foreseen.test(stdout);

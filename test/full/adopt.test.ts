@@ -25,7 +25,7 @@ function created() {
   return made;
 }
 
-/** Returns the highest generation with which kubeadm init was requested. The Machine refuses lower ones. */
+/** Returns the highest generation (fencing number) with which kubeadm init was requested on the Machine, which refuses lower ones. */
 async function latestGeneration(machine: string): Promise<number> {
   return Number(await readInside(machine, 'cat /var/lib/slipway/operations/kubeadm-init/generation'));
 }
@@ -44,7 +44,7 @@ test("clusters keep running without Temporal's database, their names stay reserv
     return machine !== undefined && (await listKubeadmRuns(machine))[0]?.verdict === 'running' ? machine : undefined;
   });
   const firstGeneration = await latestGeneration(halfMade.machine);
-  // The Machine has now seen a higher attempt number than a new workflow starts with.
+  // Killing the SSH sessions forces a retry, so that the Machine has seen a higher generation than a new workflow starts with.
   await signalInside(halfMade.machine, 'KILL', await listSshSessions(halfMade.machine));
   await untilTrue('the next attempt to attach', async () => (await latestGeneration(halfMade.machine)) > firstGeneration);
   const sound = await expectSound(installation, cluster);
@@ -93,7 +93,7 @@ test('an adopted cluster has the same description and Machines, and commands can
   expect([more.code, more.stdout]).toEqual([1, expect.stringContaining('replicas')]);
   for (const { name } of machines) expect(await installation.succeed(['ssh', name, '--', 'hostname'])).toBe(`${name}\n`);
   expect((await getCluster(installation, cluster)).uid).toBe(uid);
-  // Control: these commands did leave traces, so the fingerprint can show them.
+  // `slipway ssh` has changed the Machines' fingerprint, which proves that the fingerprint detects logins.
   const { sound, before } = created();
   expect((await takeFingerprint(cluster, machines, sound.kubectl)).machines).not.toEqual(before.machines);
 });

@@ -121,7 +121,7 @@ test('a backup whose worker was killed is never listed, and the next one succeed
   const installation = installed();
   const before = (await list()).items.map(({ id }) => id);
   const location = (await list()).location;
-  // Enough data for the transfer to take some time.
+  // Fills etcd with enough data that the transfer of its snapshot takes some time.
   for (let part = 0; part < 12; part += 1) {
     const file = join(installation.home.root, `blob-${part}`);
     await writeFile(file, Buffer.from(Array.from({ length: 900_000 }, () => 33 + Math.floor(Math.random() * 90))));

@@ -114,7 +114,7 @@ test('on a host without Temporal, kubectl and images, the suggested set-up provi
     await installation.remove();
   });
   await until('the second engine', () => shell('docker info', env));
-  // The other parts and the base image are linked and copied, because building them takes minutes.
+  // Reuses set-up's other cached builds and the base image, because building them takes minutes.
   await mkdir(env.SLIPWAY_CACHE);
   const parts = (await readdir(cacheDir())).filter((name) =>
     /^(containerd|coredns|etcd|flannel|kubernetes|node-problem-detector|pause|probe)$/.test(name),

@@ -47,7 +47,7 @@ test('a cluster is recovered in a new installation from a backup, the exported k
   expect((await after.run(['describe', 'cluster', cluster])).code).toBe(11);
   const recover = (...args: readonly string[]) => after.run(['recover', `cluster/${cluster}`, '--backup', 'newest', '--yes', ...args]);
 
-  // Without a key or with a key of other backups nothing happens, and the wrong key is not stored.
+  // Without a key, or with the key of other backups, `slipway recover` is refused and does not store the wrong key.
   const wrong = join(after.home.root, 'wrong.json');
   await writeFile(wrong, JSON.stringify({ ...JSON.parse(await readFile(key, 'utf8')), keys: [createBackupKey(Date.now())] }));
   for (const refused of [await recover(), await recover('--key', wrong)]) {

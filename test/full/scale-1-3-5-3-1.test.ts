@@ -45,7 +45,7 @@ const removalPhases: readonly Phase[] = [
   'deleteNode',
 ].map((type) => ({ type, inWorkflow: '/remove' }));
 
-/** Returns a kill before, during or after each activity by turns. `turn` shifts the places for another sequence. */
+/** Returns a kill of the worker for each activity, rotating through before, during and after it. `turn` shifts the rotation. */
 function killsOf(phases: readonly Phase[], turn: number): readonly Interruption[] {
   return phases.map((phase, index) => {
     const place = places[(index + turn + seed) % places.length] ?? 'during';
@@ -104,12 +104,12 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write of a c
     const [via = ''] = before.filter((name) => !victims.includes(name));
     const reached = await leadVictims(victims, via, () => killing(removalPhases, replicas, () => scaleTo(replicas)));
     expect(await controlPlane()).toEqual(before.filter((name) => !victims.includes(name)));
-    // If a worker died after it had moved the leader, the next attempt had nothing to move and reports nothing.
+    // If a worker was killed after it had moved etcd's leadership, the retry finds nothing to move, so the history shows no move.
     const silent = reached.filter(({ type, place }) => type === 'moveEtcdLeader' && place !== 'before').map(({ workflowId }) => workflowId);
     const telling = victims.filter((name) => !silent.some((workflowId) => workflowId.endsWith(`/${name}/remove`)));
     expect(await movedFrom(telling)).toEqual(telling);
   };
-  /** Returns the Machines that led etcd when their removal reached that point. */
+  /** Returns the Machines whose removal has moved etcd's leadership away from them, according to the workflow histories. */
   const movedFrom = async (machines: readonly string[]): Promise<readonly string[]> => {
     const dumps = decodePayloads(await dumpHistories(await installation.temporal(), `cluster/${cluster}/machine/`));
     const removals = z.array(z.object({ workflowId: z.string(), history: z.unknown() })).parse(dumps);

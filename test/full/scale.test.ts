@@ -51,7 +51,7 @@ test("1 → 3 → 1 while a client writes and the etcd leader's machine is repla
   await installation.succeed(['apply', '-f', manifest, '--yes']);
   const first = named(await expectSound(installation, cluster), 'control-plane');
   const owner = `kubeadmcontrolplane/${cluster}-control-plane`;
-  // The plan ends at static Pods that have just started, so it is repeated until they are ready.
+  // The dry run stops early while static Pods are still starting, so the test repeats it until the plan is complete.
   const foreseen = /2 voters, quorum 2, tolerates no failure → 3 voters, quorum 2, tolerates 1 failure/;
   await untilTrue(
     'a plan to its end',

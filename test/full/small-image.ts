@@ -3,10 +3,7 @@ import Docker from 'dockerode';
 import { afterAll, beforeAll } from 'vitest';
 import { buildTarArchive } from '../../activities/docker/tar-archive.ts';
 
-/**
- * Creates a Docker image with one small file during the tests of a `describe`. Returns what the suite for Images needs
- * to know about it.
- */
+/** Creates a Docker image with one small file for the tests of a `describe`. Returns the arguments of images.contract.ts. */
 export function withSmallImage(name: string): { readonly image: string; readonly carried: readonly string[] } {
   const [repo, tag] = [`slipway-test/${name}`, 'v1'];
   beforeAll(async () => {

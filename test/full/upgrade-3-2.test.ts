@@ -16,7 +16,7 @@ import { getMachines } from '../e2e/harness/views.ts';
 import { writeSequence } from '../e2e/harness/write-sequence.ts';
 
 const [from, to] = [releaseBefore, newestRelease];
-/** Permitted failures for clients during an upgrade. */
+/** Number of failed requests and lost writes that clients may see during an upgrade. */
 const budget = { failedRequests: 0, failedRequestsByName: 0, lostWrites: 0 };
 const installed = useInstallation('upgrade-full');
 

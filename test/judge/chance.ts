@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-/** Generates the value once in `times` cases, and otherwise nothing. */
+/** Returns a generator that yields a value of `arbitrary` once in `times` cases, and {} otherwise. */
 export function sometimes<T extends object>(times: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> {
   return fc.oneof({ weight: times - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary });
 }

@@ -14,7 +14,7 @@ import type { Question } from './questions.ts';
 /** The autoscaler's reason against the Pod on each Node, and whether it placed the Pod. */
 type OurAnswer = { readonly refusals: ReadonlyMap<string, Refusal | undefined>; readonly isPlaced: boolean };
 
-/** Answers the question with the autoscaler's code, from objects as a watch delivers them. */
+/** Decides with the autoscaler's code on which Nodes the Pod fits, for comparison with the real scheduler. */
 export function answerOurselves({ pod, pods, nodes, namespaces, claims, volumes, storageClasses, csiNodes }: Question): OurAnswer {
   const limits = new Map(
     csiNodes.map(({ metadata, spec }) => [

@@ -89,7 +89,7 @@ const anyPod = (rules: { readonly minLength: number; readonly maxLength: number 
       },
     }));
 
-/** `on` is the index of the Pod's Node, if there are that many. */
+/** Generates a running Pod. `on` is the index of its Node, modulo the number of Nodes. */
 const anyRunning = fc.record({
   pod: anyPod({ minLength: 0, maxLength: 1 }),
   on: fc.constantFrom(0, 1, 1, 1, 2, 3, 4, 5),

@@ -5,7 +5,7 @@ import type { SchedulerAnswer } from './compare.ts';
 import { anyQuestion } from './questions.ts';
 import { writeAnswers } from './recorded.ts';
 
-/** Number of questions to keep for each plugin that alone refuses a Node. */
+/** Number of test cases to record for each scheduler plugin, among those in which only that plugin refuses a Node. */
 const ofEachPlugin = 50;
 const kept = new Map<string, number>();
 

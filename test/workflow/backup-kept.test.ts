@@ -10,7 +10,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { env, startWorld } = useClusters();
 
-/** Activities with which taking the backup always succeeds. */
+/** Fake activities with which taking a backup always succeeds. */
 const taking = {
   chooseSnapshotMember: async () => ({ machine: 'kept-cp', reasons: ['healthy'] }),
   takeSnapshot: async () => ({ etcd: {}, files: { bytes: 1, sha256: 'a' } }),

@@ -213,7 +213,7 @@ test("changes that a person makes to Temporal's schedule stay when the cluster's
   await applyDesired(env(), desired, { continueAsNewEveryPass: true });
   await untilEnded('anew');
   expect(await change('anew', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
-  // Once a workflow run has ended, its start-up work is certainly done.
+  // Forces several new runs of the cluster's workflow, so that the start-up of at least one has certainly finished.
   const runs = new Set<string>();
   let paused = false;
   await expect

@@ -75,7 +75,7 @@ test('a lost control plane is replaced although a join has stopped and left its 
   if (lost === undefined) throw new Error('a cluster has Machines');
   await world.call('deleteMachine', { cluster: uid, machine: lost.name, uid: lost.uid });
   await send(name, 'replace', { machine: lost.name, reason: 'it is gone' });
-  // The replacement is the newer operation on the Blocked pool, so it carries out both changes.
+  // The replace is the newer operation on the Blocked pool, so it also finishes that pool's rollout.
   const state = await untilEnded(name);
   expect(operationOf(state)).toMatchObject({ verb: 'replace', phase: 'Succeeded' });
   expect(state.machines).toHaveLength(5);

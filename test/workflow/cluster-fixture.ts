@@ -20,7 +20,7 @@ import { isFull } from '../how-many.ts';
 import type { FakeWorld } from './fake-activities.ts';
 import { workflowBundle } from './workflow-bundle.ts';
 
-/** Values of `continueAsNewEveryPass`: the full run tries true in all files, the normal run only in two. */
+/** Values of `continueAsNewEveryPass` that tests run with. Only the full run includes true. */
 export const everyPassToo = isFull ? [false, true] : [false];
 
 export function desiredCluster(name: string, controlPlanes: number, workers: number): DesiredCluster {
@@ -46,7 +46,7 @@ export function workerOptions(env: TestWorkflowEnvironment): Omit<WorkerOptions,
     debugMode: true,
     // A fixed ID, because each worker would otherwise hash the whole bundle.
     buildId: 'test',
-    // Each test starts four workers, which would open ten polls of each kind.
+    // Fewer pollers than the default of ten, because each test starts four workers.
     maxConcurrentWorkflowTaskPolls: 4,
     maxConcurrentActivityTaskPolls: 2,
   };
@@ -60,7 +60,7 @@ export async function withWorkers<T>(env: TestWorkflowEnvironment, world: FakeWo
     maxHeartbeatThrottleInterval: '100 milliseconds',
     defaultHeartbeatThrottleInterval: '100 milliseconds',
   } as const;
-  // The outcome of a step comes from Temporal, as in the real worker.
+  // Looks up the outcome of steps in Temporal, as the real worker does.
   world.lookUp ??= createStepLookup(env.client.workflow);
   return runWorkers(common, world, work);
 }
@@ -120,7 +120,7 @@ export async function untilState(
     if (state !== undefined && done(state)) return state;
     if (state !== undefined && state.version !== version) [version, changedAt] = [state.version, Date.now()];
     if (Date.now() - changedAt > quietMs) throw new Error(`cluster ${name} did not get there: ${JSON.stringify(state, undefined, 1)}`);
-    // A slow answer means a busy machine, on which more queries would take the processor from the work that is awaited.
+    // Polls less often after a slow answer, because on a busy machine queries take CPU time from the workflow under test.
     await delay(Math.min(100 + 4 * (Date.now() - askedAt), 1000));
   }
 }

@@ -36,7 +36,7 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
     await expect.poll(() => world.recorded.journal.some(({ id }) => id === `${name}-create-1/ended`)).toBe(true);
     expect(world.calls[0]?.activity).toBe('recordCluster');
     const steps = world.recorded.journal.filter(({ kind }) => kind === 'step').map(({ action }) => action);
-    // A new run may offer entries that the last one has written, but the store keeps each ID only once.
+    // Compares sets, because after continue-as-new the workflow may send journal entries again. The real store keeps each ID once.
     expect(new Set(steps)).toEqual(
       new Set(['EnsureInfrastructure', 'ProvisionMachine', 'InitControlPlane', 'JoinWorker', 'InstallAddons']),
     );
@@ -73,7 +73,7 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
         'serve',
       ],
     },
-    // The member already votes and stays, so the next Machine may join.
+    // The Machine's etcd member already votes and stays, so only this stage is repeated and the next Machine may join.
     { stage: 'serve', repaired: ['serve', 'serve'] },
     // The Node may already exist and be Ready, and kubeadm would refuse to join with its name.
     { stage: 'join', repaired: ['join', 'resetMachine', 'deleteNode', 'writeBootstrapData', 'join'] },

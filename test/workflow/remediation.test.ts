@@ -201,7 +201,7 @@ test('a join that exceeds nodeStartupTimeout is stopped, and another worker or c
     expect(late.remediations?.[0]).toMatchObject({ signal: 'NodeStartupTimeout', tried: [{ rung: 'reprovision' }] });
     await world.heal(cluster);
     const settled = await until(name, (state) => operationEnded(state) && ended(state));
-    // The second control plane began later, so it may join in time once the fault has ended.
+    // The number of remediations may vary: the second new control plane began later, and may join in time after the fault has ended.
     expect(story(settled)).toEqual(story(settled).map(() => ['NodeStartupTimeout', 'reprovision', 'Replaced']));
     expect(namesOf(settled, role)).toHaveLength(replicas);
     expect(namesOf(settled, role)).toContain(first);

@@ -99,7 +99,7 @@ test('a request that changes something is in the list, and one that only reads i
 });
 
 test('a server that refuses the division still answers the request, and lists it', async () => {
-  // This server refuses an attribute that it does not know.
+  // Simulates the refusal with the name of a search attribute that this Temporal server does not know.
   const { key } = requestsDivision;
   requestsDivision.key = { ...key, name: 'RefusedDivision' };
   onTestFinished(() => void (requestsDivision.key = key));

@@ -140,7 +140,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
     before.machines.filter(({ role }) => role === 'worker').map(({ template }) => template),
   );
   expect((await send(name, 'undo', { ...changeRequest })).result).toBe('unchanged');
-  // The manifest must not bring back the undone change unnoticed.
+  // Applying the undone change again is refused, so that a manifest cannot bring it back unnoticed.
   await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides that'));
   expect((await ask('readRevisions', { name })).revisions.at(-1)).toMatchObject({ revision: 3, actor, reason: 'it was worse' });
   expect((await journal(name)).filter(({ action }) => action === 'approve after-canary')).toHaveLength(2);

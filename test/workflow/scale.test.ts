@@ -220,7 +220,7 @@ describe('while a change would be unsafe', () => {
     const held = await until(name, ({ holdUps = [] }) => holdUps.length > 0);
     expect(held.holdUps).toMatchObject([{ reasons: [expect.stringContaining('etcd has lost its majority')] }]);
     expect(countCalls(world, 'removeEtcdMember')).toBe(0);
-    // One observation may be wrong, so only the watch sends notices.
+    // The planner's single observation may be wrong, so only the periodic health checks send notices.
     expect(held.notices).toBeUndefined();
     delete world.facts;
     expect(namesOf(await until(name, isAtRest('scale')), 'control-plane')).toHaveLength(1);

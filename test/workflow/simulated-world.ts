@@ -33,7 +33,7 @@ const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.me
 export type SimulatedWorld = {
   readonly folder: string;
   readonly client: SimulatorClient;
-  /** Watch of this world's control planes. Only the test runs its checks. */
+  /** Health checks of the simulated control planes. They run only when the test calls them. */
   readonly watch: ControlPlaneWatch;
   /** Runs health checks as a worker does, until `done`. */
   readonly lookUntil: (name: string, done: (state: ClusterState) => boolean) => Promise<ClusterState>;

@@ -78,7 +78,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no acknowledged
   const { etcd } = await world.read(uid);
   expect(acknowledged.filter((key) => etcd.values[key] !== key)).toEqual([]);
   expect(acknowledged.length).toBeGreaterThan(20);
-  // Writes are 20 ms apart at twenty times real time. Elections and load balancer checks may refuse some of them.
+  // The test writes every 20 ms while simulated time runs twenty times as fast, so elections and backend changes refuse some writes.
   expect(refused / acknowledged.length).toBeLessThan(0.5);
 });
 

@@ -91,7 +91,7 @@ export async function startTemporal({
   readonly namespaces: readonly string[];
 }): Promise<TestWorkflowEnvironment> {
   installRuntime();
-  // The server inherits this. Its heap is small, so that Go would otherwise collect garbage all the time.
+  // Temporal's server inherits GOGC. Its heap is small, so Go would otherwise collect garbage all the time.
   process.env['GOGC'] = '600';
   return TestWorkflowEnvironment.createLocal({
     plugins: [patience],
@@ -133,7 +133,7 @@ function installRuntime(): void {
   isInstalled = true;
   const filter = { core: 'ERROR', other: 'ERROR' } as const;
   Runtime.install({ logger: new DefaultLogger('ERROR'), telemetryOptions: { logging: { forward: {}, filter } } });
-  // workers/no-call-stacks.mjs does the same for the threads of a worker.
+  // Disables promise hooks, as workers/no-call-stacks.mjs does in the threads of a real worker.
   Object.assign(v8.promiseHooks, { createHook: () => () => undefined });
   runWithoutTimer();
   readBundleOnce();

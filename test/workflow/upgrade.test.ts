@@ -19,7 +19,7 @@ test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no ackno
   );
   const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
   expect(plan).toMatchObject({ action: 'change', waiting: [] });
-  // The upgrade of the add-ons cannot end until the first new worker is made, so that worker always meets the old kube-proxy.
+  // Holds the upgrade of the add-ons until the first new worker is made, so that this worker always starts with the old kube-proxy.
   await world.hang(uid, 'listAddonRollouts');
   const { operationId } = await applyAgreed(env(), ofVersion(before, 'v1.34.4'), plan);
   const isWorkerMade = (step: Step): boolean =>

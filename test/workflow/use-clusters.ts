@@ -39,7 +39,7 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
   };
 }
 
-/** Keeps the workers of `run` going until the returned world is disposed of. */
+/** Keeps the Temporal workers that `run` starts running until the returned object is disposed of. */
 async function keepWorking<World extends object>(
   world: World,
   run: (work: () => Promise<void>) => Promise<void>,

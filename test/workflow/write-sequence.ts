@@ -6,7 +6,7 @@ export type WrittenSequence = {
   readonly refused: number;
 };
 
-/** Writes a sequence of keys continuously. `written` always has the current result. */
+/** Writes a sequence of keys continuously until `stop`. `written` holds the results so far. */
 export function startWriting(
   write: (key: string) => Promise<unknown>,
   everyMs = 20,

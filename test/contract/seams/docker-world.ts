@@ -1,7 +1,7 @@
 import Docker from 'dockerode';
 import { createContractWorld, type ContractWorld } from './world.ts';
 
-/** Creates a world with real Docker, SSH, kubeadm, etcdctl and Kubernetes. */
+/** Creates the fixture of the contract tests with real Docker, SSH, kubeadm, etcdctl and Kubernetes. */
 export const createDockerWorld = (): Promise<ContractWorld> =>
   createContractWorld({
     inMemory: false,

@@ -407,7 +407,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         await delay(10);
         yield bytes.subarray(1000);
       };
-      // A snapshot that is already there is not read again.
+      // The second delivery finds the snapshot on the Machine, and does not read its content again.
       for (let time = 0; time < 2; time += 1) {
         await world.snapshots.deliver(world.target(third), { id, bytes: etcd.bytes, sha256: etcd.sha256, content }, world.signal);
       }

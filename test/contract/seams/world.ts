@@ -36,7 +36,7 @@ import { flannelImage, releaseOf, supportedMinors, versions } from '../../../nod
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { createProviderLookup, createProviders, overSsh } from '../../../workers/providers.ts';
 
-/** The worker's own implementations for one cluster, real or simulated depending on its manifest. */
+/** Fixture of the contract tests: one cluster and the worker's implementations for it, real or simulated depending on its manifest. */
 export type ContractWorld = Provider & {
   readonly cluster: ClusterIdentity;
   readonly allocation: ClusterAllocation;
@@ -53,7 +53,6 @@ export type ContractWorld = Provider & {
   readonly options: (machine: Machine) => KubeadmOptions;
   /** Writes the bootstrap data for that role as the worker's activity does. */
   readonly writeBootstrapData: (machine: Machine, role: BootstrapRole) => Promise<void>;
-  /** Runs one Machine's kubeadm for the whole cluster, as the worker's activities do. */
   /** Installs the network add-on, without which no Node is Ready. */
   readonly installNetwork: () => Promise<void>;
   readonly uploadConfig: (
@@ -62,7 +61,7 @@ export type ContractWorld = Provider & {
   ) => Promise<void>;
   readonly upgradeAddons: (machine: Machine, upgrade: { readonly version: string; readonly step: number }) => Promise<void>;
   readonly readNode: (node: string) => Promise<NodeState>;
-  /** Returns the data with which an installation without this store would search for the cluster. */
+  /** Returns the data from which an installation that has lost its store can find the cluster. */
   readonly whereabouts: () => Promise<Whereabouts>;
   /** Switches the Machine off without a shutdown. */
   readonly powerOff: (machine: Machine) => Promise<void>;

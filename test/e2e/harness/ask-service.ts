@@ -52,7 +52,7 @@ export function askService(service: {
   const asking = repeat(stopped.signal, pauseMs, async () => {
     const serving = backends.filter(({ serves }) => serves);
     const backend = serving[requests % Math.max(serving.length, 1)];
-    // Before the first worker is found there is no target. Later, a missing target counts as a failure.
+    // Requests begin once a worker has been found. After the first answer, having no worker to ask counts as a failure.
     if (backend === undefined && lastAnswerAt === undefined) return;
     requests += 1;
     const error = backend === undefined ? 'no worker serves' : await get(backend.address, port, path, timeoutMs);

@@ -3,9 +3,9 @@ import { pemLines, needle, type Needle } from './secret-search.ts';
 
 /** Unique secrets for a manifest, and the list of them to search for. */
 export type Canaries = {
-  /** Creates a secret word, which a hit reports by this name. */
+  /** Creates a secret word. The search for leaks reports it under `name`. */
   readonly word: (name: string) => string;
-  /** Creates a secret sentence whose characters differ in every encoding. */
+  /** Creates a secret sentence with special characters, so that it looks different in each encoding. */
   readonly sentence: (name: string) => string;
   /** Creates a password hash as `mkpasswd` prints it. */
   readonly passwordHash: (name: string) => string;

@@ -39,7 +39,7 @@ export async function expectSound(installation: Installation, cluster: string): 
       .join(' '),
   );
   expect(ran).toEqual(machines.map(({ role }, index) => kubeadmRuns(role, ran[index])));
-  // The Machine on which kubeadm ran for the whole cluster may have been removed since.
+  // At most one Machine has run kubeadm init or a restore. It may have been removed since.
   expect(ran.filter((run) => firstRuns.includes(run)).length).toBeLessThanOrEqual(1);
 
   await expectMembers(machines);
@@ -52,7 +52,7 @@ export async function expectSound(installation: Installation, cluster: string): 
 
 /** The kubeadm runs with which a cluster begins, or begins again after a recovery. */
 const firstRuns: readonly string[] = ['kubeadm-init', 'kubeadm-restore'];
-/** Runs of one Machine's kubeadm for the whole cluster, during an upgrade. */
+/** Matches the kubeadm runs of an upgrade that act on the whole cluster: the upload of its configuration, and the add-ons. */
 const forTheCluster = /^kubeadm-(upload-config|addons)-\d+$/;
 
 /**

@@ -2,7 +2,7 @@ import { readInside } from './docker.ts';
 
 const openFile = '/run/e2e-gate-is-open';
 
-/** Last line that a failing gate prints, which the evidence must contain. */
+/** Last line that the test's failing preKubeadmCommands print. Slipway's report of the failure must contain it. */
 export const gateComplaint = 'e2e-gate: the licence server said no';
 
 /**

@@ -50,7 +50,7 @@ export async function findEtcdLeader(machine: string): Promise<string> {
   return member.name;
 }
 
-/** Makes that Machine's member the leader. `via` is a member that stays. */
+/** Makes the etcd member of Machine `to` the leader. `via` is a control-plane Machine that is not being removed. */
 export async function moveEtcdLeader(via: string, to: string): Promise<void> {
   const leader = await findEtcdLeader(via);
   if (leader === to) return;

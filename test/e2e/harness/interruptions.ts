@@ -39,7 +39,7 @@ export function parseInterruption(text: string): Interruption {
   return schema.parse(JSON.parse(text));
 }
 
-/** For the parameter `always`: the worker is killed during kubeadm, because that runs longest and must not run twice. */
+/** Kills the worker while kubeadm runs, because kubeadm takes longest and must not run twice. For `always` of chooseKills. */
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**

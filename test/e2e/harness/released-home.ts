@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { createZstdDecompress } from 'node:zlib';
 import { extract } from 'tar-stream';
 
-/** Unpacks the home that a release's `slipway down` has left: store, keys, backups and Temporal's database. */
+/** Unpacks a SLIPWAY_HOME directory that an earlier release has created: store, keys, backups and Temporal's database. */
 export async function unpackReleasedHome(commit: string, home: string): Promise<void> {
   const files = extract();
   const unpacking = (async () => {

@@ -21,7 +21,7 @@ export async function writeTooLate(kubectl: Kubectl): Promise<void> {
   await kubectl('delete', 'secret', 'sentinel');
 }
 
-/** Checks that all objects are as they were before the later writes. */
+/** Checks that the test's Kubernetes objects are as they were at the time of the backup. */
 export async function expectSentinels(kubectl: Kubectl): Promise<void> {
   const found = await kubectl('get', 'configmap,secret,serviceaccount,namespace', '--field-selector=metadata.name=sentinel', '-o', 'name');
   expect(found.trim().split('\n').toSorted()).toEqual([

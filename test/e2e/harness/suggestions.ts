@@ -8,7 +8,10 @@ import type { Installation } from './installation.ts';
 /** Matches a command after "next:", on the lines below it, or at the end of a sentence such as "Run: …". */
 const suggestion = /(?:^ {13}|: +|, then )(?:npx slipway|slipway|node \S+) (.*?)(?= {3}\(|, then |$)/gm;
 
-/** Returns the commands that a failed command suggests. Leaves out those with a placeholder or with the condition of a lost database. */
+/**
+ * Returns the commands that a failed command suggests, except those with a placeholder and `slipway adopt`, which needs a lost
+ * database.
+ */
 export function suggestionsOf({ code, stdout, stderr }: CliResult): readonly string[] {
   expect(code).not.toBe(0);
   const commands = [...`${stdout}${stderr}`.matchAll(suggestion)].map(([, command = '']) => command);

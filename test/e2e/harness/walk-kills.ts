@@ -14,7 +14,7 @@ export async function walkKills(
   kills: readonly Interruption[],
   work: () => Promise<unknown>,
 ): Promise<readonly Reached[]> {
-  // Stopped gracefully, because Temporal would send tasks to a killed worker for some seconds and delay `work`.
+  // Stops the running worker gracefully, because Temporal would send tasks to a killed one for some seconds and delay `work`.
   await stopRecorded({ home: installation.home, name: 'worker', graceMs: 30_000 });
   const reached: Reached[] = [];
   let worker = await startWorkerUnderTest(installation, kills);

@@ -107,7 +107,7 @@ test('a 3 + 2 cluster on SSH hosts with a virtual address can be scaled and upgr
   expect(lost).toEqual([]);
   await docker.getContainer(holder).start();
 
-  // A failed host's Machine is replaced on the spare one. When it is back, it is cleaned and free.
+  // The Machine of a failed host is replaced on the spare host. When the failed host is back, Slipway cleans and frees it.
   const [worker] = (await hosts()).filter(({ machine }) => machine !== null && !machine.startsWith(controlPlane));
   await docker.getContainer(worker?.name ?? '').kill();
   await until(

@@ -80,7 +80,7 @@ describe('packages that a host lacks', () => {
 
   test('are installed completely after a full disk has space again', async () => {
     const full = /its disk is full, installing .* did not finish: .*the next attempt continues from there/;
-    // Each folder is used by another step: downloaded packages, installed packages, Slipway's programs and images.
+    // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
     for (const [path, size] of [
       ['/var/cache/apt/archives', '1m'],
       ['/usr/sbin', '1m'],

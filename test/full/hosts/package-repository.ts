@@ -63,8 +63,8 @@ gpg --armor --export >&3`,
 }
 
 /**
- * A `change` that publishes the downloaded containerd and runc as newer versions. containerd gets another configuration
- * file and needs a new package with a kernel's file name. Adds versions 1 and 2 of an empty package kubectl.
+ * Script that turns the downloaded containerd and runc packages into newer versions. containerd gets another configuration file
+ * and depends on a new package with a kernel's file name. Also adds versions 1 and 2 of an empty package kubectl.
  */
 export const asUpdates = `for name in containerd runc; do
   dpkg-deb --raw-extract $name*.deb /tmp/$name

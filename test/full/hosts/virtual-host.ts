@@ -22,7 +22,7 @@ const qemu = 'qemu-system-x86_64';
 const forEmulation = 'no_timer_check tsc=reliable mitigations=off norandmaps';
 
 export type VirtualHost = {
-  /** Starts the machine with this last number in its address. Returns the address when sshd answers. */
+  /** Starts the virtual machine with `last` as the last octet of its IP address. Returns the address when sshd answers. */
   readonly boot: (last: number) => Promise<string>;
   /** Runs `sudo reboot`. The machine then stays silent until `boot`, like a server whose firmware checks its memory. */
   readonly reboot: () => Promise<void>;

@@ -108,7 +108,7 @@ describe('a durable command', () => {
     expect(result).toEqual({ exitCode: 0, stdout: 'line 1\nline 2\nline 3\nline 4\n', stderr: '' });
     expect(lines).toHaveLength(4);
     expect(await executions()).toBe(1);
-    // A newer attempt has replaced the one that was cut off.
+    // The Machine refuses the interrupted attempt, because a newer attempt has superseded it.
     await expect(attempt({ script })).rejects.toThrow(FencedAttemptError);
   });
 
@@ -154,7 +154,7 @@ describe('a durable command', () => {
     const vanished = attempt({ script });
     vanished.catch(() => undefined);
     await running(1001);
-    // After a power failure, the record may be missing.
+    // Simulates a power failure after which the Machine has lost its record of the running command.
     await machine.look(`rm /var/lib/slipway/operations/${operation}/1001/record`);
     await expect(vanished).rejects.toThrow(DurableCommandVanishedError);
     await expect(attempt({ script, generation: 1002 })).resolves.toMatchObject({ exitCode: 0 });

@@ -23,7 +23,7 @@ const split = (object: Buffer) => {
   return { header: object.subarray(0, at), content: object.subarray(at) };
 };
 
-/** Returns the results of packing a backup in which one part comes from `source`. */
+/** Packs a backup whose etcd snapshot comes from `source`, and returns the outcomes of its stream and of its `done` promise. */
 const broken = (parts: SampleParts, source: (onChunk: (chunk: Uint8Array) => Promise<void>) => Promise<void>) => {
   const packed = packBackup({ ...describeSample(parts), recipient: key, sources: { ...sourcesOf(parts), 'etcd-snapshot.db': source } });
   return Promise.allSettled([buffer(packed.body), packed.done]);

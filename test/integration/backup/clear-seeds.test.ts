@@ -16,7 +16,7 @@ const nobody: ClusterLookup = { find: async () => undefined };
 /** A lookup in which only cluster "demo" exists, with the UID uid-demo. */
 const demo: ClusterLookup = { find: async (name) => (name === 'demo' ? running(1, 0) : undefined) };
 
-/** Creates a store with a secret under that UID, left by an attempt that was terminated. */
+/** Creates a store with a secret of the cluster with this UID, as a terminated workflow leaves it. */
 async function leaveBehind(uid: string) {
   const folder = await temporaryDirectory();
   const store = await openFileStore(join(folder, 'store'));

@@ -26,7 +26,7 @@ let folder: string;
 beforeEach(() => void (folder = scratchOfTest()));
 afterEach(() => void vi.unstubAllEnvs());
 
-/** etcd's programs on a host where all of them fail. */
+/** Substitutes for etcd's programs, all of which fail. */
 const etcdTools = () => ({ etcd: '/bin/false', etcdctl: '/bin/false', etcdutl: '/bin/false' });
 const run = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
 

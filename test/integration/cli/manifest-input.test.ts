@@ -17,7 +17,7 @@ async function write(name: string, content: string | Buffer): Promise<string> {
   return path;
 }
 
-/** Returns what an attempt writes to standard error, and its error. */
+/** Runs `attempt`, and returns what it wrote to standard error and the error that it threw. */
 async function explained(attempt: () => unknown): Promise<{ readonly said: string; readonly error: unknown }> {
   const written: string[] = [];
   const spy = vi.spyOn(process.stderr, 'write').mockImplementation((text) => written.push(String(text)) > 0);

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { scratchOfFile } from '../../scratch.ts';
 
-/** Tests what only a separate process shows. The other tests run the command line in their own process. */
+/** Tests CLI behaviour that needs a separate process. The other tests run the CLI inside the test's process. */
 
 const bin = fileURLToPath(new URL('../../../cli/bin.mjs', import.meta.url));
 const home = scratchOfFile();

@@ -10,7 +10,7 @@ const program = fileURLToPath(new URL('../../../cli/main.ts', import.meta.url));
 const recorder = new URL('support/record-modules.mjs', import.meta.url).href;
 const scratch = scratchOfFile();
 
-/** Packages that take too long to load for a short answer. */
+/** Packages that load so slowly that quick commands must not import them. */
 const heavy = [
   '@temporalio/',
   '@grpc/',

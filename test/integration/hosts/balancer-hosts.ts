@@ -15,7 +15,7 @@ export type BalancerHost = {
   reaches: boolean;
   /** Output for a virtual address that another device already uses; empty if it is free. */
   neighbour: string;
-  /** What a removal leaves behind. */
+  /** Remains that the removal of the load balancer reports, such as "the address 10.0.0.100"; empty: none. */
   left: string;
   config: string;
   readonly slots: Map<string, Slot>;

@@ -19,7 +19,7 @@ const kubelet = await signClientCertificate({
 });
 const encode = (text: string): string => Buffer.from(text).toString('base64');
 
-/** Output of the script on a control plane whose login script prints a greeting first. */
+/** Output of the script that reads kubeadm's setup, from a control plane whose login script prints a greeting first. */
 const controlPlane = `Welcome to rack-1
 certificate=kubelet ${encode(kubelet.certificatePem)}
 certificate=authority ${encode(ca.certificatePem)}

@@ -50,7 +50,7 @@ const { described } = decideAdoption(sampleFacts, { name: 'lab', versions: ['v1.
 if (described === undefined) throw new Error('the sample cannot be described');
 const { desired, owners } = described;
 
-/** Creates a store and an inventory with the sample's hosts. A chosen call to a host can be made to fail. */
+/** Creates a store and an inventory with the hosts of the sample kubeadm cluster. A chosen call to a host can be made to fail. */
 async function createWorld(name: string) {
   const store = await openFileStore(join(folder, name));
   const box = createSecretBox(await loadStoreKey(join(folder, `${name}.json`)));
@@ -165,7 +165,7 @@ test('a take-over stores all that the cluster needs, and leaves no work to do', 
     actor: 'ada',
     now,
   });
-  // The network add-on belongs to the owner, so this step changes nothing.
+  // The adopted cluster keeps its own network add-on, so the step InstallAddons changes nothing.
   expect(planSteps(state).start.map(({ kind }) => kind)).toEqual(['InstallAddons']);
   expect(planSteps({ ...state, addonsReady: true })).toMatchObject({ action: 'finished' });
 });
@@ -175,7 +175,7 @@ test('a take-over can be repeated after an interruption at any point', async () 
   const calls = await whole.takeOver();
   expect(calls).toBeGreaterThan(10);
   const expected = await whole.records.load(whole.cluster.uid);
-  // Fails at the first host, between two hosts and at the last one.
+  // The take-over loses its connection at the first host, between two hosts and at the last one.
   for (const failAt of [1, 2, 3, 4, 5, calls]) {
     const { takeOver, records, inventory, cluster } = await createWorld(`fails-${failAt}`);
     await expect(takeOver(failAt)).rejects.toThrow('the connection is lost');

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../store/temporary-directory.ts';
 
 type Joining = Parameters<typeof joinInstallation>[0];
 
-/** Returns an installation that host "a" has joined, with the engine "first" and the backups "shared". */
+/** Returns an installation that provider host "a" has joined, with Docker engine "first" and backup directory "shared". */
 async function installation() {
   const folder = await temporaryDirectory();
   const store = await openFileStore(join(folder, 'store'));

@@ -79,7 +79,7 @@ test('no accepted change of membership loses the majority', () => {
     }),
     { numRuns: howMany(100) },
   );
-  // Without any accepted change, the property would show nothing.
+  // The simulator must have accepted some changes, because otherwise the property would hold trivially.
   expect(accepted).toBeGreaterThan(0);
 });
 

@@ -64,7 +64,7 @@ describe('a durable command on a broken Machine', () => {
     await fakeProgram('systemctl', 'echo "Connection timed out" >&2; exit 1');
     await fakeProgram('systemd-run', `echo started >>${folder}/starts`);
     const first = attempt(1001, impatient);
-    // The simulated start succeeds, but then nothing reports its progress.
+    // The fake systemd-run succeeds, but the command never reports progress, so the attempt times out.
     await expect(first).rejects.toThrow(SshTimeoutError);
     const second = attempt(1002);
     await expect(second).rejects.toThrow(DurableCommandRefusedError);

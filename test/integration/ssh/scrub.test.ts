@@ -131,7 +131,7 @@ describe('createLineScrubber', () => {
   });
 });
 
-/** Length of the texts. A pattern with quadratic time would need hours for them. */
+/** Length of the texts to scrub. A regular expression with quadratic run time would need hours for them. */
 const long = 1024 * 1024;
 
 describe('scrubbing ends in reasonable time', () => {

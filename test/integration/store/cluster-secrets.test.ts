@@ -163,7 +163,7 @@ test('after its deletion, a cluster has no secrets and gets no new ones', async 
 });
 
 test('a cluster deleted while its secrets are created keeps none of them', async () => {
-  // The worker's store stops before its nth call, and the cluster is deleted meanwhile.
+  // Deletes the cluster just before the nth call to the store, for each n.
   for (let stopBefore = 1; stopBefore <= 10; stopBefore += 1) {
     const { secrets, store, box, identity, records } = await openSecrets();
     let calls = 0;
@@ -215,7 +215,7 @@ test('a cluster made from a backup gets the chosen secrets, and creates the othe
   await secrets.ensure(identity);
   expect(await secrets.loadPki('uid-1')).toEqual(pki);
   expect(await secrets.loadSshKey('uid-1')).not.toEqual(await secrets.loadSshKey('uid-old'));
-  // Without the old certificates, the cluster creates its own.
+  // If the restored secrets have no certificates, the cluster creates new ones.
   await secrets.restore('uid-2', texts);
   await secrets.ensure({ ...identity, uid: 'uid-2' });
   expect((await secrets.loadPki('uid-2')).serviceAccount).not.toEqual(pki.serviceAccount);

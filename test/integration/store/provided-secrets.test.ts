@@ -33,7 +33,7 @@ test('uses the certificates of the manifest, and creates the missing ones', asyn
   expect(createPublicKey(pki.serviceAccount.publicKeyPem).equals(rsa.publicKey)).toBe(true);
   expect(pki.etcdCa.certificatePem).toContain('BEGIN CERTIFICATE');
   expect(pki.etcdCa.certificatePem).not.toBe(ca.certificatePem);
-  // Later calls without these certificates return the same ones.
+  // A later call that provides no certificates keeps the stored ones.
   await secrets.ensure(identity);
   expect(await secrets.loadPki('uid-1')).toEqual(pki);
 });

@@ -4,7 +4,7 @@ import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import type { StoreJob } from './processes.ts';
 
-/** Certificates take longest to load, so only jobs that create some load them, and before they report that they are ready. */
+/** The certificate modules load slowly, so only the job that creates secrets imports them, before this process reports ready. */
 const clusterSecrets = process.argv[2] === 'ensureSecrets' ? await import('../../../activities/store/cluster-secrets.ts') : undefined;
 
 /** Runs one job in a separate process, which the store cannot distinguish from a worker. */

@@ -14,7 +14,7 @@ const autoscaler = (spec: object): string =>
   `${stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterAutoscaler', metadata: { name: 'demo' }, spec: { clusterName: 'demo', ...spec } })}---\n${writeManifest()}`;
 const { times, shares, counts, switches } = AUTOSCALER_SETTINGS;
 
-/** All settings, each written out with its default. */
+/** All settings of the autoscaler, each with its default value. */
 const usual = {
   ...Object.fromEntries(Object.entries(times).map(([name, [value]]) => [name, value])),
   ...Object.fromEntries(Object.entries({ ...shares, ...counts }).map(([name, [value]]) => [name, Number(value)])),

@@ -16,7 +16,7 @@ const FORMS: Readonly<Record<string, (document: Fields) => Fields>> = {
   'v1beta1 with Dev kinds': asDevKind,
 };
 
-/** Returns each field in one of the forms by turns; the full run has each field in every form. */
+/** Pairs each example field with one form of manifest (API version and kinds), by turns. The full run pairs it with every form. */
 const fieldsIn = (word: Parameters<typeof listFields>[0]) =>
   Object.entries(FORMS).flatMap(([form, convert], turn, forms) =>
     listFields(word)
@@ -28,7 +28,7 @@ const fieldsIn = (word: Parameters<typeof listFields>[0]) =>
 const adviceIn = (documents: readonly Fields[]): readonly string[] => {
   const result = parseFields(documents);
   const found = result.ok ? result.warnings : result.problems;
-  // Messages name the kind as written, so "Dev" is replaced before the comparison.
+  // Messages name the kind as the manifest has it, so Dev kinds are renamed to Docker kinds for the comparison.
   return found.map(({ reason, message, expected }) => `${reason}: ${message}; ${expected}`.replaceAll('Dev', 'Docker')).toSorted();
 };
 

@@ -57,7 +57,7 @@ describe('fields of a manifest', () => {
       expect(places.filter((place) => places.some((other) => place.startsWith(`${other}.`)))).toEqual([]);
     });
 
-    // One manifest has all refused fields, so an error names the field. A cluster has either Docker or SSH machines.
+    // Sets all refused fields in one manifest; an error names the faulty one. Docker and SSH kinds cannot be mixed, so each is tried alone.
     test.for(['Docker', 'SSH'].flatMap((other) => [null, '', 0, false, [], {}].map((value) => [value, other] as const)))(
       'accepts %j in all refused fields, without the kinds of %s',
       ([value, other]) => {
@@ -89,7 +89,7 @@ describe('kinds and references', () => {
   });
 });
 
-/** Removes the mark for omitted replicas, which lets an apply keep the cluster's own number. */
+/** Removes `replicasLeftOut`, the flag that makes an apply keep the current replicas if the manifest omits them. */
 const withoutMarks = (cluster: DesiredCluster): unknown =>
   JSON.parse(JSON.stringify(cluster, (key, value: unknown) => (key === 'replicasLeftOut' ? undefined : value)));
 
@@ -125,7 +125,7 @@ describe('secrets and changes', () => {
   test.for(EXAMPLES.changes)('a change of %s %s has its expected effect', ([kind, path, value, field, effect]) => {
     const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(path), value }));
     expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
-    // Overrides of released versions are stored under the names of v1beta1.
+    // Released versions have stored overrides under v1beta1's field names, so the stored name must stay that of v1beta1.
     expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
   });
 });

@@ -36,7 +36,7 @@ const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', metadata: { resour
 test('accepts the output of "kubectl get -o json", with one warning for the whole file', () => {
   const { cluster, warnings } = parseGood(list);
   expect(cluster).toEqual(parseGood(FULL).cluster);
-  // The warning has no value, because the last applied configuration may be that of a Secret.
+  // The warning omits the annotation's value, because the last applied configuration may be that of a Secret.
   const message = 'fields that an API server writes have no effect, here and in the rest of the file; remove them, or ignore this warning';
   expect(warnings).toEqual([expect.stringMatching(`: Cluster/full: metadata.annotations: Not used: ${message}$`)]);
 });

@@ -115,7 +115,7 @@ describe('YAML as kubectl reads it', () => {
     expect(parseGood(text).cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: word }, append }]);
   });
 
-  // The values are those that kubectl v1.37 sends to an API server.
+  // The expected values are those that kubectl v1.37 sends to an API server for the same YAML.
   test.for([
     ['{a: {b: 1}, a: {c: 2}}', { a: { c: 2 } }, ['the field a is repeated, and only its last value counts']],
     ['{a: 1, <<: {a: 2}}', { a: 2 }, ['the field a is overwritten by the merge key (<<) after it']],

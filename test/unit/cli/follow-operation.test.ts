@@ -20,7 +20,7 @@ function progressOf(facts: Partial<Operation>, uid = 'uid-demo'): Progress {
   return { at: at(60), steps: {}, state: sampleState({ identity, operations: [sampleOperation(facts)] }) };
 }
 
-/** Returns these answers one by one, then repeats the last one. */
+/** Returns a fake query of an operation's progress that gives these answers one by one, then repeats the last one. */
 function looks(...answers: readonly (Progress | Error)[]): FollowRequest['look'] {
   let next = 0;
   return async () => {

@@ -15,7 +15,7 @@ function suggestions(): readonly string[] {
   const found = lines.flatMap((line) => [
     ...line.replaceAll(/\$\{[^}]*\}/g, 'X').matchAll(/(?<=[`'"]|[:;,|] )slipway ([a-z][^`'",;:()|\\]*)/g),
   ]);
-  // `setup` passes its flags on to a script. Texts that end with a version are contexts of key derivations.
+  // Skips `setup`, which passes its flags on to a script, and texts that end with " 1", which are labels for key derivation.
   return [...new Set(found.map(([, words = '']) => words.trim()))].filter((words) => !/^(setup |[a-z ]+ 1$)/.test(words));
 }
 

@@ -117,7 +117,7 @@ describe('the HTML page', () => {
   });
 });
 
-/** Returns each kind of tag with its attributes once, without any text. */
+/** Returns the distinct HTML tags of a page with the names of their attributes, without values or text. */
 function tagsOf(page: string): readonly string[] {
   const tags = [...page.matchAll(/<\/?([a-z!][a-z0-9]*)((?:\s+[a-z-]+(?:="[^"]*")?)*)\s*\/?>/gi)].map(
     ([, name, attributes]) => `${name} ${(attributes ?? '').replaceAll(/="[^"]*"/g, '')}`,

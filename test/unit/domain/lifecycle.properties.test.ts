@@ -88,7 +88,7 @@ const ofEachChange: Readonly<Record<string, (after: ClusterState, before: Cluste
 
 const oneInitializes = 'no second Machine initializes, ever';
 
-/** Returns the rules that are broken anywhere in a story. */
+/** Returns the names of the invariants that are broken at any point of a sequence of events. */
 function findBroken(cluster: ClusterState, events: readonly Happening[]): ReadonlySet<string> {
   const broken = new Set<string>();
   const initializers = new Set<string | undefined>();
@@ -106,7 +106,7 @@ function findBroken(cluster: ClusterState, events: readonly Happening[]): Readon
 }
 
 describe('after each pass and each change', () => {
-  // All rules are checked on the same stories. If a story breaks a rule, fast-check searches again for a short example.
+  // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
   const stories = { numRuns: howMany(60, 1250) };
   const broken = new Set<string>();
   const told = fc.check(

@@ -54,7 +54,7 @@ beforeEach(async () => {
 });
 
 type World = {
-  /** Text that appears in the output of every command on a Machine, every table, every history and every answer. */
+  /** Text that the fakes put into every source of the support bundle: output of commands, tables, histories and answers. */
   readonly says?: string;
   readonly run?: () => Promise<CommandResult>;
   readonly history?: unknown;
@@ -120,7 +120,7 @@ describe('secrets never reach a support bundle', () => {
     expect(sources.length).toBeGreaterThan(18);
     const needles = [...canaries.needles(), ...caLines, needle('a bootstrap token', token)];
     expect(search(sources, needles)).toEqual([]);
-    // Control: other text of the same sources is still there.
+    // Text that is no secret is still in the bundle, which proves that these sources were collected.
     expect(search([source('the original', says)], needles).length).toBeGreaterThan(4);
     const marked = sources.filter(({ bytes }) => bytes.includes('marker-4711')).map(({ name }) => name);
     expect(marked).toEqual(

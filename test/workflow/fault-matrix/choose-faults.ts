@@ -2,15 +2,15 @@ import { draw } from '../../../simulator/rules/random.ts';
 import { faultKinds, type Fault } from './faults.ts';
 import { rowOf, type ScenarioName } from './rows.ts';
 
-/** Durations in milliseconds of each activity in one operation without faults, by subject. */
+/** Durations in milliseconds of the activities in one operation without faults, by activity or kubeadm stage. */
 export type OperationRuns = ReadonlyMap<string, readonly number[]>;
 
-/** Number of lives after which every subject has had every kind of fault: one for each kind. */
+/** Number of runs of a scenario ("lives") after which every activity has had every kind of fault. */
 export const livesOfAll = faultKinds.length;
 
 /**
- * Chooses the faults of one life for each operation of its scenario. With the same seed in all scenarios, each subject
- * has one fault per life in one of them, and the next kind of fault in the next life.
+ * Chooses the faults for each operation in one run ("life") of a scenario. If all scenarios have the same seed, each activity
+ * gets its fault in exactly one of them, and the next kind of fault in the next run.
  */
 export function chooseFaults(request: {
   readonly scenario: ScenarioName;
@@ -39,7 +39,7 @@ export function chooseFaults(request: {
   return operations.map((_, index) => placed.filter(({ operation }) => operation === index).map(({ fault }) => fault));
 }
 
-/** Returns the scenario in which a subject gets its fault. */
+/** Returns the scenario in which an activity or kubeadm stage gets its fault. */
 function homeOf(subject: string, seed: string): ScenarioName | undefined {
   const row = rowOf(subject);
   const homes = row !== undefined && 'in' in row ? row.in : [];

@@ -7,14 +7,14 @@ import { rowOf, runsBeside, subjectsOf } from './rows.ts';
 import { runLife, runStruckLives } from './run-life.ts';
 import type { Scenario } from './scenario.ts';
 
-/** All scenarios share this seed, so that together they strike every activity. */
+/** All scenarios share this seed, so that together they inject a fault into every activity. */
 const seed = inject('faultMatrixSeed');
 const lives = Array.from({ length: livesOfAll }, (_, life) => life);
 const lifeTimeoutMs = 20 * 60_000;
 
 /**
- * Defines the tests of one scenario: a life without faults that records which activities run, and then lives in which
- * each of them gets a fault.
+ * Defines the tests of one scenario: a run without faults that records which activities run, and then runs in which each of them
+ * gets a fault.
  */
 export function describeMatrix(scenario: Scenario): void {
   const { env } = useTemporal();
@@ -46,7 +46,7 @@ export function describeMatrix(scenario: Scenario): void {
       note(`${scenario.name}, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${faults.flat().length} faults`);
       const lived = await runStruckLives({ world: ready(), scenario, cluster: `${prefix}-${life}`, faults, seed: `${seed}/${life}` });
       expect(lived.at(-1)?.missed).toEqual([]);
-      // Activities that run only after a fault need a row in the matrix, too.
+      // Activities that run only after a fault need an entry in rows.ts, too.
       const subjects = new Set(lived.flatMap(({ operations: all }) => all.flatMap((runs) => [...runs.keys()])));
       expect([...subjects].filter((subject) => rowOf(subject) === undefined)).toEqual([]);
     });

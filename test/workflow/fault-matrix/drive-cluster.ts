@@ -70,8 +70,8 @@ export function driveCluster(life: Life): {
   };
 
   /**
-   * Sends a command with the faults of this operation, and waits for its end. Faults that nothing has met wait for the
-   * next operation.
+   * Injects the faults chosen for this operation, sends its command, and waits for its end. Faults that were not triggered stay
+   * for the next operation.
    */
   const operation = async (expected: Size, send: () => Promise<CommandAccepted | undefined>, blocks = 0): Promise<void> => {
     await worker.arm(faults[operations.length] ?? []);
@@ -94,9 +94,9 @@ export function driveCluster(life: Life): {
       if (state.phase !== 'Deleting') await check(state, 'Done');
       if (!aborted) break;
     }
-    // Some lasting failures do not block an operation, so they are ended here.
+    // Removes the permanent faults that were triggered but did not block the operation.
     for (const subject of lastingFailures(world)) await worker.lift(subject);
-    // The worker's last announcements may still be on their way.
+    // The worker process may not have reported its last activities on standard output yet.
     await delay(200);
     operations.push(new Map(worker.ran));
     worker.ran.clear();
@@ -116,7 +116,7 @@ export function driveCluster(life: Life): {
     try {
       return await applyDesired(world.env, desired, options);
     } catch (error) {
-      // The fault refused the manifest before the cluster saw it, so it is sent again.
+      // If an injected fault made admitCluster fail, the cluster has not seen the manifest, so the test applies it again.
       if (!isInjected(error, 'admitCluster')) throw error;
       await worker.lift('admitCluster');
       return applyDesired(world.env, desired, options);
@@ -181,7 +181,7 @@ export function driveCluster(life: Life): {
       await operation(size, () => handle.executeUpdate(commandUpdate('patch'), { args: [{ machines, actor: 'tester' }] }));
     },
     retire: async () => {
-      // Undefined if an abort has returned the Machine to service.
+      // No Machine is set aside for repair if an abort has returned it to service.
       const machine = (await look()).state.breakfix?.[0]?.machine.name;
       await operation(size, async () =>
         machine === undefined

@@ -43,7 +43,7 @@ export function isKill({ kind }: Pick<Fault, 'kind'>): boolean {
   return kind.startsWith('killed');
 }
 
-/** Returns the subject of an activity. Each stage of kubeadm is a subject of its own, because they differ so much. */
+/** Returns the name by which faults target an activity ("subject"): its type, and for kubeadm also its stage. */
 export function subjectOf(type: string, input: unknown): string {
   return typeof input === 'object' && input !== null && 'stage' in input ? `${type} ${String(input.stage)}` : type;
 }

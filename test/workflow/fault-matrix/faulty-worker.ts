@@ -41,7 +41,7 @@ function strike({ subject, kind }: Fault, detail: string): void {
 }
 
 function kill(fault: Fault, detail: string): void {
-  // Another call of the same activity may have met the fault first.
+  // Another call of the same activity may have triggered the fault first.
   if (!faults.delete(fault.subject)) return;
   strike(fault, detail);
   process.kill(process.pid, 'SIGKILL');

@@ -51,7 +51,7 @@ export async function followOperation(
     const operation = state?.operations.find(({ id }) => id === current);
     if (state !== undefined && operation?.phase === 'Blocked') {
       const lasting = lastingFailures(world);
-      // The report may come from a step that failed before the cause was removed.
+      // The operation may be Blocked by a step that failed before the test removed the injected fault.
       const isStruck = lasting.length > 0 || isInjectedText(operation.evidence?.message ?? '');
       if (!isStruck && blocks === 0) {
         throw new Error(`${current} is Blocked, and no fault was to stop it: ${JSON.stringify(operation.evidence)}`);
@@ -84,7 +84,7 @@ async function readState({ env }: MatrixWorld, handle: WorkflowHandle<typeof clu
   }
 }
 
-/** Returns the subjects of lasting failures that have struck and still need a person. */
+/** Returns the activities whose permanent fault was triggered and has not been removed yet. */
 export function lastingFailures({ worker }: MatrixWorld): readonly string[] {
   return [...new Set(worker.lasting().map(({ subject }) => subject))];
 }

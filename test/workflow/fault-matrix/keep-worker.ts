@@ -13,7 +13,7 @@ const program = fileURLToPath(new URL('faulty-worker.ts', import.meta.url));
 export type KeptWorker = {
   /** Faults that were triggered since the last `forget`, oldest first. */
   readonly struck: readonly Struck[];
-  /** Durations in milliseconds of all activities since the map was cleared, by subject. */
+  /** Durations in milliseconds of all activities since the map was cleared, by activity or kubeadm stage. */
   readonly ran: Map<string, readonly number[]>;
   /** Injected faults that have not been triggered yet. */
   readonly pending: () => readonly Fault[];
@@ -22,7 +22,7 @@ export type KeptWorker = {
   readonly arm: (faults: readonly Fault[]) => Promise<void>;
   /** Removes an injected fault that would otherwise last for ever. */
   readonly lift: (subject: string) => Promise<void>;
-  /** Removes all faults and records before the next life. */
+  /** Removes all faults and records before the next run of a scenario. */
   readonly forget: () => Promise<void>;
   /** Rejects if a worker ends by itself, so that tests stop waiting for a cluster. */
   readonly broken: Promise<never>;
@@ -77,7 +77,7 @@ export async function keepWorker(options: {
       if (line.startsWith('worker ready')) ready.resolve();
       if (line.startsWith('{')) hear(announcementSchema.parse(JSON.parse(line)));
     });
-    // A process that was just killed reads no orders. The next one gets them at its start.
+    // Ignores failed writes to a worker process that was just killed. The next process gets the faults at its start.
     started.stdin.on('error', () => undefined);
     started.once('close', (code, signal) => {
       ready.resolve();

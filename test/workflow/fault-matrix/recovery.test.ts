@@ -103,7 +103,7 @@ async function expectRecovered(operationId: string, old: readonly string[]): Pro
 }
 
 /**
- * Chooses one kill for each activity, of another kind in each life.
+ * Chooses for each activity when its worker is killed. The moment differs in each run of the scenario.
  * @param runs durations in milliseconds of each activity's runs
  */
 function chooseKills(runs: ReadonlyMap<string, readonly number[]>, life: number): readonly Fault[] {

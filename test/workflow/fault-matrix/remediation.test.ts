@@ -12,7 +12,7 @@ describeMatrix({
     await cluster.create({ controlPlanes: 1, workers: 2 });
     await leaveStrayLearner(cluster);
     await failKubeadm(cluster, 'etcd-promote', 1);
-    // A join runs kubeadm this many times.
+    // A join tries kubeadm three times, so three failures make the operation Blocked.
     await failKubeadm(cluster, 'control-plane', 3);
     await cluster.scale('control-plane', 3, { blocks: true });
     await cluster.scale('worker', 1);
@@ -57,7 +57,7 @@ async function leaveStrayLearner(cluster: DrivenCluster): Promise<void> {
   }));
   await cluster.simulate('writeFiles', (uid) => ({ cluster: uid, machine: machine.machine, role: 'join-control-plane', paths: [] }));
   for (const stage of ['prepare', 'etcd'] as const) {
-    // The cluster waits for the first command; the other one never ends.
+    // Waits for the stage "prepare" only, because the stage "etcd" never ends here.
     const command = { operation: `kubeadm-${stage}`, stage, generation: 1, waitMs: stage === 'prepare' ? 20_000 : 0 };
     await cluster.simulate('runCommand', (uid) => ({ cluster: uid, machine: machine.machine, ...command }));
   }

@@ -22,7 +22,7 @@ export type Row =
     }
   /** Reason why no scenario runs the activity. */
   | { readonly not: string }
-  /** Reason why it is uncertain when the activity runs, for example because it runs beside the cluster. */
+  /** Reason why no scenario can rely on the activity running, for example because it belongs to another workflow. */
   | { readonly beside: string };
 
 const everywhere = { in: ['control plane', 'workers', 'repairs', 'rollouts'] } as const;
@@ -35,8 +35,8 @@ const lent = { not: 'changes the inventory for somebody at a terminal: test/unit
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
 /**
- * The rows of the matrix. An activity without a row does not compile, and one that runs in other scenarios than its
- * row says fails a test.
+ * The scenarios in which each activity runs. An activity without a row does not compile, and one that runs in other scenarios
+ * than its row says fails a test.
  */
 export const rows: Readonly<Record<Subject, Row>> = {
   admitCluster: everywhere,
@@ -174,7 +174,7 @@ export function runsBeside(subject: string): boolean {
   return row !== undefined && 'beside' in row;
 }
 
-/** Returns the subjects that must run in a scenario, sorted. */
+/** Returns the activities and kubeadm stages that must run in a scenario, sorted. */
 export function subjectsOf(scenario: ScenarioName): readonly string[] {
   return [...table]
     .filter(([, row]) => 'in' in row && row.in.includes(scenario))

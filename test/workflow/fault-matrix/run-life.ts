@@ -16,7 +16,7 @@ export type LivedLife = {
 };
 
 /**
- * Runs one cluster from its create to its end, with the faults of one life.
+ * Runs a scenario once, from the cluster's create to its last operation, with the given faults.
  * @throws an error that lists the broken invariants and the faults that struck before
  */
 export async function runLife(life: Life): Promise<LivedLife> {
@@ -45,7 +45,7 @@ export async function runLife(life: Life): Promise<LivedLife> {
   }
 }
 
-/** Runs a life with all its faults, and a second one for faults that could not strike in the first. */
+/** Runs a scenario with all given faults, and a second time with those that the first run did not trigger. */
 export async function runStruckLives(life: Life): Promise<readonly LivedLife[]> {
   const first = await runLife(life);
   if (first.missed.length === 0) return [first];

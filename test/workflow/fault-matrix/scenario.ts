@@ -20,11 +20,11 @@ export type DrivenCluster = {
   readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
   /** Patches a worker's host. */
   readonly patch: () => Promise<void>;
-  /** Removes the Machine that was set aside for good. */
+  /** Permanently removes the Machine that was set aside for repair. */
   readonly retire: () => Promise<void>;
   /** Applies the manifest with this change, and resumes or approves the rollout if it waits for a person. */
   readonly apply: (change: (manifest: DesiredCluster) => DesiredCluster) => Promise<void>;
-  /** Pauses the rollout of an owner. This is no operation. */
+  /** Pauses the rollout of the control plane or of the workers, which starts no operation. */
   readonly pauseRollout: (role: MachineRole) => Promise<void>;
   /** Restores the templates of an earlier revision for these Machines. */
   readonly undo: (role: MachineRole, to: Pick<ClusterState, 'revision' | 'desired'>) => Promise<void>;

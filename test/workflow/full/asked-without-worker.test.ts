@@ -12,7 +12,7 @@ import { replay } from '../replay-histories.ts';
 import { useClusters } from '../use-clusters.ts';
 import { workflowBundle } from '../workflow-bundle.ts';
 
-/** Whether the worker receives the events in two batches is random, so the test uses eight clusters. */
+/** The test uses eight clusters, because the race that it needs (history events arriving in two batches) happens only by chance. */
 const clusters = Array.from({ length: 8 }, (_, index) => `asked-${index}`);
 const { env, apply, until, untilEnded, handleOf } = useClusters();
 

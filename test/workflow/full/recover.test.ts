@@ -114,7 +114,7 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     expect(names).toContain(worker?.name);
     for (const gone of [...controlPlanes, goneWorker?.name]) expect(names).not.toContain(gone);
 
-    // The new store has other references to the same texts, and the Machines still count as up to date.
+    // The new store has other secret references for the same file contents, yet the Machines still count as up to date.
     expect(state.desired.controlPlane.bootstrap.files).not.toEqual(lost.desired.controlPlane.bootstrap.files);
     const records = await openRecords(after);
     expect(await records.findByName('sim-lost')).toMatchObject({ identity: { uid }, desired: state.desired });

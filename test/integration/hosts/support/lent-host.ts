@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../store/temporary-directory.ts';
 
 export type LentHost = Pick<InProcessServer, 'hostKey' | 'clientKey'> & {
   readonly port: number;
-  /** Changes facts that later checks find. */
+  /** Changes the facts that the host reports to later checks. */
   readonly become: (facts: Readonly<Record<string, string>>) => Promise<void>;
   /** Makes sudo ask for a password. */
   readonly lockSudo: () => Promise<void>;

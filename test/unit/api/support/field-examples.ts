@@ -33,7 +33,7 @@ export type FieldExample = {
   readonly outcome: unknown;
 };
 
-/** Returns the examples of one group, one for each place of a field. */
+/** Returns the example fields of one section of manifest-fields.yaml, once for each kind and path at which they may stand. */
 export const listFields = (word: 'honoured' | 'agrees' | 'warned' | 'refused'): readonly FieldExample[] =>
   Object.entries(EXAMPLES[word]).flatMap(([places, examples]) =>
     places.split(', ').flatMap((place) => {

@@ -94,7 +94,7 @@ export const makeManifest = (...settings: readonly Setting[]): readonly Fields[]
   return documents;
 };
 
-/** Returns the same manifest as text. */
+/** Returns the manifest of `makeManifest` as text. */
 export const writeManifest = (...settings: readonly Setting[]): string => {
   const isOfHosts = areOfHosts(settings);
   const isSet = new Set(settings.map(({ kind }) => kind));

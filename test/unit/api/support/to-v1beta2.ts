@@ -208,7 +208,7 @@ export const asDevKind = (document: Fields): Fields => {
   };
 };
 
-/** Moves all fields except one into the backend. */
+/** Moves all fields except `outside` to `backend.docker`, where the Dev kinds have them. */
 const moveBackend = ({ ...fields }: Fields, outside: string): Fields => {
   const { [outside]: kept, ...docker } = fields;
   return set({ [outside]: kept, backend: { docker } });

@@ -41,7 +41,7 @@ describe('describeViewChanges', () => {
   });
 });
 
-/** Returns what is shown for these answers, and stops watching after the last one. */
+/** Runs a watch whose queries give these answers, and returns the views that it showed. It stops after the last answer. */
 async function follow(answers: readonly (readonly View[] | Error)[], facts: Partial<Watching> = {}): Promise<readonly (readonly View[])[]> {
   const abort = new AbortController();
   const shown: (readonly View[])[] = [];

@@ -74,7 +74,7 @@ const cluster = fc
     });
   });
 
-/** Places the waiting Pods on Nodes, and returns the input with these Pods listed there. */
+/** Schedules the waiting Pods on existing Nodes, and returns the autoscaler's input with these Pods running there. */
 function settle(facts: AutoscalerInput): { readonly snapshot: Snapshot; readonly facts: AutoscalerInput } {
   const snapshot = new Snapshot(facts, placedPods(facts));
   for (const [index] of facts.classes.entries()) {

@@ -140,7 +140,7 @@ describe('how many Nodes are added', () => {
       nodeGroups: zones.map((zone) =>
         group(`md-${zone}`, { target: zone === 'a' ? 2 : 1, manifest: { labels: { [key]: zone }, taints: [] } }),
       ),
-      // Two Pods for each Node, and one more in zone a than the spread constraint allows.
+      // Two Pods fit on a Node. The spread constraint keeps the ninth Pod out of zone a, although that zone has room.
       pods: pods(0, -1, 9),
       settings: { maxNodesTotal: 5 },
     });

@@ -35,7 +35,7 @@ const others = { desired: withRarer(readCluster('examples/every-option.yaml')), 
 const otherControlPlane = machine('cp-1', 'Provisioned', { owner: 'every-option-control-plane', failureDomain: 'rack-a' });
 const otherWorker = machine('w-1', 'Provisioned', { owner: 'every-option-md-0', failureDomain: 'rack-b' });
 
-/** Adds settings that the examples do not show: images from another registry, and rare names. */
+/** Adds settings that the example manifests lack: other image repositories, SANs for etcd, a scheduler variable and a taint. */
 function withRarer(cluster: DesiredCluster): DesiredCluster {
   const sans = { serverCertSANs: ['etcd.example.com'], peerCertSANs: ['peer.example.com'] };
   const clusterConfiguration: DesiredCluster['controlPlane']['clusterConfiguration'] = {
@@ -302,7 +302,8 @@ describe('the join of a control plane, in stages', () => {
     expect(at('etcd-join')).toBeLessThan(at('control-plane-prepare/control-plane'));
     expect(at('control-plane-join/etcd')).toBe(at('etcd-join'));
     expect(at('kubelet-start')).toBeLessThan(at('etcd-join'));
-    // In the same run as the manifests, this phase would wait for an API server without Slipway's own check.
+    // kubelet-wait-bootstrap runs in a later stage than the static Pod manifests, or it would wait for the API server before
+    // Slipway's check.
     expect(at('kubelet-wait-bootstrap')).toBeGreaterThan(at('control-plane-prepare/control-plane'));
   });
 

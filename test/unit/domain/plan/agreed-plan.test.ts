@@ -31,7 +31,7 @@ function upgrading(): ClusterState {
   return changeDesired(before, upgrade, { actor: 'ada', onFailure: 'block', changes: [], now });
 }
 
-/** Facts in which everything exists and is healthy. */
+/** Returns the planner's observations of a cluster in which everything exists and is healthy. */
 function healthyFacts(state: ClusterState) {
   return projectFacts(nothingObserved, { before: { ...state, machines: [] }, now: state });
 }
@@ -227,7 +227,7 @@ describe('the order of a plan', () => {
     test('a replaced Machine counts as an agreed removal if the plan would have removed it anyway', () => {
       const lane = 'machinedeployment/demo-md-0';
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
-      // Until the control plane is upgraded, the replacement has the old version too, so it must still be removed.
+      // A worker replaced before the control plane's upgrade gets the old version again, so the plan still has both removals left.
       expect(left(followed(replacing, removalOf('w-1')), lane)).toBe(2);
       const behind = {
         ...replacing,

@@ -121,7 +121,7 @@ describe('a step that fails for good', () => {
     ['ProvisionMachine', 'delete', 'Running', 'Running'],
     ['DeleteCluster', 'delete', 'Running', 'Blocked'],
     ['DeleteCluster', 'create', 'Undoing', 'Blocked'],
-    // A step that should stop may fail instead.
+    // A step that fails while its operation is being cancelled does not make the operation Blocked.
     ['ProvisionMachine', 'create', 'Cancelling', 'Cancelling'],
   ] as const)('after %s fails during a %s that is %s, the operation is %s', (kind, verb, phase, after) => {
     expect(phaseAfterBlocked(kind, verb, phase)).toBe(after);

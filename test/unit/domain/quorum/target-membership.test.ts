@@ -5,7 +5,7 @@ import { countMembership, describeMembership, hasLostQuorum, quorumOf } from '..
 import { targetMembershipSafe } from '../../../../domain/quorum/target-membership.ts';
 import { dead, learner, member, unstarted } from './support/control-plane.ts';
 
-/** `count` voters. The last `failing` ones do not answer; tests remove the first one. */
+/** Returns `count` voting etcd members, of which the last `failing` do not answer. Tests remove the first one. */
 function voters(count: number, failing: number): readonly EtcdMember[] {
   return Array.from({ length: count }, (_, index) => (index >= count - failing ? dead(`cp-${index + 1}`) : member(`cp-${index + 1}`)));
 }

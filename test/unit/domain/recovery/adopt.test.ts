@@ -29,7 +29,7 @@ const whole = ['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => machine(name, 'Runni
 
 type Sight = readonly ['Node and machine' | 'machine alone' | 'nothing', MachinePhase, MachinePhase];
 
-/** What is found of the Machine, the phase in its record, and the phase after the adoption. */
+/** Each row has what an adoption finds of a Machine, the phase in its stored record, and the expected phase afterwards. */
 const sights: readonly Sight[] = [
   ...(['Provisioning', 'Provisioned', 'Bootstrapping', 'Joined', 'Running'] as const).map((phase): Sight => [
     'Node and machine',
@@ -102,7 +102,7 @@ describe('adopt', () => {
     const generations = lives.map(({ steps }) => steps[0]?.generation ?? 0);
     expect(generations).toEqual(generations.toSorted((a, b) => a - b));
     expect(new Set(generations).size).toBe(3);
-    // The lost workflow changed its state at least once for each step that it began, so its version is an upper limit.
+    // New steps need a generation above the stored state's version, because no step of the lost workflow can have had a higher one.
     expect(generations[0]).toBeGreaterThan(57);
   });
 });

@@ -5,7 +5,7 @@ import { wholeCluster } from '../rollout/support/rolling.ts';
 
 test('removes deleted Nodes from the stored drift, because they have signals of their own now', () => {
   const state = wholeCluster(1, 1);
-  // Stored state of an earlier version, in which Nodes had no signals of their own.
+  // State as an earlier release stored it, when a deleted Node was recorded as drift.
   const stored: ClusterState = {
     ...state,
     health: {

@@ -43,7 +43,7 @@ function blockedAt(phase: string, state: ClusterState): ClusterState {
   return applyReport(started, { stepId, generation, outcome, phases: [{ name: phase, startedAt: decidedAt }] }, decidedAt);
 }
 
-/** Returns the state after the watch has found everything healthy but for `facts`. */
+/** Returns the cluster's state after a health check that found everything healthy except for `facts`. */
 function afterLook(state: ClusterState, facts: Partial<WatchedFacts> = {}): ClusterState {
   const conditions = [{ type: 'Ready', status: 'True', reason: '', message: '' }] as const;
   const nodes = known(state.machines.map(({ name }) => ({ name, labels: {}, annotations: {}, taints: [], conditions })));

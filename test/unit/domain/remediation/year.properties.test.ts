@@ -30,7 +30,7 @@ const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 /** For each setting, the full run simulates 20 clusters with 200 failures each, the normal run 2 clusters with 30. */
 const clusters = isFull ? 20 : 2;
 const failures = isFull ? 200 : 30;
-/** Fixed in normal runs, new in full runs; SLIPWAY_TEST_SEED repeats one. */
+/** Random seed: fixed in normal runs, new in full runs. SLIPWAY_TEST_SEED repeats a run. */
 const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? (isFull ? Date.now() % 2 ** 31 : 20_261_222));
 
 const happening = fc.record({
@@ -90,7 +90,7 @@ test.each(settings)(
   1_200_000,
 );
 
-/** Rules that also hold while a person requests more than Slipway does by itself. */
+/** Checks only etcd's quorum, the one rule that must also hold while a person's commands run beside automatic remediation. */
 const beside: Check = { started: keepQuorum, looked: () => undefined };
 
 const whileAlone = (least: number): Check => ({

@@ -53,7 +53,7 @@ function change(world: World, event: Event): World {
   return resultOf(decision) === 'started' ? { ...world, state: accepted(decision) } : world;
 }
 
-/** Repeats the workflow's passes, each comparing the steps that would start with the agreed plan. */
+/** Runs the workflow's loop until it is idle, and throws an error if a step would start that the agreed plan does not allow. */
 function settle(world: World): World {
   const { before, plan, after } = look(world);
   const followed = plan.action === 'start' ? followNewest(before.state, plan.start) : undefined;
@@ -67,7 +67,7 @@ function agreeTo(state: ClusterState, plan: NonNullable<ReturnType<typeof curren
   return operation === undefined || plan === undefined ? state : withOperation(state, { ...operation, plan });
 }
 
-/** Returns the state with the agreed plans that are left after these steps. */
+/** Returns `state` with each operation's agreed plan taken from the second state. */
 function keepAgreed(state: ClusterState, { operations }: ClusterState): ClusterState {
   return {
     ...state,
@@ -85,7 +85,7 @@ function upgrading(etcd: string | undefined): World {
 }
 
 const steps = (count: number): readonly Event[] => Array.from({ length: count }, () => ({ kind: 'step', pick: 0 }));
-/** A story in which workers are replaced twice: by a restart during the upgrade, and by the upgrade itself. */
+/** Events by which workers are replaced twice: by a restart during the upgrade, and by the upgrade itself. */
 const restartedOnTheWay: readonly Event[] = [
   ...steps(5),
   { kind: 'restart', owner: pool },

@@ -59,7 +59,7 @@ function whatIsMissing(state: ClusterState): readonly string[] {
 
 /**
  * Applies the change after `stepsBefore` steps of the other operation.
- * @returns what was still missing when the apply had succeeded
+ * @returns the parts of the specification that the cluster still lacked when the apply had succeeded
  */
 function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore: number): readonly string[] | undefined {
   let world: World = settle(happen(worldOf(before), other));
@@ -68,7 +68,7 @@ function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore
   const merged = { ...after, machineDeployments: after.machineDeployments.map((deployment) => keepReplicas(deployment, world)) };
   const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
   const decision = apply(world.state, { desired: merged, placement, actor: 'ada@laptop', onFailure: 'block' }, world.now);
-  // The cluster refuses a change that no existing cluster can take.
+  // Skips a change for which the apply starts no operation, such as one of an immutable field.
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return undefined;
   world = { ...world, state: decision.state };
   const operation = decision.answer.operationId;

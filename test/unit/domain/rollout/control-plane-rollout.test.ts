@@ -369,7 +369,7 @@ describe('configuration stored in the cluster', () => {
 
   test('sets node-problem-detector up and removes it without replacing Machines', () => {
     const asked = upgrading({}, (before) => ({ ...before, remediation: { problemDetector: { monitors: [] } } }));
-    // Published configuration as an older version stored it.
+    // Removes `detector` from the record of the cluster's published configuration, as in the state of an older release.
     const { detector: _absent, ...published } = publishedBefore(asked);
     const state = { ...asked, published };
     expect(planInPlace(state, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector' }]);

@@ -33,7 +33,7 @@ function rolling(): ClusterState {
   }).state;
 }
 
-/** Returns stored JSON as the current type, which differs from the type that wrote it. */
+/** Copies a value through JSON and gives it the type of the first argument, to simulate state that an older release has stored. */
 const asStored = <Value>(_now: Value, value: unknown): Value => JSON.parse(JSON.stringify(value));
 const pause = (state: ClusterState, owner: Owner): ClusterState =>
   accepted(pauseRollout(state, { owner, paused: true, actor: 'ada@laptop' }, now));

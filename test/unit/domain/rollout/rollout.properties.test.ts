@@ -23,7 +23,7 @@ import { howMany, isFull } from '../../../how-many.ts';
 
 /** Properties of rollouts that hold for any order of events, failures and changed specifications, and that every rollout ends. */
 
-/** Seed of the random stories: fixed in normal runs, new in full runs; SLIPWAY_TEST_SEED repeats one. */
+/** Seed of the random event sequences: fixed in normal runs, new in full runs. SLIPWAY_TEST_SEED repeats a run. */
 const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? (isFull ? Date.now() % 2 ** 31 : 20_261_121));
 const runs = { numRuns: howMany(20, 2000), seed };
 
@@ -33,7 +33,7 @@ function play(cluster: ClusterOptions, events: readonly Happening[], onLook: (do
     .reduce((world, event) => (mayHappen(world, event) ? settle(happen(world, event), onLook) : world), worldOf(clusterOf(cluster), etcd));
 }
 
-/** True if the cluster has all that is wanted, and no other Machines. */
+/** True if the cluster matches its specification and has no surplus Machines. */
 function isWhole({ state }: World): boolean {
   const { controlPlane: own, machineDeployments } = state.desired;
   const wanted = wantedPublished(state.desired, own);
@@ -52,7 +52,7 @@ function isWhole({ state }: World): boolean {
 
 const itEnds = 'once nothing fails and nobody holds it any more, every rollout ends, with all Machines of what is wanted now';
 
-/** Returns the rules that are broken after any pass of a story, or at its end. */
+/** Returns the names of the invariants that are broken after any pass of the workflow's loop, or after the last event. */
 function findBroken(cluster: ClusterOptions, events: readonly Happening[], luck: number): ReadonlySet<string> {
   const broken = new Set<string>();
   const onLook = (done: Look): void => {
@@ -70,7 +70,7 @@ function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Parameters
 }
 
 describe('after each pass', () => {
-  // All rules are checked on the same stories. If a story breaks a rule, fast-check searches again for a short example.
+  // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
   const luck = fc.nat({ max: 99 });
   const broken = new Set<string>();
   const errors = findCounterexample(

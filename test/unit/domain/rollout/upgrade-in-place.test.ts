@@ -103,7 +103,7 @@ function end(state: ClusterState, outcome: StepOutcome, phases: readonly string[
   );
 }
 
-/** Lets all steps succeed until the upgrade of this many Machines has started. */
+/** Lets all steps succeed until `count` Machines have begun their in-place upgrade. */
 function untilUpgrade(start: ClusterState, count = 1): ClusterState {
   let state = pass(start);
   for (let passes = 0; state.steps.filter(({ kind }) => kind === 'UpgradeMachine').length < count; passes += 1) {

@@ -59,7 +59,7 @@ const ofEachTick: Readonly<Record<string, (done: Tick) => boolean>> = {
   'a wait says for what': ({ plan }) => plan === undefined || plan.next.reasons.length > 0,
 };
 
-/** Returns the rules that are broken after any tick of a story. */
+/** Returns the names of the invariants that are broken at any point of a sequence of events. */
 function findBroken(start: World, events: readonly Happening[]): ReadonlySet<string> {
   const broken = new Set<string>();
   play(start, events, (done) => {
@@ -70,7 +70,7 @@ function findBroken(start: World, events: readonly Happening[]): ReadonlySet<str
 
 describe('after each tick', () => {
   const seed = Date.now() % 2 ** 31;
-  // All rules are checked on the same stories. If a story breaks a rule, fast-check searches again for a short example.
+  // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
   const broken = new Set<string>();
   fc.check(
     fc.property(worlds, happenings, (start, events) => findBroken(start, events).forEach((name) => broken.add(name))),

@@ -3,7 +3,7 @@ import { isFull } from '../../../how-many.ts';
 import { isDone, ticks, untilDone, worldOf } from './support/happenings.ts';
 import { hasMajority, votersOf, type World } from './support/world.ts';
 
-/** Reverts a scale after any number of ticks, while its running step continues or is given up. */
+/** Changes the replicas again at each moment of a control plane's scale, while its running step continues or is given up. */
 describe.each([
   [1, 3, 1],
   [3, 1, 3],
@@ -11,7 +11,7 @@ describe.each([
   [5, 1, 5],
   [3, 7, 1],
 ])('scaling %i → %i → %i', (from, to, back) => {
-  // The normal run tries every third moment, the full run all of them.
+  // The normal run interrupts the scale at every third tick of the simulation, the full run at every tick.
   const moments = Array.from({ length: 40 }, (_, index) => index).filter((moment) => isFull || moment % 3 === 0);
 
   test.each([

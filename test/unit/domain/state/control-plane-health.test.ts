@@ -128,7 +128,7 @@ describe('health reports stored by a cluster', () => {
       ],
       quorumLost: { since: 1_000 },
     });
-    // A loss that ends within five minutes causes no notice.
+    // A loss of quorum or of a Machine causes a notice only after five minutes.
     expect(currentNotices(told, 5_000)).toEqual([]);
     expect(currentNotices(told, 301_000).map(({ kind, subject, since }) => [kind, subject, since])).toEqual([
       ['QuorumLost', 'demo-control-plane', 1_000],

@@ -34,7 +34,7 @@ export type Watchers = {
   readonly onChange?: (after: ClusterState, before: ClusterState) => void;
 };
 
-/** Repeats passes until nothing changes without a new event. */
+/** Runs the loop of the cluster's workflow until the state no longer changes without a new event. */
 export function settle(before: ClusterState, now: number, { onPass, onChange }: Watchers = {}): ClusterState {
   let state = before;
   // A few passes are enough. A plan that still changes after 20 passes is a bug.
@@ -61,7 +61,7 @@ export function tell(cluster: ClusterState, happenings: readonly Happening[], wa
   return state;
 }
 
-/** Lets each step succeed, the oldest first. Throws an error if the cluster never runs to rest. */
+/** Lets each step succeed, the oldest first. Throws an error if new steps never stop coming. */
 export function finish(cluster: ClusterState): ClusterState {
   const now = cluster.createdAt + 3_600_000;
   let state = settle(cluster, now);

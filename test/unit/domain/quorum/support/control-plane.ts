@@ -41,7 +41,7 @@ export function dead(name: string): EtcdMember {
   return member(name, { healthy: false });
 }
 
-/** The Machines with a healthy voter for each one that has joined, unless `members` lists others. */
+/** Returns a view of a control plane in which each joined Machine has a healthy etcd voter, unless `members` lists others. */
 export function view(
   machines: readonly ControlPlaneMachine[],
   facts: Partial<ControlPlaneView> & { readonly members?: readonly EtcdMember[] } = {},

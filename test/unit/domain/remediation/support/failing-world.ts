@@ -60,7 +60,7 @@ export type FailingWorld = {
   readonly fates: readonly Fate[];
   /** Time in epoch milliseconds until which the API server does not answer. */
   readonly blindUntil?: number;
-  /** Notices for which a person was called. `endedAt` is the time since which a notice no longer applies. */
+  /** Notices that Slipway has sent to a person. `endedAt` is the time since which a notice no longer applies. */
   readonly calls: readonly (Notice & { readonly calledAt: number; readonly endedAt?: number })[];
 };
 
@@ -101,7 +101,7 @@ function withFault(world: FailingWorld, machine: string, fault: Fault): FailingW
   return { ...world, faults: new Map(world.faults).set(machine, { fault, since: world.now }) };
 }
 
-/** Simulates a person who makes new Machines work again and resumes or approves all that waits. */
+/** Simulates a person who makes joins work again, retries Blocked operations and requests the remediation of faulty Machines. */
 export function mendAll(world: FailingWorld, check: Check): FailingWorld {
   const actor = 'ada@laptop';
   const blocked = unfinishedOperations(world.state).filter(({ phase }) => phase === 'Blocked');
@@ -160,7 +160,7 @@ function look(world: FailingWorld, check: Check): FailingWorld {
   return told;
 }
 
-/** Records the faults as the watch reports them. */
+/** Records the simulated faults in the cluster's state, as the worker's health checks would report them. */
 function observe(seen: FailingWorld): FailingWorld {
   const { state, now: at } = seen;
   const facts = factsOf(seen);
@@ -201,7 +201,7 @@ function tell(world: FailingWorld): FailingWorld {
   return { ...world, state: recordNotices(state, notices), calls: [...calls, ...news.map((notice) => ({ ...notice, calledAt: at }))] };
 }
 
-/** Repeats the passes of the cluster's workflow until nothing more can begin. */
+/** Runs the loop of the cluster's workflow until no more steps can begin. */
 function settle(world: FailingWorld, check: Check): FailingWorld {
   let current = world;
   for (let count = 0; count < 30; count += 1) {

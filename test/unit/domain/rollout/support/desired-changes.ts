@@ -10,7 +10,7 @@ export const controlPlane = 'demo-control-plane';
 
 export type PoolOptions = Partial<DesiredMachineDeployment> & { readonly maxSurge?: Amount; readonly maxUnavailable?: Amount };
 
-/** A cluster of the older Kubernetes version. */
+/** Returns the specification of a cluster with these control planes and pools, at the Kubernetes version before the upgrade. */
 export function wanted(controlPlanes: number, pools: readonly PoolOptions[], facts: Partial<DesiredControlPlane> = {}): DesiredCluster {
   const base = desired(controlPlanes, 1);
   const [template] = base.machineDeployments;
@@ -97,7 +97,7 @@ const poolOptions = fc.record({
   minReadySeconds: fc.constantFrom(0, 30),
 });
 
-/** Size of a generated cluster, printed when a story breaks a rule. */
+/** Describes the size of a generated cluster, for the output of a failed property. */
 export type ClusterOptions = { readonly controlPlanes: number; readonly pools: readonly PoolOptions[]; readonly surge: 0 | 1 };
 
 export const clusters: fc.Arbitrary<ClusterOptions> = fc.record({

@@ -56,7 +56,7 @@ export function look(world: World): Look {
   return { before, plan, after: { ...surged, state: concludeOperations(recordHoldUps(started, plan, world.now), plan, world.now) } };
 }
 
-/** Repeats passes until nothing more can begin without a new event. */
+/** Runs the loop of the cluster's workflow until no more steps can begin without a new event. */
 export function settle(world: World, onLook: (done: Look) => void = () => undefined): World {
   let current = world;
   for (let count = 0; count < 30; count += 1) {
@@ -68,7 +68,7 @@ export function settle(world: World, onLook: (done: Look) => void = () => undefi
   throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
 }
 
-/** Applies the events, and then ends steps one by one until nothing more begins by itself. */
+/** Applies the events to the simulated cluster, and then lets its steps succeed one by one until none is running. */
 export function rest(world: World, ...happenings: readonly Happening[]): World {
   let current = happenings.reduce((before, happening) => settle(happen(before, happening)), world);
   while (runningSteps(current).length > 0) current = settle(happen(current, { kind: 'step', pick: 0 }));

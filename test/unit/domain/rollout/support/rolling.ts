@@ -27,7 +27,7 @@ export function withVersion(desired: DesiredCluster, version: string): DesiredCl
   };
 }
 
-/** Returns the Machines with the template hashes of that specification. */
+/** Returns the Machines as if they had been made from the templates of `desired`. */
 export function madeFrom(desired: DesiredCluster, machines: readonly Machine[]): readonly Machine[] {
   const { controlPlane, workers } = wantedTemplates({ desired, machines: [] });
   return machines.map((each) => {

@@ -10,7 +10,7 @@ import type { StepKind } from '../../../../../domain/state/step.ts';
 import type { Look } from './happenings.ts';
 import { isAvailable, type World } from './world.ts';
 
-/** Rules that hold for any events. They count with as few functions of the planner as possible. */
+/** Invariants of a rollout. They use as few of the planner's functions as possible, so that they do not share its bugs. */
 
 const controlPlanes = ({ state }: World): readonly Machine[] => state.machines.filter(({ role }) => role === 'control-plane');
 const stayingOf = ({ state }: World, owner: string): readonly Machine[] =>

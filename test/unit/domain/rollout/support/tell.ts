@@ -12,11 +12,11 @@ import { isAvailable, letterOf, worldOf, type World } from './world.ts';
 
 export type Story = {
   readonly cluster: DesiredCluster;
-  /** The command that begins the story. */
+  /** The command that begins the rollout. */
   readonly first: Happening;
   /** Events that follow when a line of the log matches `at`, each once and in this order. */
   readonly later?: readonly { readonly at: RegExp; readonly happens: Happening }[];
-  /** Decides in which order steps end, and how long they take. */
+  /** Random seed that decides in which order steps end, and how long they take. */
   readonly seed: number;
   readonly badImages?: readonly string[];
   /** etcd version of every control plane at the beginning; undefined: the one of its Kubernetes version. */

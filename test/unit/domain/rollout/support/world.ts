@@ -21,7 +21,7 @@ export type World = {
   readonly state: ClusterState;
   /** Time in epoch milliseconds. */
   readonly now: number;
-  /** Number of Machines ever created by letter of their owner, for names like "cp-4" and "w-6". */
+  /** Number of Machines ever created with each name prefix, for names like "cp-4" and "w-6". */
   readonly made: Readonly<Record<string, number>>;
   /** Nodes by name of their Machine. A Machine without an entry has no Node. */
   readonly nodes: Readonly<Record<string, { readonly ready: boolean; readonly since: number }>>;
@@ -98,7 +98,7 @@ export function letterOf({ controlPlane, machineDeployments }: DesiredCluster, o
   return ['w', 'x', 'y', 'z'][index] ?? 'old';
 }
 
-/** Returns all facts as they are. A member votes from the report of its join until its Machine is gone. */
+/** Returns the planner's observations of the simulated cluster. An etcd member votes from its join until its Machine is gone. */
 export function factsOf({ state, nodes, now: at, etcd: others = {} }: World): PlanFacts {
   const { machines } = state;
   const healthy = healthyFacts(

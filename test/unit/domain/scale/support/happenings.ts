@@ -4,7 +4,7 @@ import { now } from '../../support/clusters.ts';
 import { tick, type Tick } from './run-world.ts';
 import { elect, emptyWorld, hasMajority, isUp, observe, votersOf, changeRequestOf, type World } from './world.ts';
 
-/** An event between two ticks, by chance or by a person. `pick` chooses a Machine, modulo their number. */
+/** A fault or a person's action between two ticks of the simulation. `pick` chooses a Machine, modulo their number. */
 export type Happening =
   | { readonly kind: 'ticks'; readonly count: number; readonly luck: number }
   | { readonly kind: 'kill' | 'wake' | 'vanish' | 'delete'; readonly pick: number }
@@ -101,7 +101,7 @@ export function worldOf(replicas: number, facts: Partial<World> = {}): World {
   return ticks({ ...emptyWorld, replicas, ...facts }, { count: 10 * replicas });
 }
 
-/** Clusters at rest with which stories begin. */
+/** Generates the control planes at rest with which the property tests begin. */
 export const worlds: fc.Arbitrary<World> = fc.constantFrom(
   ...[1, 3, 5, 7].flatMap((replicas) => [worldOf(replicas), worldOf(replicas, { listsAlone: true })]),
 );
@@ -110,7 +110,7 @@ export function isDone(world: World): boolean {
   return world.step === undefined && planControlPlane(observe(world), changeRequestOf(world)).next.action === 'done';
 }
 
-/** Runs ticks until the wanted size is reached, or longer than any story needs. */
+/** Runs the simulation until the control plane has the wanted size, for at most 400 ticks. */
 export function untilDone(world: World, run: Omit<Parameters<typeof ticks>[1], 'count'>): World {
   let current = world;
   for (let round = 0; round < 40 && !isDone(current); round++) current = ticks(current, { ...run, count: 10 });

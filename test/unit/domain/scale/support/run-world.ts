@@ -7,10 +7,10 @@ import { planRemoval } from '../../../../../domain/scale/plan-removal.ts';
 import { now } from '../../support/clusters.ts';
 import { elect, hasMajority, isUp, observe, votersOf, changeRequestOf, type RunningStep, type World, type WorldMachine } from './world.ts';
 
-/** What was decided and done in one tick, for checks and for readers of a failed test. */
+/** One tick of the simulation: the control plane before and after it, the plan, and the actions taken. */
 export type Tick = { readonly before: World; readonly after: World; readonly plan?: ControlPlanePlan; readonly did: readonly string[] };
 
-/** Plans and begins a step, or continues the running one. New Machines start by themselves. */
+/** Advances the simulation by one tick: plans and begins a step, or continues the running one. New Machines start by themselves. */
 export function tick(world: World, luck: number): Tick {
   const machines = world.machines.map((machine) => settle(machine));
   const ready = elect({ ...world, machines }, luck);
