@@ -8,7 +8,10 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** True in a checkout of the repository. Published packages have no lock file. */
 export const isCheckout = existsSync(new URL('../package-lock.json', import.meta.url));
 
-/** The command that users have to type here. In another folder npx would look for a package of that name. */
+/**
+ * The command that starts the CLI, for messages to users. It depends on the current folder, because outside the checkout npx would look for
+ * a package named slipway.
+ */
 export const slipwayCommand = isCheckout ? callInCheckout() : 'slipway';
 
 function callInCheckout() {

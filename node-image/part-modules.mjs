@@ -47,7 +47,7 @@ export function machineModules(release) {
       ...(withEtcd ? [{ of: etcdPackages.etcd, below: 'go.etcd.io/' }] : []),
       { of: kubernetesModule, below: '' },
     ],
-    // flannel requires a version that was later split into incompatible modules. The backend that uses it is left out
+    // flannel requires a version of Tencent's SDK that was later split into incompatible modules. The backend that uses it is left out
     // anyway.
     pins: { 'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common': 'v1.1.25' },
     behavesAs: release.goDefaults,

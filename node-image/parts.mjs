@@ -1,5 +1,8 @@
 // @ts-check
-/** The programs that Slipway needs. part-kubernetes.mjs and part-companions.mjs say how each is obtained. */
+/**
+ * The programs that Slipway needs, grouped into parts. A part is a set of programs that are downloaded or built together, such as etcd's.
+ * part-kubernetes.mjs and part-companions.mjs say how each is obtained.
+ */
 import { containerdPart, coreDnsPart, etcdPart, flannelPart, problemDetectorPart, temporalPart } from './part-companions.mjs';
 import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
 
@@ -46,7 +49,7 @@ import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
  */
 
 /**
- * Returns the parts of a Machine image.
+ * Returns the programs that a Machine image needs, apart from Debian's packages.
  * @param {{release: KubernetesRelease, arch: string, probe: string, pause: string}} wanted arch in Go's words; versions
  *   of the two programs of this repository
  * @returns {Part[]}

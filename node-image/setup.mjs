@@ -55,7 +55,7 @@ async function main(argv) {
     await removeLeftWork();
     for (const target of targets) {
       for (let looksAgain = true; looksAgain;) {
-        // Surveys again, because the other set-up may have done everything.
+        // Checks again what is missing, because another set-up that held the lock may have installed everything.
         const plan = await planSteps(await survey(target), target.kubernetesVersion);
         const progress = new Progress({ total: plan.steps.length });
         for (const line of plan.steps.length === 0 ? [] : plan.estimate) progress.line(`set-up: ${line}`);

@@ -29,7 +29,7 @@ export function loadTemporalConfig() {
 export function readVariableFile(variable, env = process.env) {
   const path = readVariable(variable, env);
   if (path === undefined) return undefined;
-  // The worker of `slipway up` runs in another folder than the command.
+  // Requires an absolute path, because the worker that `slipway up` starts has another working directory than the CLI.
   if (!isAbsolute(path)) throw new Error(`${variable} must be the absolute path of a file`);
   let reason = 'it is no file of at most 64 KiB';
   try {

@@ -34,7 +34,7 @@ export function platformOf(os = process.platform, arch = process.arch) {
 }
 
 /**
- * Returns the folder of a finished part: `<cache>/<part>/<version>/<platform>`.
+ * Returns the cache folder of downloaded or built programs: `<cache>/<part>/<version>/<platform>`.
  * @param {{part: string, version: string, platform?: string, env?: NodeJS.ProcessEnv}} wanted
  */
 export function partDir({ part, version, platform = platformOf(), env = process.env }) {

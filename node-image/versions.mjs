@@ -10,24 +10,21 @@ export const versions = Object.freeze({
   /** Default Kubernetes version of Machines. */
   kubernetes: newestRelease,
   /**
-   * Must not be raised: the development server of v1.9 opens a database of v1.5 without the tables and columns added
-   * since, and SQLite databases have no migration.
+   * Version of Temporal's CLI. It must not be raised: the development server of v1.9 opens a database of v1.5 without the tables and
+   * columns added since, and SQLite databases have no migration.
    */
   temporal: 'v1.5.1',
-  /** Must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
+  /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
   flannel: 'v0.28.4',
   nodeProblemDetector: 'v1.36.0',
-  /** Provides runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
+  /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
   debian: 'bookworm',
   /** Branch of HAProxy that Debian provides and patches. Only used as an image tag. */
   haproxy: '2.6',
   /** Version of node-image/probe. Increment it when the program changes. */
   probe: '1',
   go: Object.freeze({
-    /**
-     * The highest `go` line among the modules built here, which is containerd's. Older toolchains refuse to
-     * build it.
-     */
+    /** Oldest Go version that builds all programs. containerd's go.mod requires it. */
     minimum: '1.26.8',
     /** Container image for builds if the host has no suitable Go and Docker can pull images. */
     image: 'golang:1.26-bookworm',

@@ -37,10 +37,7 @@ type Handler<O extends Operation> = (cluster: SimulatedCluster, request: Request
 /** Operations on a single cluster. The others concern the whole process, and server.ts handles them. */
 export type ClusterOperation = Exclude<Operation, 'ping' | 'deleteCluster' | 'control/list' | 'control/advance'>;
 
-/**
- * What each operation does to a simulated cluster at the cluster's time. These functions are pure, and the simulator
- * offers nothing else.
- */
+/** The handler of each operation: a pure function that applies it to a simulated cluster at that cluster's current time. */
 export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
   allocate: (cluster, { avoid }) => {
     // Subnets of different simulated clusters may overlap, because each cluster has its own simulated network.

@@ -31,7 +31,7 @@ export function perform<O extends ClusterOperation>(
   return { cluster: performed.cluster, ...withhold(effect, operation) };
 }
 
-/** Runs a call without injected faults. Repeated for calls that wait for something. */
+/** Runs a call on a simulated cluster without injecting faults. The simulator repeats this while the call waits for an event. */
 export function evaluate<O extends ClusterOperation>(
   cluster: SimulatedCluster,
   call: { readonly operation: O; readonly request: RequestOf<O>; readonly now: number },

@@ -122,8 +122,8 @@ export const requests = {
   listAddonRollouts: z.object({ cluster }),
   updateNode: z.object({ ...node, labels, annotations: labels, taints: z.array(taint).exactOptional() }),
   /**
-   * Cordons or uncordons a Node. With `marked` as Slipway does, which uncordons only what it cordoned, else as a user
-   * does.
+   * Cordons or uncordons a Node. With `marked`, acts like Slipway, which uncordons only Nodes that it cordoned itself. Without it, acts
+   * like a user.
    */
   cordonNode: z.object({ ...node, unschedulable: z.boolean(), marked: z.boolean().exactOptional() }),
   taintBreakfix: z.object(node),
@@ -146,7 +146,7 @@ export const requests = {
   'control/stopKubelet': z.object(machine),
   'control/setUnreachable': z.object({ ...machine, unreachable: z.boolean() }),
   'control/setAlarm': z.object({ ...machine, alarm: z.enum(['NOSPACE', 'CORRUPT']), active: z.boolean() }),
-  /** Sets the number of free machines that the simulator reports. With 0, Slipway upgrades in place, as on hosts without a spare one. */
+  /** Sets how many spare machines the simulated provider reports. With 0, Slipway upgrades in place, as on hosts without a spare one. */
   'control/setFreeMachines': z.object({ cluster, count: z.number().int().min(0) }),
   'control/setEtcdVersion': z.object({ ...machine, version: name }),
   /** Sets a condition as a problem detector on the Machine would. */

@@ -25,7 +25,7 @@ export function createSimulatorServer(deps: {
         send(response, 400, { error: { name: 'BadRequestError', message: error instanceof Error ? error.message : String(error) } }),
     );
   });
-  // Workers keep their connections open. This closes those that a killed worker left.
+  // Workers keep their HTTP connections open. The timeout closes those that a killed worker left.
   server.keepAliveTimeout = 60_000;
   return server;
 
@@ -55,7 +55,7 @@ export function createSimulatorServer(deps: {
 
   function send(response: ServerResponse, status: number, body: unknown): void {
     if (response.destroyed) return;
-    // Converts simulated times to real time. These fields are the only times in answers.
+    // Converts the simulated times in the answer to real time. `moments` names all fields that contain a time.
     const text = JSON.stringify(body, (key, value: unknown) =>
       moments.has(key) && typeof value === 'number' ? clock.toReal(value) : value,
     );

@@ -85,7 +85,7 @@ export class Simulator {
       const cluster = this.#clusters.get(request.cluster);
       if (cluster === undefined) return { refused: deletedRefusal(request.cluster) };
       const left = deadline - Date.now();
-      // Evaluates at least once more, because the call itself may have caused what it waits for.
+      // Checks the awaited condition at least once before a timeout, because the call itself may have fulfilled it.
       if (round > 0 && left <= 0) return answer;
       if (round > 0) await this.#sleep(request.cluster, nextTime(cluster), { signal: wait.signal, atMostMs: left });
       const current = this.#clusters.get(request.cluster);
@@ -123,8 +123,7 @@ export class Simulator {
   }
 
   /**
-   * Waits until the simulated time `until`, a change of the cluster (unless `deaf`), the time limit or an aborted
-   * signal.
+   * Sleeps until the simulated time `until`, the real time limit or an abort. Unless `deaf` is set, a change of the cluster ends it too.
    */
   async #sleep(
     uid: string,
@@ -156,7 +155,7 @@ function isUnfinished(answer: Answer): boolean {
   return typeof value === 'object' && value !== null && 'done' in value && value.done === false;
 }
 
-/** Ignores the cluster's time, because waiting calls know when to check again. */
+/** Returns whether a simulated cluster has changed in more than its time. Waiting calls have timers of their own for that. */
 function hasChanged(before: SimulatedCluster, after: SimulatedCluster): boolean {
   const earlier = new Map<string, unknown>(Object.entries(before));
   return Object.entries(after).some(([field, value]) => field !== 'at' && earlier.get(field) !== value);

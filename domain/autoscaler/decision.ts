@@ -43,11 +43,11 @@ export type Waiting = {
   readonly podClass: number;
   readonly pods: number;
   /**
-   * Reason that holds for all groups. undefined if `groups` has the reasons, or if a Node is being added for these Pods
+   * Why no node group grows for these pending Pods. undefined if `groups` has a reason for each group, or if a Node is being added for them
    * now.
    */
   readonly reason?: NoScaleUp;
-  /** Reasons by group. A group that grows for these Pods has none. */
+  /** Why each node group does not grow for these pending Pods. A group that grows for them has no entry. */
   readonly groups: Readonly<Record<string, Refusal | Skip>>;
 };
 

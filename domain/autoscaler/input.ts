@@ -50,11 +50,11 @@ export type NodeGroup = GroupAnnotations & {
   /** True while a rollout replaces its Machines. The autoscaler does not change the group then. */
   readonly rollingOut?: true;
   /**
-   * Operation that must end before the group can shrink. `holdsGrowth`: the group cannot grow either; undefined if the
-   * operation only replaces a single Machine.
+   * Set while a cluster operation keeps the node group from shrinking. `holdsGrowth` is true if the group cannot grow either, which is the
+   * case unless the operation only replaces a single Machine.
    */
   readonly busy?: { readonly message: string; readonly holdsGrowth?: true };
-  /** Labels and taints that its Nodes get from the manifest and from Slipway. */
+  /** Labels and taints that the group's Nodes get from the manifest and from Slipway. */
   readonly manifest: { readonly labels: Labels; readonly taints: readonly Taint[] };
   /** Resources that the kubelet reserves: `kubeReserved`, `systemReserved` and the hard eviction limits. */
   readonly reserved?: Resources;
@@ -62,7 +62,7 @@ export type NodeGroup = GroupAnnotations & {
   readonly unregistered: readonly { readonly machine: string; readonly since: number }[];
   /** If Machines are hosts: number of free hosts in the inventory that this group can use. */
   readonly spareHosts?: number;
-  /** The latest failure to create a Machine. Without `machine` it concerns all Machines that have no Node yet. */
+  /** The latest failure to create a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */
   readonly failure?: { readonly at: number; readonly message: string; readonly machine?: string };
 };
 
@@ -93,7 +93,7 @@ export type VolumeClaim = {
 export type AutoscalerInput = {
   /** Time of the decision, in epoch milliseconds. */
   readonly now: number;
-  /** Decides between options that are otherwise equal. */
+  /** Random seed that breaks ties between equally good scale-up options. */
   readonly seed: string;
   readonly settings: AutoscalerSettings;
   /** Why nothing may be scaled, for example a pause or a recovery. */

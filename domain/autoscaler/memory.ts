@@ -26,9 +26,9 @@ export type AutoscalerMemory = {
   readonly unneededSince: Times;
   /** Nodes that could not be removed, by name. The autoscaler does not check them again before `until`. */
   readonly unremovable: Readonly<Record<string, Unremovable>>;
-  /** Back-off after failed scale-ups, by node group. All fields below are by node group as well. */
+  /** Back-off after failed scale-ups, by node group. */
   readonly backOffs: Readonly<Record<string, BackOff>>;
-  /** Scale-ups that were requested and are not complete. */
+  /** Scale-ups that were requested and are not complete, by node group. */
   readonly requests: Readonly<Record<string, { readonly at: number }>>;
   /** Template of each group's latest real Node. */
   readonly templates: Readonly<Record<string, NodeTemplate>>;

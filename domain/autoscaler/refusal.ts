@@ -33,7 +33,7 @@ export type Skip =
   /** A user's operation or a remediation is still changing the group. */
   | { readonly code: 'Busy'; readonly message: string }
   | { readonly code: 'NoTemplate' }
-  /** `spare`: number of free hosts, which is less than the Pods need. */
+  /** The inventory has too few free hosts for the pending Pods. `spare`: number of free hosts. */
   | { readonly code: 'NoHost'; readonly spare: number }
   | ({ readonly code: 'Limit' } & LimitHit)
   /** The group could take the Pod, but another group was chosen. */

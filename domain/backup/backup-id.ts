@@ -1,4 +1,4 @@
-/** For example "20261121-144055-x7k2p9": UTC time and six letters or digits. Sorting IDs sorts backups by time. */
+/** Format of a backup ID, such as "20261121-144055-x7k2p9": UTC time and six letters or digits. IDs therefore sort by time. */
 const BACKUP_ID = /^\d{8}-\d{6}-[a-z0-9]{6}$/;
 
 /** Returns whether a text is a valid backup ID. Only valid IDs may become part of a path or an object key. */

@@ -109,7 +109,7 @@ export type BackupSecrets = {
   readonly ssh: { readonly privateKey: string; readonly publicKey: string };
   /** SSH host keys in OpenSSH format, by the Machine's UID. They identify Machines that still run. */
   readonly hostKeys: Readonly<Record<string, { readonly privateKey: string; readonly publicKey: string }>>;
-  /** Secrets by reference, "UID/fingerprint", as `desired` and the revisions use it. */
+  /** Texts of the manifest's secrets, by the reference ("UID/fingerprint") that replaces them in the stored specifications. */
   readonly interned: Readonly<Record<string, string>>;
   /** Secrets that ClusterResourceSets deliver, by reference. */
   readonly delivered: Readonly<Record<string, string>>;

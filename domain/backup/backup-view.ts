@@ -54,7 +54,7 @@ export type VerifiedBackup = {
   readonly parts: readonly { readonly path: string; readonly bytes: number }[];
   readonly etcd: BackupHeader['etcd'];
   readonly createdAt: number;
-  /** Milliseconds for fetching, decrypting and checking. */
+  /** Milliseconds that it took to fetch, decrypt and check the backup. */
   readonly checkedInMs: number;
   readonly restored?: RestoredSnapshot;
 };
@@ -76,7 +76,7 @@ export type BackupResult = {
   readonly notRemoved?: string;
 };
 
-/** Answer of a running backup to a query. */
+/** Progress of a running backup, as its workflow returns it to a query. */
 export type BackupProgress = { readonly id: string; readonly phases: readonly PhaseRecord[] };
 
 /** A command's change to the backup schedule that is stored with the cluster. */
@@ -85,7 +85,7 @@ export type ScheduleRequest =
   | { readonly kind: 'remove' }
   | { readonly kind: 'pause'; readonly paused: boolean };
 
-/** A request for the schedule in Temporal. `settled`: answer only after Temporal's schedule matches the cluster's. */
+/** A request about a cluster's backup schedule. With `settled`, the answer waits until Temporal's schedule matches the cluster's. */
 export type ScheduleQuestion =
   | { readonly kind: 'show'; readonly settled?: true }
   | { readonly kind: 'remove' }

@@ -6,7 +6,7 @@ export type KeptBackup = { readonly id: string; readonly createdAt: number; read
 
 export type RetentionDecision = {
   readonly keep: readonly { readonly id: string; readonly reasons: readonly string[] }[];
-  /** Oldest first, so that the newest backups still exist if the removal is interrupted. */
+  /** Backups to remove, oldest first, so that the newest still exist if the removal is interrupted. */
   readonly remove: readonly { readonly id: string; readonly reasons: readonly string[] }[];
 };
 
@@ -38,8 +38,8 @@ export function decideRetention(backups: readonly KeptBackup[], rule: BackupRete
   };
   applyRule(scheduled);
   const good = newestFirst.filter(({ damaged }) => damaged === undefined);
-  // Applies the rule again without the damaged backups. They are kept as long as good ones would be, but cause no good
-  // backup to be removed.
+  // Applies the retention rule again to the intact backups alone. Damaged backups are thus kept as long as intact ones would be, but never
+  // cause an intact one to be removed.
   if (good.length < newestFirst.length) {
     keep(good.slice(0, 1), () => 'it is the newest intact backup');
     applyRule(good.filter(({ origin }) => origin === 'scheduled'));

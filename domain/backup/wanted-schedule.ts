@@ -2,7 +2,7 @@ import type { BackupSchedule } from '../../api/backup-schedule.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ScheduleSource } from './backup-view.ts';
 
-/** The schedule that applies: that of the manifest, else that of a command. */
+/** The backup schedule that applies to a cluster: the one in the manifest, else the one that a CLI command has set. */
 export type WantedSchedule = { readonly schedule: BackupSchedule; readonly source: ScheduleSource; readonly actor?: string };
 
 export function wantedSchedule({ desired, backupSchedule }: Pick<ClusterState, 'desired' | 'backupSchedule'>): WantedSchedule | undefined {

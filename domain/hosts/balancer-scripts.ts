@@ -9,7 +9,7 @@ const services = ['haproxy', 'keepalived'] as const;
 const packages = [...services, 'socat'] as const;
 
 const allUnits = Object.values(balancerUnits).join(' ');
-/** Succeeds if one of the two units that can hold the virtual address runs. */
+/** Command that succeeds if keepalived or slipway-address runs, the two units that can hold the virtual address. */
 const isHolderActive = `systemctl is-active --quiet ${balancerUnits.keepalived} ${balancerUnits.address}`;
 const unitFolder = '/etc/systemd/system';
 /** File that exists on a host from the time it becomes part of a load balancer until it has been cleaned. */
@@ -49,7 +49,7 @@ ip neighbour show to ${quote(address)} | sed -n 's/.* lladdr \\([^ ]*\\).*/\\1/p
 export function configureBalancerScript(request: {
   readonly haproxy: string;
   readonly serverState: string;
-  /** undefined for the only host of a load balancer: keepalived without peers would obey multicasts of strangers. */
+  /** keepalived's configuration. undefined if the load balancer has one host: without peers, keepalived would obey any VRRP multicast. */
   readonly keepalived: string | undefined;
   readonly virtualAddress: string;
   readonly interface: string;

@@ -69,8 +69,8 @@ RestartSec=500ms
 [Install]
 WantedBy=multi-user.target
 `,
-    // Replaces keepalived if there is only one host. It adds the address repeatedly, because a network manager removes
-    // addresses of other programs when it configures the interface again.
+    // Unit that holds the virtual address instead of keepalived if there is only one host. It adds the address repeatedly, because a
+    // network manager removes addresses of other programs when it configures the interface again.
     [balancerUnits.address]: `[Unit]
 Description=Address of the API servers of a Kubernetes cluster (Slipway)
 Wants=network-online.target

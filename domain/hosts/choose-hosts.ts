@@ -55,8 +55,8 @@ export function countHostsFor(request: Omit<HostRequest, 'machine'>, entries: re
 }
 
 /**
- * Returns for example "2 Machines have no host: of 3 hosts …". Leaves out the Machines' names, because they were never
- * created and will have other names next time.
+ * Returns the message about Machines without a host, for example "2 Machines have no host: of 3 hosts …". Leaves out the Machines' names,
+ * because they were never created and will have other names next time.
  */
 export function describeLack(without: HostChoice['without']): string {
   const machines = Map.groupBy(without, ({ reason }) => reason);
@@ -84,7 +84,7 @@ function refuseRequest(
     : `in another failure domain than ${failureDomain}`;
 }
 
-/** Returns for example "of 6 hosts 4 are in use by cluster demo, 1 is cordoned, 1 is in another pool". */
+/** Returns why no host suits a Machine, for example "of 6 hosts 4 are in use by cluster demo, 1 is cordoned, 1 is in another pool". */
 function explainLack(request: HostRequest, entries: readonly HostEntry[]): string {
   if (entries.length === 0) return 'the inventory has no host';
   const counts = new Map<string, number>();

@@ -7,7 +7,7 @@ import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
 /** Matches the command lines of Pods' shims. The host's other containers are in other namespaces of containerd. */
 const shims = '^[^ ]*/containerd-shim[^ ]* -namespace k8s.io ';
-/** The units are stopped one by one, because systemctl stops none if one of them does not exist. */
+/** systemd units that cleaning a host stops. It stops them one by one, because systemctl stops none if one of them does not exist. */
 const units = [
   'kubelet',
   'node-problem-detector',
@@ -22,10 +22,10 @@ const links = ['cni0', 'flannel.1', 'kube-ipvs0', 'kube-bridge', 'vxlan.calico',
  * because it may be what allows SSH. `$cni` matches those chains of CNI plugins that do not serve the owner's containers.
  */
 const chains = '(KUBE-|FLANNEL-|cali-|CILIUM_|WEAVE|ANTREA-|$cni)';
-/** Debian's own etcd keeps its data beside kubeadm's, in /var/lib/etcd/default. */
+/** Folders that cleaning a host deletes. Not all of /var/lib/etcd, because Debian's own etcd keeps its data in /var/lib/etcd/default. */
 const folders = ['/etc/kubernetes', '/var/lib/etcd/member', '/var/lib/etcd.restored', '/var/lib/kubelet', '/run/flannel', '/run/cni'];
 
-/** Last line that a clean prints if nothing was left. */
+/** Last line that the script for cleaning a host prints if nothing of the Machine is left. */
 export const cleanMark = 'slipway: clean';
 
 /**

@@ -6,8 +6,8 @@ const ownersConfig = `${config}.before-slipway`;
 /** The machine image's configuration of containerd, from which the host's is derived. */
 export const configTemplate = '/usr/lib/slipway/containerd.toml';
 /**
- * Marker file that exists while Slipway's containerd configuration replaces the host's own. It gets a copy of that
- * configuration once containerd has started with it.
+ * Marker file that exists while Slipway's containerd configuration replaces the host's own. Once containerd has started with Slipway's
+ * configuration, the file contains a copy of it.
  */
 const appliedConfig = `${hostFolder}/containerd.toml`;
 

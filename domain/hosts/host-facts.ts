@@ -15,7 +15,7 @@ export type HostFacts = {
   readonly swapMiB: number;
   /** Free disk space of the host below /var/lib, in MiB. */
   readonly diskMiB: number;
-  /** Size of that file system, in MiB. */
+  /** Size of the file system that contains /var/lib, in MiB. */
   readonly diskSizeMiB: number;
   /** Version of containerd that is installed, else the version that the host's package sources offer; "" if there is none. */
   readonly containerd: { readonly installed: string; readonly offered: string };

@@ -3,7 +3,7 @@ import type { Host, HostEntry } from './host.ts';
 
 export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked';
 
-/** Returns whether a Machine can get the host, and the reason if there is more to say. */
+/** Returns a host's state in the inventory, such as "in use" or "quarantined", with the reason if one is known. */
 export function stateOfHost({ host, claim }: HostEntry): { readonly state: HostState; readonly reason?: string } {
   const { quarantined, cordoned, outage, findings = [] } = host;
   if (claim !== undefined) return { state: 'in use', ...defined({ reason: outage?.reason }) };

@@ -36,10 +36,10 @@ export type Host = {
   readonly outage?: HostNote;
 };
 
-/** Who or what caused an entry, why, and when (epoch milliseconds). */
+/** Who or what cordoned or quarantined a host or reported its outage, why, and when (epoch milliseconds). */
 export type HostNote = { readonly at: number; readonly actor: string; readonly reason: string };
 
-/** `was`: the Machine that may still run on the host. Its kubelet would register its Node again as soon as it can. */
+/** Why a host is quarantined. `was`: the Machine that may still run on it, whose kubelet would register its Node again. */
 export type HostQuarantine = HostNote & { readonly was?: FormerMachine };
 
 export type FormerMachine = { readonly cluster: ClusterIdentity; readonly machine: string };

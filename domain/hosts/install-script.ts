@@ -36,7 +36,7 @@ const packages: Readonly<Record<string, string>> = {
   '/usr/lib/cni/host-local': 'containernetworking-plugins',
 };
 
-/** Part of the ID of installed software. Raise it if hosts that have the software must run the installation again. */
+/** Revision of the install script, part of the software ID that a host records. Raise it to make hosts run the installation again. */
 export const installRevision = 2;
 
 /** Prints which software was installed last, and which packages of the distribution are missing. */
@@ -55,8 +55,8 @@ export function installPackagesScript(missing: readonly string[], repository?: P
   // The options keep the owner's configuration files and packages, and make apt report the errors of dpkg, which it
   // hides on a terminal. apt waits for unattended-upgrades, and needrestart leaves the owner's services running.
   const install = `DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get${options} -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=120 install --yes --no-remove --no-install-recommends`;
-  // If the installation fails, package lists may be old or missing, or an earlier installation was interrupted. This
-  // finishes it, updates the lists and tries again.
+  // The first `apt-get install` may fail because package lists are old or missing, or an earlier installation was interrupted. The script
+  // then finishes that installation, updates the lists and tries again.
   return `set -eu
 exec 2>&1
 ${prepare}${install} ${missing.join(' ')} >/dev/null || {

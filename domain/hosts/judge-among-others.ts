@@ -4,9 +4,9 @@ import { fail, type HostFinding } from './host-finding.ts';
 
 /** The installation of Slipway that a host is checked for. */
 export type Installation = {
-  /** Its time when the host was checked, in epoch milliseconds. */
+  /** Time on Slipway's own clock when the host was checked, in epoch milliseconds. */
   readonly clock: number;
-  /** Architecture for which its programs were built, for example "x86_64". */
+  /** Architecture for which Slipway's programs for Machines were built, for example "x86_64". */
   readonly architecture: string;
 };
 
@@ -16,7 +16,7 @@ export type SeenHost = HostEntry & { readonly facts?: HostFacts; readonly instal
 type Looked = { readonly host: Host; readonly facts: HostFacts; readonly installation: Installation };
 
 const clockLimitMs = 30_000;
-/** With fewer clocks than this, it is not clear which one is wrong. */
+/** Smallest number of clocks to compare before a majority can show which host's clock is wrong. */
 const fewClocks = 3;
 
 /**

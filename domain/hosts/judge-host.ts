@@ -88,7 +88,7 @@ function judgeSystem({ system, systemd, architecture, missingTools }: HostFacts,
 }
 
 function judgeContainerd({ containerd: { installed, offered } }: HostFacts, { packageRepository }: Host): readonly HostFinding[] {
-  // A pool's repository replaces the host's package sources.
+  // Ignores the containerd version that the host's package sources offer if its pool has a package repository, which replaces them.
   const version = installed === '' && packageRepository === undefined ? offered : installed;
   if (!tooOldContainerd.test(version)) return [];
   return [
@@ -100,7 +100,7 @@ function judgeContainerd({ containerd: { installed, offered } }: HostFacts, { pa
   ];
 }
 
-/** Only warns, because a manifest can give the kubelet another threshold. */
+/** Warns if free disk space is below the kubelet's default eviction threshold. It is no failure, because a manifest can change that. */
 function judgeDiskPressure({ diskMiB, diskSizeMiB }: HostFacts): readonly HostFinding[] {
   const percent = Math.floor((100 * diskMiB) / diskSizeMiB);
   return diskMiB >= needed.diskMiB && percent < evictionPercent

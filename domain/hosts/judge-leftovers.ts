@@ -38,7 +38,7 @@ function judgeNetworks(name: string, networks: readonly string[]): readonly Host
 }
 
 export function judgePorts({ ports, cluster }: HostFacts, { isClaimed }: Use): readonly HostFinding[] {
-  // Processes of a cluster end when it is removed, and judgeCluster has already reported it.
+  // Ports used by Kubernetes' own processes are not reported if the host is in use, or if judgeCluster has reported that cluster.
   const isKnown = isClaimed || cluster.files.length > 0;
   const taken = ports.filter(({ process }) => !isKnown || (process !== undefined && !clusterProcesses.includes(process)));
   if (taken.length === 0) return [];

@@ -24,7 +24,7 @@ export function renderKeepalivedConfig(request: KeepalivedRequest): string {
     '}',
     '',
     'vrrp_script haproxy {',
-    // A working HAProxy closes this connection itself. If it hangs, the check runs into its timeout.
+    // keepalived's health check connects to HAProxy, which closes the connection itself. If HAProxy hangs, the check times out.
     `  script "/usr/bin/socat -u TCP4:127.0.0.1:${port} OPEN:/dev/null"`,
     '  interval 1',
     '  timeout 1',

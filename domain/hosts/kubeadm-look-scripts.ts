@@ -58,7 +58,7 @@ fi
 say end yes
 `;
 
-/** Begins the line that names each part of the output. No line of JSON begins this way. */
+/** Prefix of the heading lines that separate the answers of API server and etcd in the script's output. No line of JSON has it. */
 export const partMark = '== ';
 
 const images = '.spec.template.spec.containers[*].image';

@@ -4,7 +4,7 @@ import { forEachNetwork } from './pod-networks.ts';
 /** Ports of kubelet, API server, controller manager, scheduler and etcd. */
 const ports = [6443, 10250, 10257, 10259, 2379, 2380];
 
-/** Files because of which kubeadm refuses to start. */
+/** Files left by an earlier cluster that make kubeadm's preflight checks fail. */
 const clusterFiles = [
   '/etc/kubernetes/*.conf',
   '/etc/kubernetes/manifests/*.yaml',

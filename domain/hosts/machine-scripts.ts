@@ -2,7 +2,7 @@ import { quote } from '../kubeadm/quote.ts';
 
 /** Folder in which Slipway stores data on a host: which cluster uses it, and which software was installed. */
 export const hostFolder = '/var/lib/slipway/host';
-/** The line that Slipway added to authorized_keys for the cluster. */
+/** File with a copy of the line that Slipway added to authorized_keys for the cluster. */
 const keyPath = `${hostFolder}/authorized-key`;
 /** File with the ID of the installed software. */
 export const softwarePath = `${hostFolder}/software`;

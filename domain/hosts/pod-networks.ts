@@ -44,7 +44,7 @@ export function nameOwnersNetworks(folder: string = networkFolder): string {
 owners=$(for file in ${folder}/*; do ! is_owners "$file" || sed -n 's/.*"name": *"\\([^"]*\\)".*/\\1/p' "$file" | head -n 1; done 2>/dev/null | paste -s -d '|')`;
 }
 
-/** Deletes the addresses of Pods, and keeps those of the networks in $owners. */
+/** Returns a script that deletes the IP leases that CNI plugins stored for Pods. It keeps those of the networks in $owners. */
 export function removeLeases(folder: string = leasesFolder): string {
   return `if [ -z "$owners" ]; then rm -rf ${folder}; fi
 for leases in ${folder}/flannel ${folder}/networks/*; do

@@ -17,16 +17,16 @@ export const clusterPorts: ClusterPorts = { node: [10250], controlPlane: [6443, 
 export type ReachSite = {
   readonly host: Host;
   readonly address: string;
-  /** Ports that the test opens on the host, for example "TCP 6443". */
+  /** Ports on which the connection test listens on the host, for example "TCP 6443". */
   readonly opened: readonly string[];
-  /** Ports that a Machine on the host already uses. */
+  /** Ports needed by the connection test on which the host's Machine already listens. */
   readonly used: readonly string[];
 };
 
 /** Result of the connection test for one host. */
 export type ReachTrial = {
   readonly site: ReachSite;
-  /** Ports that the test could open on the host. */
+  /** Ports on which the connection test was able to listen on the host. */
   readonly served: readonly string[];
   /** TCP connections from this host that worked; undefined if the host no longer answered. */
   readonly connected?: readonly Way[];

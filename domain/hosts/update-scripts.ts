@@ -54,7 +54,7 @@ upgrade
 ask_for_reboot
 ${report}`;
 
-/** Reads the output of either script. */
+/** Parses which packages have updates, and whether a reboot is needed, from the output of the download or the install script. */
 export function readUpdates(output: string): SystemUpdates {
   const packages = /^slipway-packages=(.*)$/m.exec(output)?.[1] ?? '';
   return { packages: packages.split(' ').filter((name) => name !== ''), needsReboot: /^slipway-reboot=yes$/m.test(output) };

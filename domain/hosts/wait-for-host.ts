@@ -3,7 +3,7 @@ import type { Evidence } from '../state/evidence.ts';
 import { automatic, type Operation, type OperationDecision } from '../state/operation.ts';
 import { withOperation } from '../state/update-state.ts';
 
-/** Errors for a missing host. All of them end when a host is added, freed, repaired or uncordoned. */
+/** Names of the errors that mean that a Machine got no host. Adding, freeing, repairing or uncordoning a host resolves them. */
 const refusals: readonly string[] = ['HostInUseError', 'HostNotFoundError', 'HostRefusedError', 'NoHostError'];
 
 const askEveryMs = 10_000;
@@ -25,12 +25,12 @@ export function askForHostAfterMs({ operations }: Pick<ClusterState, 'operations
   return operations.some(waitsForHost) ? askEveryMs : undefined;
 }
 
-/** Returns the decision to retry, as a user could have made it, because a host is available now. */
+/** Returns the automatic decision to retry an operation that was blocked for lack of a host. It has the same form as a user's retry. */
 export function goOnWithHost(now: number): OperationDecision {
   return { at: now, actor: automatic, how: 'retry', reason: 'a host is free for the Machine now' };
 }
 
-/** Updates why an operation waits; returns the same state if the reason is unchanged. */
+/** Updates the reason of an operation that waits for a host; returns the same state if the reason is unchanged. */
 export function withReason(state: ClusterState, operation: Operation, evidence: Evidence): ClusterState {
   const isSame = operation.evidence?.error === evidence.error && operation.evidence.message === evidence.message;
   return isSame ? state : withOperation(state, { ...operation, evidence });

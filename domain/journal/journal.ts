@@ -44,7 +44,7 @@ export function journalOf(state: ClusterState, isJournaled: (id: string) => bool
   return [...words, ...ended.map((step) => stepEntry(state, step))].toSorted((a, b) => a.at - b.at);
 }
 
-/** Returns only the entries for commands and decisions of people. */
+/** Returns the journal entries for users' commands and decisions, without those for steps. */
 export function wordsOf(state: ClusterState): readonly JournalEntry[] {
   return [
     ...state.operations.flatMap((operation) => commandEntries(state, operation)),
@@ -122,8 +122,8 @@ function outcomeOf({ phase, evidence, cancelled }: Operation): JournalEntry['out
 const overtaken: readonly string[] = ['Superseded', 'Cancelled'];
 
 /**
- * Returns the evidence of a step. For the step that blocked the operation, the operation has the full text. Other steps
- * have only its beginning.
+ * Returns the error text for a step's journal entry. A step stores only the beginning of the text, so for the step that blocked its
+ * operation this uses the operation's full text.
  */
 function evidenceOf(state: ClusterState, step: Step): Pick<JournalEntry, 'evidence'> {
   if (step.state !== 'Blocked') return step.evidence === undefined ? {} : { evidence: step.evidence };
@@ -142,8 +142,8 @@ function stepEntryId({ operation, id, generation }: Step): string {
 }
 
 /**
- * Removes ended steps of earlier operations, and decisions, that are in the journal. Otherwise the state would grow
- * with every operation.
+ * Removes ended steps of earlier operations, and users' decisions, from the workflow's state once the journal has them. Otherwise the state
+ * would grow with every operation.
  */
 export function forgetJournaled(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
   const kept = new Set([...plannedOperations(state), ...state.operations.slice(-1)].map(({ id }) => id));

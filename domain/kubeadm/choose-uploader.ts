@@ -4,9 +4,9 @@ import { hasJoined, type Machine } from '../state/machine.ts';
 export type Uploader = { readonly machine: Machine; readonly node: string };
 
 /**
- * Chooses the Machine whose kubeadm uploads the configuration. Prefers one with the configuration's own version, which
- * knows all its fields, even if it has not joined yet. Else uses the newest Machine, because kubeadm can also write
- * versions above its own.
+ * Chooses the Machine whose kubeadm uploads the ClusterConfiguration. Prefers a Machine of the Kubernetes version being uploaded, even if
+ * it has not joined yet, because its kubeadm knows all fields. Else uses the newest Machine, because kubeadm can also write versions above
+ * its own.
  */
 export function chooseUploader(machines: readonly Machine[], version: string): Uploader | undefined {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');

@@ -11,8 +11,8 @@ import { extraArgs } from './extra-args.ts';
 const controllerManagerArgs: ExtraArgs = { 'kube-api-qps': '100', 'kube-api-burst': '200' };
 
 /**
- * Makes the API server collect garbage less often. That is half of its work while it starts; the setting saves a fifth
- * of the work for a tenth more memory.
+ * Makes the API server's Go runtime collect garbage less often. That is half of its work while it starts; the setting saves a fifth of the
+ * work for a tenth more memory.
  */
 const collectLess: readonly EnvironmentVariable[] = [{ name: 'GOGC', value: '200' }];
 

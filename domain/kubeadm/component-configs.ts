@@ -34,7 +34,7 @@ export function kubeProxyConfiguration(desired: DesiredCluster) {
     mode: 'iptables',
     clusterCIDR: desired.network.podCIDR,
     ...(isOnHosts(desired) ? {} : { oomScoreAdj: 0 }),
-    // A container, which a host can be too, may not write these sysctls; 0 and null leave them unchanged.
+    // Keeps kube-proxy from setting conntrack sysctls, which is not allowed in a container. Even a host can be a container.
     conntrack: { maxPerCore: 0, min: null },
   };
 }

@@ -2,7 +2,7 @@ export const folder = '/etc/node-problem-detector';
 /** File with the types of the Node conditions that node-problem-detector maintains, one for each line. */
 export const conditionsFile = `${folder}/conditions`;
 
-/** Path to which the host's own configuration is moved while Slipway's replaces it. */
+/** Path to which the host's own configuration of node-problem-detector is moved while Slipway's replaces it. */
 const ownersFolder = `${folder}.before-slipway`;
 
 /**
@@ -12,5 +12,5 @@ const ownersFolder = `${folder}.before-slipway`;
 export const removeDetector = `[ ! -e ${conditionsFile} ] || rm -rf ${folder}
 [ -e ${folder} ] || [ ! -e ${ownersFolder} ] || mv ${ownersFolder} ${folder}`;
 
-/** Command that moves the host's own configuration aside, and creates an empty folder for Slipway's. */
+/** Command that moves the host's own configuration of node-problem-detector aside, and creates an empty folder for Slipway's. */
 export const makeDetectorFolder = `set -e; [ ! -e ${folder} ] || mv -T ${folder} ${ownersFolder}; install -D -m 0644 /dev/null ${conditionsFile}`;

@@ -20,19 +20,19 @@ export const initPhases = [
 
 type InitPhase = (typeof initPhases)[number];
 
-/** Phases of the first run: only what the API server needs to start, because its clients would slow it down. */
+/** Phases of the first of three `kubeadm init` runs: only what the API server needs, because its clients would slow down its start. */
 const start: readonly InitPhase[] = ['preflight', 'certs', 'kubeconfig', 'etcd', 'control-plane/apiserver', 'kubelet-start'];
 
 /**
- * Phases of the last run, which waits until the control plane is healthy. It comes after the cluster's configuration is
- * written.
+ * Phases of the last of three `kubeadm init` runs, which waits until the control plane is healthy. It comes after the cluster's
+ * configuration is written.
  */
 const check: readonly InitPhase[] = ['wait-control-plane'];
 
 /** Phases that Slipway's script replaces, because kubeadm would restart the kubelet for them. */
 const own: readonly InitPhase[] = ['kubelet-finalize'];
 
-/** Phases that each of the three runs skips, for --skip-phases. */
+/** Phases that each of the three `kubeadm init` runs skips, for --skip-phases. */
 export const initRuns: Readonly<Record<'start' | 'configure' | 'check', readonly InitPhase[]>> = {
   start: initPhases.filter((phase) => !start.includes(phase)),
   configure: initPhases.filter((phase) => [...start, ...check, ...own].includes(phase)),

@@ -26,7 +26,7 @@ export const tellLastWords = [
   '    find /var/log/pods -path "*/kube-system_$slipway_name-*" -name "*.log" -newermt "@$slipway_since" 2>/dev/null |',
   `      sort | xargs -r grep -hE '${ending}' | sed -E "s/^[^ ]+ std(out|err) [FP] //; s/^/${prefix}$slipway_name: /" | tail -n 1`,
   '  done',
-  // A missing configuration file is ignored, because the kubelet restarts until kubeadm has written it.
+  // Ignores the kubelet's errors about a missing file, because it restarts with that error until kubeadm has written its configuration.
   '  journalctl --unit=kubelet --output=cat --no-pager --since="@$slipway_since" 2>/dev/null |',
   `    grep -E '${ending}' | grep -v 'no such file or directory' | sed 's/^/${prefix}kubelet: /' | tail -n 1`,
   '}',

@@ -51,7 +51,7 @@ function zoneLabel({ failureDomain }: Machine, { kubeletExtraArgs }: NodeRegistr
 
 const zone = 'topology.kubernetes.io/zone';
 
-/** kubeadm sets this taint itself only if no list of taints is given, so a list must include it. */
+/** Taint of control-plane Nodes. kubeadm sets it only if no list of taints is given, so Slipway adds it to any list. */
 const controlPlaneTaint = { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' } as const;
 
 function mergeTaints(

@@ -11,14 +11,14 @@ export const bootCommandsPath = `${bootstrapFolder}/boot.sh`;
 export const bootUnitPath = '/etc/systemd/system/slipway-boot-commands.service';
 export const preKubeadmPath = `${bootstrapFolder}/pre-kubeadm.sh`;
 export const postKubeadmPath = `${bootstrapFolder}/post-kubeadm.sh`;
-/** Progress of the manifest's commands in a failed attempt; see renderCommands. */
+/** Files that record at which of the preKubeadmCommands or postKubeadmCommands a retry continues; see renderCommands. */
 export const preKubeadmState = `${bootstrapFolder}/pre-kubeadm.state`;
 export const postKubeadmState = `${bootstrapFolder}/post-kubeadm.state`;
 /** List of the manifest's files that have been written. */
 export const writtenFilesPath = `${bootstrapFolder}/files`;
 /** Archive of the folders that `kubeadm reset` empties, from before kubeadm ran. */
 export const beforeKubeadmPath = `${bootstrapFolder}/before-kubeadm.tar`;
-/** File that exists until an attempt reaches kubeadm. */
+/** Marker file that exists until a bootstrap attempt gets as far as running kubeadm. */
 export const notBegunPath = `${bootstrapFolder}/not-begun`;
 /** File that exists once kubeadm has succeeded. Later failures do not undo kubeadm's work. */
 export const kubeadmDonePath = `${bootstrapFolder}/kubeadm-done`;

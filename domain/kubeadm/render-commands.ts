@@ -9,7 +9,7 @@ import { quote } from './quote.ts';
  */
 export function renderCommands(
   commands: readonly string[],
-  { state, hash }: { readonly state: string; /** Hash of the commands: new ones start over. */ readonly hash: string },
+  { state, hash }: { readonly state: string; /** Hash of the commands. If it changes, all run again. */ readonly hash: string },
 ): string {
   const whole = commands.join('\n');
   const perhapsParts = commands.length > 1 && !commands.some(isPart);

@@ -5,7 +5,7 @@ import { quote } from './quote.ts';
 
 const unitName = bootUnitPath.slice(bootUnitPath.lastIndexOf('/') + 1);
 
-/** The unit runs before the container runtime, as cloud-init's bootcmd runs before nearly everything. */
+/** systemd unit that runs the manifest's bootCommands before the container runtime starts, about as early as cloud-init's bootcmd. */
 export const bootUnit = `[Unit]
 Description=bootCommands of the manifest
 Before=containerd.service kubelet.service

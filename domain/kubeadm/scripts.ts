@@ -121,8 +121,8 @@ const before = [
   `touch ${notBegunPath}`,
   `if [ -f ${usersPath} ]; then sh -eu ${usersPath}; fi`,
   `if [ -f ${preKubeadmPath} ]; then sh -eu ${preKubeadmPath}; fi`,
-  // Saves the folders for resetScript, which restores them. tar's status 1 only means that a file changed while it was
-  // read.
+  // Archives the folders that `kubeadm reset` empties, so that resetScript can restore them. tar's status 1 only means that a file changed
+  // while it was read.
   `if [ ! -e ${beforeKubeadmPath} ] && { [ -f ${preKubeadmPath} ] || [ -f ${writtenFilesPath} ]; }; then`,
   // The folders may not exist yet on a new Machine.
   '  mkdir -p -m 0700 /var/lib/kubelet',
@@ -133,7 +133,7 @@ const before = [
   `rm -f ${notBegunPath}`,
 ];
 
-/** Skips kubeadm if it has already succeeded in an earlier attempt, where a later command failed. */
+/** Wraps kubeadm's commands so that a retry skips them if they have succeeded and only a later command failed. */
 function onceOnly(...kubeadm: readonly string[]): readonly string[] {
   return [`if [ ! -e ${kubeadmDonePath} ]; then`, ...kubeadm, `touch ${kubeadmDonePath}`, 'fi'];
 }
@@ -144,13 +144,13 @@ const after = [
   `touch ${bootstrapCompletePath}`,
 ];
 
-/** Uses the administrator's credentials from now on, because those for joining expire after minutes. */
+/** Command that replaces the kubeconfig for joining with admin.conf, because its client certificate expires after minutes. */
 const useAdminConf = `install -m 0600 /etc/kubernetes/admin.conf ${discoveryPath}`;
 
 /** Unit that configures the Pod network once flannel has a lease, and removes the lease when it stops. */
 const podNetworkUnit = 'slipway-pod-network.service';
 
-/** Printed by resetScript if there is nothing to undo, because a command of the manifest failed before or after kubeadm. */
+/** Messages that resetScript prints if kubeadm's work need not be undone, because a manifest's command failed before or after it. */
 export const nothingUndone = {
   before: 'nothing of kubeadm is to be undone: a command of the manifest failed before it',
   after: 'nothing of kubeadm is to be undone: a command of the manifest failed after it',

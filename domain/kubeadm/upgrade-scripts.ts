@@ -34,7 +34,7 @@ export const addonsRolledOut = 'add-ons rolled out';
 
 export type UpgradeRequest = {
   readonly part: UpgradePart;
-  /** For `addons`: the only add-on that the cluster has; undefined: both. */
+  /** The add-on to upgrade if the cluster has only one of CoreDNS and kube-proxy; undefined upgrades both. */
   readonly addon?: string;
   /** Options for upgrading one Machine; only the parts `node` and `node-preflight` use them. */
   readonly node?: NodeOptions;
@@ -103,13 +103,13 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
   'node-preflight': (detail, request) => [`${stagedKubeadmPath} upgrade node phase preflight ${ignoring(request)}${detail}`],
   // The old kubelet runs until the API server is upgraded, because a kubelet must never be newer than its API server.
   node: (detail, request) => [
-    // A step that was terminated may have left its kubeadm running.
+    // Takes a lock, because kubeadm may still run for an earlier upgrade step that was terminated.
     `exec 9<${stagedFolder}; flock 9`,
     `patches=${quote(request.node?.patches.join ?? '')}`,
     `if grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}; then patches=${quote(request.node?.patches.init ?? '')}; fi`,
     '[ -d "$patches" ] || patches=',
     `${stagedKubeadmPath} upgrade node --skip-phases=addon --patches="$patches" ${ignoring(request)}${detail}`,
-    // The installation stops the kubelet, which must run again even if the installation fails.
+    // Installing the new version stops the kubelet, which must run again even if the installation fails.
     `trap 'systemctl start kubelet' EXIT`,
     `sh ${stagedInstallPath}`,
     'systemctl restart kubelet',

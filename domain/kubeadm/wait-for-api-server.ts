@@ -1,7 +1,7 @@
 import type { Machine } from '../state/machine.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
 
-/** Client certificate for the request, because the API server may refuse anonymous ones. */
+/** curl's flags for a client certificate, because the API server may refuse anonymous requests. */
 const credentials =
   '--cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key';
 
@@ -15,7 +15,7 @@ export function waitForApiServer(
   { apiServerPort }: Pick<KubeadmOptions, 'apiServerPort'>,
   until: 'answers' | 'ready',
 ): string {
-  // At first the API server refuses all requests, which also counts as an answer.
+  // A starting API server returns HTTP errors at first. They count as success if the caller only waits for an answer.
   const wanted = until === 'answers' ? '' : ' --fail-with-body';
   const ask = `curl --silent --show-error${wanted} --max-time 5 ${credentials} https://${address}:${apiServerPort}/readyz`;
   return [

@@ -12,7 +12,7 @@ export type ClusterAllocation = {
   readonly gateway?: string;
   /** Address at which Machines reach the API servers: an IP address, or a DNS name if the user provides the endpoint. */
   readonly loadBalancerAddress: string;
-  /** undefined: the port on which the API servers listen. */
+  /** Port of the load balancer; undefined if it is the port on which the API servers listen. */
   readonly loadBalancerPort?: number;
   /**
    * Hosts of the inventory that run the load balancer; undefined if it is Slipway's own container, or if the user

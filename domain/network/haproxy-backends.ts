@@ -45,7 +45,7 @@ export function parseServersState(answer: string): readonly SlotState[] {
 
 export type BackendsPlan = {
   readonly slots: SlotAssignment;
-  /** Commands to send shortly before `commands`, so that requests to removed servers can end. */
+  /** HAProxy commands that drain removed servers. They are sent shortly before `commands`, so that running requests can end. */
   readonly drain: readonly string[];
   readonly commands: readonly string[];
 };
@@ -75,7 +75,7 @@ function assignSlots(current: readonly SlotState[], backends: readonly HaproxyBa
     if (home !== undefined) slots.set(home.slot, backend);
     return home === undefined;
   });
-  // Uses slots in maintenance first, because they have no connections.
+  // New API servers first get HAProxy's server slots that are in maintenance, because these have no connections.
   const free = [...current].sort((a, b) => Number(b.admin === 'maintenance') - Number(a.admin === 'maintenance'));
   for (const backend of homeless) {
     const slot = free.find((state) => !slots.has(state.slot));

@@ -27,7 +27,7 @@ export const emptySlot = { address: '127.0.0.1', port: 1 } as const;
 export type HaproxyRequest = {
   readonly frontendPort: number;
   readonly slots: SlotAssignment;
-  /** Default: the paths in HAProxy's container. */
+  /** Paths that HAProxy's configuration refers to. Defaults to those in HAProxy's container. */
   readonly paths?: HaproxyPaths;
   /** True if connections from 127.0.0.1 only check whether HAProxy works. They are not forwarded to an API server. */
   readonly askedLocally?: boolean;
@@ -116,7 +116,7 @@ function head({ frontendPort, paths = haproxyPaths, askedLocally = false }: Hapr
     `  default_backend ${haproxyBackendName}`,
     '',
     `backend ${haproxyBackendName}`,
-    // The state file and the runtime socket also use this number for the backend.
+    // Fixes the backend's ID at 1, because HAProxy's state file and runtime socket refer to it by this number.
     '  id 1',
     '  balance leastconn',
     '  option httpchk GET /readyz',

@@ -22,12 +22,9 @@ export function sshReach({ sshPort, ssh }: SshReach): SshReach {
   return ssh === undefined ? { sshPort } : { sshPort, ssh };
 }
 
-/**
- * Where a new Machine will be. `address`: that of a host; undefined: the Machine gets the next address of the cluster's
- * subnet.
- */
+/** Location of a new Machine. `address` is set if it runs on a host; otherwise it gets the next address of the cluster's subnet. */
 export type MachinePlace = SshReach & { readonly address?: string };
-/** Where new Machines will be, by the name of the Machine. */
+/** Locations of new Machines, by the name of the Machine. */
 export type MachinePlaces = Readonly<Record<string, MachinePlace>>;
 
 export function sshAddress({ sshPort, ssh }: SshReach): HostAndPort & OwnSsh {
@@ -47,7 +44,7 @@ export function clusterEndpoint({ loadBalancerAddress: host, loadBalancerPort }:
   return describeAddress({ host, port: loadBalancerPort ?? apiServerPort });
 }
 
-/** For example "127.0.0.1:22001" or "[2001:db8::1]:22". */
+/** Formats a host and a port, for example "127.0.0.1:22001" or "[2001:db8::1]:22". */
 export function describeAddress({ host, port }: HostAndPort): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

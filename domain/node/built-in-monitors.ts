@@ -82,7 +82,10 @@ const serviceMonitor: ProblemMonitor = {
   ],
 };
 
-/** Containers read the file that a syslog daemon writes there. They share one kernel log, so one fault would mark all of them. */
+/**
+ * Kernel monitor for Machines that are containers. It reads a syslog file instead of the kernel log, because all containers share that log
+ * and one fault would mark all their Nodes.
+ */
 const containerKernelMonitor: ProblemMonitor = {
   ...kernelMonitor,
   plugin: 'filelog',

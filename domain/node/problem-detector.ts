@@ -16,7 +16,7 @@ type TextFile = { readonly path: string; readonly content: string; readonly mode
 /** Files and commands that set up node-problem-detector on a Machine. */
 export type DetectorSetup = {
   readonly files: readonly TextFile[];
-  /** Content of the last file, which identifies the configuration. */ readonly mark: string;
+  /** Text that identifies this configuration of the detector. */ readonly mark: string;
   readonly start: string;
   /**
    * Script that prints the programs of the user's monitors that the Machine lacks, one for each line. With a missing
@@ -81,10 +81,7 @@ export const lookAtDetector = `command -v node-problem-detector >/dev/null || ex
 /** Command that stops node-problem-detector and prints the types of the Node conditions that it maintained. */
 export const stopDetector = `set -e; if [ -e ${conditionsFile} ]; then systemctl disable --quiet --now ${unit}; cat ${conditionsFile}; fi`;
 
-/**
- * Command that prints the last error lines, without the configuration that they quote, because that is longer than the
- * error.
- */
+/** Command that prints node-problem-detector's last error lines, without the long configuration that they quote. */
 const lastErrors = `journalctl --unit=${unit} --output=cat --lines=500 | grep -E '^[EF][0-9]{4} ' | sed -E 's/\\{.*\\}: //' | tail -n 3`;
 
 /**

@@ -13,7 +13,7 @@ import { findWaits } from '../status/waits.ts';
 import { nextForRemoval } from '../status/ways-out.ts';
 
 export type NoticeDecision = {
-  /** Notices that have become true since the last call. Each is sent once, even if its delivery fails. */
+  /** Notices to send now, because their cause has appeared since the last call. Each is sent once, even if its delivery fails. */
   readonly tell: readonly Notice[];
   /** All notices that are true now, with the state of their delivery. */
   readonly notices: readonly ToldNotice[];
@@ -31,7 +31,7 @@ export function decideNotices(previous: readonly ToldNotice[], now: readonly Not
   };
 }
 
-/** Returns the notices that are true now: waits that need a person, and problems that hold up nothing. */
+/** Returns the notices that currently apply to a cluster: about waits that need a person, and about problems that block nothing. */
 export function currentNotices(state: ClusterState, now: number): readonly Notice[] {
   const waits = findWaits({ state }, now).flatMap((wait) => noticeOfWait(wait, now));
   return [...oneOfEach(waits), ...lostNotices(state, now), ...removalNotices(state), ...staleNotices(state), ...expiryNotices(state)];
@@ -54,7 +54,7 @@ function isNoticeKind(kind: Waiting['kind']): kind is Waiting['kind'] & NoticeKi
   return kind !== 'Cancelled' && kind !== 'Paused' && kind !== 'Draining';
 }
 
-/** Remediations of one pool may wait for several reasons. Only the first is sent. */
+/** Keeps only the first notice of each kind and subject, because remediations of one pool may wait for several reasons. */
 function oneOfEach(notices: readonly Notice[]): readonly Notice[] {
   return [...new Map(notices.toReversed().map((notice) => [`${notice.kind} ${notice.subject}`, notice])).values()].toReversed();
 }
@@ -105,7 +105,7 @@ function staleNotices({ identity, backupStale }: ClusterState): readonly Notice[
 }
 
 /**
- * Records the result of a scheduled backup. No notice says that backups work again, but the next problem then sends a
+ * Records whether the newest good backup is too old. When that problem ends no notice is sent, but its next occurrence then sends a
  * new one.
  */
 export function recordBackupStale(state: ClusterState, stale: ClusterState['backupStale']): ClusterState {

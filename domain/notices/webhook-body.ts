@@ -20,7 +20,7 @@ export type WebhookBody = {
   readonly reasons: readonly string[];
   /** Address of the cluster workflow in Temporal's Web UI. null: the worker does not know the address of the Web UI. */
   readonly link: string | null;
-  /** Commands that help, followed by `slipway describe cluster`. */
+  /** Commands that the notice suggests to the user. The last is `slipway describe cluster`. */
   readonly next: readonly string[];
 };
 

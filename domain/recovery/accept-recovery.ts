@@ -45,14 +45,14 @@ function putOut(machine: Machine, { actor, reason, now }: ChangeRequest): Machin
 }
 
 /**
- * Returns the specification with the control plane's version from the backup. During an upgrade this is the older
- * version.
+ * Returns the specification with the control plane set to the Kubernetes version that ran when the backup was taken. For a backup taken
+ * during an upgrade, that is older than the desired version.
  */
 export function atVersion(desired: DesiredCluster, version: string): DesiredCluster {
   return { ...desired, controlPlane: { ...desired.controlPlane, version } };
 }
 
-/** Returns what will be lost if a cluster without a workflow is recovered. Only the backup is known about it. */
+/** Returns the warnings about data loss for the recovery of a cluster that has no workflow. They are based on the backup alone. */
 export function lossesOfLost(
   backup: Restorable & { readonly cluster: { readonly name: string; readonly uid: string } },
 ): readonly string[] {

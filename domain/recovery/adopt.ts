@@ -50,8 +50,8 @@ export function adoptedState(
     addonsReady: false,
     machines: found.machines.map((machine) => ({ ...withoutReturn(machine), phase: observedPhase(found, machine) })),
     operations: [],
-    // The lost workflow gave numbers to operations and generations to steps. They must not be used again, because the
-    // journal and the Machines know them. The state's version is higher than all of them.
+    // Continues numbering operations and steps from the stored state's version, which is higher than any number that the lost workflow
+    // used. Numbers must not repeat, because the journal and the Machines have recorded them.
     operationCount: found.version,
     steps: [],
     version: found.version,

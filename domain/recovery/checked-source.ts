@@ -11,7 +11,7 @@ export type CheckedSource = {
     readonly hostAddress: string;
     /** PEM certificate of the authority that signed its API server's certificate. */
     readonly caCertificate: string;
-    /** State of its workflow in this installation. 'unknown': it has none here. */
+    /** State of the backed-up cluster's workflow in this installation; 'unknown' if there is no such workflow. */
     readonly standing: 'unknown' | 'managed' | 'recovering';
   };
   /** Provider host for the new cluster. */

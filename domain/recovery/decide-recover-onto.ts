@@ -7,15 +7,15 @@ export type RecoverOntoRequest = {
   /** Name of the new cluster. */
   readonly name: string;
   readonly checked: CheckedSource;
-  /** True if an API server with the other cluster's certificate still answers at its address. */
+  /** True if an API server with the backed-up cluster's certificate still answers at its address. */
   readonly answers: boolean;
-  /** True if the other cluster will continue to run. */
+  /** True if the user wants a clone, so that the backed-up cluster continues to run beside the new one. */
   readonly allowClone: boolean;
 };
 
 /**
- * Decides which keys the new cluster gets. If both clusters run, it needs new keys, because credentials of one must not
- * open the other.
+ * Decides which keys a cluster gets that is created from another cluster's backup. If both clusters run, it needs new keys, because
+ * credentials of one must not open the other.
  */
 export function keysFor({ allowClone }: Pick<RecoverOntoRequest, 'allowClone'>): RecoveryKeys {
   return allowClone ? 'own' : 'kept';

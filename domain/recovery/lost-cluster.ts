@@ -64,7 +64,7 @@ export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly 
     ...lost.sayings,
     phase: 'Provisioned',
     allocation,
-    // Missing parts of the network and the load balancer are created; existing ones stay unchanged.
+    // Makes the workflow create missing parts of the network and the load balancer. Existing ones stay unchanged.
     infrastructureReady: false,
     addonsReady: true,
     machines: [...kept, ...unknown],

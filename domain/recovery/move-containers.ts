@@ -9,10 +9,7 @@ export type MovedContainers = {
   }[];
 };
 
-/**
- * Environment variable with the address of the API. Network add-ons use it, because they cannot reach the API through
- * the Service's address.
- */
+/** Environment variable with the API server's address. Network add-ons set it, because they cannot use the Service's address. */
 const variable = 'KUBERNETES_SERVICE_HOST';
 
 /**

@@ -30,7 +30,7 @@ export function planFirstMachine(state: ClusterState, machine: string): PlannedS
   return { kind: 'RestoreControlPlane', machine, reasons: [reason] };
 }
 
-/** Maximum number of old control planes that are removed at the same time. No control plane has more. */
+/** Maximum number of old control-plane Machines that a recovery removes at once. No cluster has more control-plane Machines. */
 const removedAtOnce = 7;
 
 /**

@@ -21,8 +21,8 @@ export function recoveredCluster(request: {
   readonly restorable: Restorable;
   readonly from: RecoverySource;
   /**
-   * Schedules that commands had set on the other cluster. Other settings made by commands are not taken over,
-   * because they concern its Machines.
+   * Schedules that CLI commands had set on the backed-up cluster. Other settings made by commands are not taken over, because they concern
+   * that cluster's Machines.
    */
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;
@@ -43,8 +43,8 @@ export function recoveredCluster(request: {
 }
 
 /**
- * Returns the specification at the control plane's version from the backup. Workers are not newer, because all Machines
- * are new. During an upgrade this is the older version.
+ * Returns the specification with the control plane set to the Kubernetes version that ran when the backup was taken. Newer workers are
+ * lowered to that version, because all Machines are created anew and no kubelet may be newer than the API server.
  */
 export function atVersions(desired: DesiredCluster, version: string): DesiredCluster {
   const machineDeployments = desired.machineDeployments.map((deployment) => ({

@@ -9,11 +9,11 @@ import { lastAction, phaseDuring, type Remediation, type RemediationOutcome } fr
 import type { Standing } from '../state/standing.ts';
 import { isStepKind } from '../state/step.ts';
 
-/** A pause as older versions stored it, with the owner's name but without its role. */
+/** A rollout pause as older versions of Slipway stored it: it names a control plane or MachineDeployment, but not which of the two. */
 type StoredPause = Omit<RolloutPause, 'role'> & Partial<Pick<RolloutPause, 'role'>>;
 /**
- * Agreed steps as older versions stored them: by the owner's name, as text such as "RemoveMachine v1.33.13/4f0c… →
- * none, voters 4 → 3".
+ * The steps of an approved plan as older versions of Slipway stored them: by control plane or MachineDeployment, as text such as
+ * "RemoveMachine v1.33.13/4f0c… → none, voters 4 → 3".
  */
 type StoredLanes = Readonly<Record<string, readonly (AgreedStep | string)[]>>;
 
@@ -29,7 +29,7 @@ export function upgradeState(stored: ClusterState): ClusterState {
 }
 
 /**
- * Sets `supersededBy` in operations of older versions. There, each operation replaced the one before it, even a
+ * Sets `supersededBy` in operations that older versions of Slipway stored. There, each operation replaced the one before it, even a
  * cancelled one, and only the phase showed it.
  */
 function withSuccessor(operation: Operation, next: Operation | undefined): Operation {
@@ -42,7 +42,7 @@ function upgradeFailures(stored: ClusterState & { readonly troubles?: ClusterSta
   return { ...state, failures };
 }
 
-/** Removes drift of the old type 'missing nodes'. The watch reports missing Nodes again in the new form. */
+/** Removes 'missing nodes' entries that older versions of Slipway stored as drift. The watch reports missing Nodes in the new form. */
 function upgradeHealth(state: ClusterState): ClusterState {
   const { health } = state;
   const drift: readonly { readonly part: string }[] = health?.drift ?? [];
@@ -51,7 +51,7 @@ function upgradeHealth(state: ClusterState): ClusterState {
   return { ...state, health: rest };
 }
 
-/** Converts the part of the state that the store keeps with the Machines. */
+/** Converts rollout pauses and remediations that an older version of Slipway has stored to the current format. */
 export function upgradeStanding<Kept extends Pick<Standing, 'rollouts' | 'remediations'>>(standing: Kept, desired: DesiredCluster): Kept {
   const stored: readonly StoredRemediation[] = standing.remediations ?? [];
   const hasPhases = stored.every(({ phase }) => phase !== undefined);
@@ -77,7 +77,7 @@ function upgradePauses<Kept extends Pick<Standing, 'rollouts'>>(standing: Kept, 
   return { ...standing, rollouts: upgraded };
 }
 
-/** Returns the pauses for all owners of that name, because a pause without a role applied to each of them. */
+/** Converts an old rollout pause without a role to one pause for each control plane or MachineDeployment of that name. */
 function pausesOf(pause: StoredPause, desired: DesiredCluster): readonly RolloutPause[] {
   return ownersOf(pause.owner, desired).map(({ role }) => ({ ...pause, role }));
 }
@@ -89,7 +89,7 @@ function ownersOf(name: string, desired: DesiredCluster): readonly Owner[] {
 }
 
 /**
- * Converts the lanes of an agreed plan. The plan's hash covers the lanes, so it is computed again, and later checks
+ * Converts the steps of an approved plan from an older format. The plan's hash covers the steps, so it is computed again, and later checks
  * compare with the new hash.
  */
 function upgradeOperation(operation: Operation, desired: DesiredCluster): Operation {

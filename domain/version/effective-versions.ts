@@ -9,16 +9,16 @@ import { older, oldestVersion } from './oldest-version.ts';
 /** The version that a new Machine gets now. */
 export type EffectiveVersion = {
   readonly version: string;
-  /** Why this is not the desired version yet. Empty: it is. */
+  /** Why new Machines do not get the desired Kubernetes version yet. Empty if they do. */
   readonly reasons: readonly string[];
-  /** True if something else has to be done before the next version. The reasons name it. */
+  /** True if the upgrade to the next Kubernetes version has to wait for something else, which `reasons` names. */
   readonly held: boolean;
   /**
    * True if the Machine gets a newer patch release of the current etcd minor version, without regard to the manifest's
    * image tag. The next etcd minor version follows after that.
    */
   readonly olderEtcd?: true;
-  /** True if no step leads to the desired version. The user has to change the manifest. */
+  /** True if no upgrade path leads to the desired Kubernetes version. The user has to change the manifest. */
   readonly refused?: true;
 };
 

@@ -6,8 +6,8 @@ import { readVersion } from './minors.ts';
 export type MemberVersion = { readonly id: string; readonly name: string; readonly version?: string };
 
 /**
- * Determines the etcd version of a joining control-plane Machine: its Kubernetes version, and the manifest's tag of the
- * etcd image.
+ * The two settings that determine the etcd version of a joining control-plane Machine: its Kubernetes version, and the manifest's tag of
+ * the etcd image.
  */
 export type JoiningEtcd = { readonly version: string; readonly imageTag?: string };
 
@@ -23,7 +23,7 @@ type Target = { readonly version: string; readonly imageTag?: string | undefined
  */
 const safePatch: Readonly<Record<number, number>> = { 5: 26, 6: 11 };
 
-/** The first minor version of Kubernetes whose kubeadm runs etcd 3.5; 3.5 stays until the oldest row of the table. */
+/** First Kubernetes minor version whose kubeadm runs etcd 3.5. Later ones do too, up to those that api/kubernetes-releases.mjs lists. */
 const firstWith35 = 22;
 
 /**
@@ -79,19 +79,19 @@ export function etcdUpgradeSafe(members: readonly MemberVersion[], target: Targe
   });
 }
 
-/** True if members of an older minor version may exist. 3.5 is the oldest that Slipway supports. */
+/** True if this etcd minor version is above 3.5, the oldest that Slipway supports, so that older members may exist. */
 export function isAfterFirst(minor: number | undefined): boolean {
   return minor !== undefined && minor > 5;
 }
 
-/** Members that have to be replaced before one of etcd 3.`comes` joins. */
+/** Returns the etcd members that are too old for a member of minor version `comes` (6 for etcd 3.6) to join. */
 export function membersTooOld<Member extends MemberVersion>(members: readonly Member[], comes: number): readonly Member[] {
   return members.filter(({ version }) => version !== undefined && isTooOldFor(version, comes));
 }
 
 /**
- * True if a member of this version has to be replaced before one of etcd 3.`comes` joins. A text that is not a release
- * counts as too old.
+ * True if an etcd member of this version is too old for a member of minor version `comes` (6 for etcd 3.6) to join. A version that cannot
+ * be parsed counts as too old.
  */
 export function isTooOldFor(version: string, comes: number): boolean {
   const release = parseEtcd(version);
@@ -106,7 +106,7 @@ export function isTooOld(version: string): boolean {
   return release.patch < (safePatch[release.minor] ?? 0);
 }
 
-/** Returns the releases that have to be installed first, for example "3.5.26 or a later 3.5". */
+/** Names the etcd patch releases from which an upgrade to the next minor version is safe, for example "3.5.26 or a later 3.5". */
 export function firstSafeRelease(version: string): string {
   const minor = Math.max(5, parseEtcd(version)?.minor ?? 5);
   return `3.${minor}.${safePatch[minor] ?? 0} or a later 3.${minor}`;

@@ -33,7 +33,7 @@ export function decideOlderEtcdFirst(request: {
   if (comes === undefined) return { action: 'none' };
   const joined = controlPlanes.filter(({ phase }) => phase === undefined || hasJoined({ phase }));
   const tooOld = joined.filter(({ etcd }) => etcd !== undefined && isTooOldFor(etcd, comes));
-  // Once a member of the new minor version has joined, replacing the older ones at their own version has no use.
+  // Once a member of etcd's new minor version has joined, it is too late to give the older members a patch release first.
   if (tooOld.length === 0 || joined.some((machine) => hasEtcd(machine, { comes, next }))) return { action: 'none' };
   const version = newestVersion(joined) ?? next;
   const first = firstSafeRelease(tooOld[0]?.etcd ?? '');
@@ -49,7 +49,7 @@ function hasEtcd({ etcd, version }: EtcdMachine, { comes, next }: { readonly com
   return (etcdMinorOf({ version }) ?? 0) >= comes && minorsBetween(readVersion(version), readVersion(next)) === 0;
 }
 
-/** Returns why Slipway's images cannot provide the newer patch release. Undefined: they can. */
+/** Returns why Slipway's images cannot provide the etcd patch release that the upgrade needs first; undefined if they can. */
 function impossible(request: {
   readonly wanted: DesiredControlPlane;
   readonly version: string;

@@ -9,7 +9,7 @@ import { imageContent } from './docker-cli.mjs';
 
 const sources = fileURLToPath(new URL('..', import.meta.url));
 
-/** Returns the content label of an up-to-date base image. */
+/** Returns the digest of all inputs of the base image. An image with this digest in its label is up to date. */
 export function baseContent() {
   return contentHash({ base: sources, paths: ['debian-packages.mjs'], values: versions.debian });
 }

@@ -95,7 +95,7 @@ async function bootstrap({ reference, content, packages, log, detail }) {
       `--include=${packages.join(',')}`,
       // Removes this host's proxy settings, which do not apply inside a Machine.
       '--customize-hook=rm -f "$1/etc/apt/apt.conf.d/99mmdebstrap" "$1/etc/dpkg/dpkg.cfg.d/99mmdebstrap"',
-      // Removes manuals at the end, because dpkg's own filter takes a fifth of the time.
+      // Deletes manual pages at the end, because filtering them with dpkg would take a fifth of the installation's time.
       `--customize-hook=cd "$1" && ${removeManuals}`,
     ];
     await runCommand('mmdebstrap', [...options, versions.debian, archive, ...(await sourcesOfHost())], {

@@ -95,7 +95,7 @@ async function removeContainers() {
 export async function removeReplacedImages() {
   const old = await docker(['images', '--quiet', '--filter', 'dangling=true', '--filter', `label=${contentLabel}`]);
   for (const id of new Set(old.split('\n').filter((line) => line !== ''))) {
-    // Docker refuses this while a Machine uses the image. A later set-up removes it then.
+    // Docker refuses to remove an image while a Machine uses it. A later set-up removes it then.
     await tryCommand('docker', ['image', 'rm', id]);
   }
 }

@@ -22,7 +22,7 @@ export async function startDaemon() {
   const { folder, log, pid } = daemonPaths();
   await mkdir(folder, { recursive: true });
   if (await daemonRuns(pid)) return;
-  // dockerd does not start if its file contains the ID of any running process. After a reboot that can be a different
+  // Removes the stale PID file, because dockerd does not start if it names any running process. After a reboot that can be a different
   // program.
   await rm(pid, { force: true });
   await removeStalePid('/var/run/docker/containerd/containerd.pid', 'containerd');

@@ -29,7 +29,7 @@ export const costs = Object.freeze({
   'load-balancer-image': { cpu: 1 },
 });
 
-/** Cost of steps that are not in the table: downloads, copies and small programs. */
+/** Estimated seconds for set-up steps that were not measured: downloads, copies and small programs. */
 const small = { cpu: 2, alone: 5 };
 
 /**

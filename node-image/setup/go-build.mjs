@@ -1,5 +1,5 @@
 // @ts-check
-/** Builds a part from its official Go module, or from its source in this repository. */
+/** Builds programs from their official Go module, or from their source in this repository. */
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ import { registryProblem } from './problems.mjs';
 /** @typedef {import('./go-toolchain.mjs').Go} Go */
 
 /**
- * Go compiles one package per core in parallel. By default each compiler also uses several cores, which adds a tenth
- * more work. This only pays off on hosts with more cores than packages that can be compiled in parallel.
+ * Go compiles one package per core in parallel, and by default each compiler uses several cores too. That adds a tenth more work and pays
+ * off only with many cores, so on small hosts each compiler gets one.
  */
 const cores = availableParallelism();
 const oneCoreEach = cores <= 4;
@@ -28,10 +28,7 @@ export const compileFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwar
  */
 export const forCompiler = { GOGC: '400', GOMEMLIMIT: `${Math.floor(totalmem() / 8)}`, ...(oneCoreEach ? { GOMAXPROCS: '1' } : {}) };
 
-/**
- * Go sends as many parallel requests to the registry as it has processors. Most of their time is waiting, so it gets
- * more.
- */
+/** Go downloads as many modules in parallel as GOMAXPROCS allows. This raises it, because downloads mostly wait for the network. */
 const asksAtOnce = { GOMAXPROCS: '16' };
 
 /**
@@ -109,8 +106,8 @@ export async function buildFromSource({ part, from, go, work, log }) {
 export function renderGoMod({ part, build, libraries = [] }) {
   const { modules, pins = {}, behavesAs } = build.set;
   const versioned = Object.entries({ ...modules, ...pins, ...Object.fromEntries(libraries.map(({ path, version }) => [path, version])) });
-  // Libraries from Kubernetes' own repository are required explicitly. Otherwise Go includes some of them only for
-  // programs that use them, and the sets would differ.
+  // Requires the libraries from Kubernetes' own repository explicitly. Otherwise Go includes some only for programs that use them, and
+  // programs would no longer be built from the same modules.
   const required = [...Object.keys(modules), ...libraries.filter(({ beside }) => beside).map(({ path }) => path)];
   const tools = build.main === undefined ? Object.values(build.packages) : [];
   return [
@@ -130,7 +127,7 @@ function moduleName({ name }) {
 }
 
 /**
- * Returns the libraries whose versions are determined by modules of the set, with these versions.
+ * Returns the Go libraries to pin, each at the version that a chosen module, such as Kubernetes or etcd, requires.
  * @param {ModuleSet} set
  * @param {(module: string) => Promise<readonly {Path: string, Version: string}[]>} ask returns what a module requires, as `go mod edit -json` prints it
  * @returns {Promise<Library[]>}
@@ -180,13 +177,13 @@ export function goEnvironment(platform) {
  * @returns {Promise<{Path: string, Version: string}[]>}
  */
 async function requirements(module, run) {
-  // Go reads the file itself, because it may run in a container whose files are not accessible here.
+  // Lets the go command read the module's go.mod, because Go may run in a container whose files are not accessible here.
   const { GoMod } = JSON.parse(await run(['list', '-mod=mod', '-m', '-json', module]));
   return JSON.parse(await run(['mod', 'edit', '-json', String(GoMod)]))['Require'] ?? [];
 }
 
 /**
- * Changes copies of the modules, because Go protects its own cache.
+ * Applies the build's source changes to the vendored copies of Go modules, because Go's module cache is read-only.
  * @param {{build: ModuleBuild, vendor: string}} task
  */
 async function changeVendored({ build: { leaveOut = [], changes = [] }, vendor }) {

@@ -7,7 +7,7 @@ import { containerName, contentLabel, docker } from './docker-cli.mjs';
 
 const command = 'CMD ["haproxy", "-W", "-db", "-f", "/etc/haproxy/haproxy.cfg"]';
 
-/** Returns the content label of an up-to-date load balancer image. */
+/** Returns the digest of all inputs of the load balancer image. An image with this digest in its label is up to date. */
 export async function loadBalancerContent() {
   return contentHash({ base: '.', paths: [], values: { base: await baseContent(), command } });
 }

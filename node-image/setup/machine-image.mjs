@@ -1,5 +1,5 @@
 // @ts-check
-/** Builds the Machine image: Debian packages, the parts, and all container images that kubeadm needs. */
+/** Builds the Machine image: Debian packages, the programs of a Node, and all container images that kubeadm needs. */
 import { copyFile, cp, link, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -29,7 +29,7 @@ const machinePrograms = ({ containerd }) => ({
 });
 
 /**
- * Returns the content label of an up-to-date image for this release.
+ * Returns the digest of all inputs of this release's Machine image. An image with this digest in its label is up to date.
  * @param {KubernetesRelease} release
  * @param {string} arch
  */
@@ -59,7 +59,7 @@ export async function makeMachineImage({ release, arch, parts, log, detail }) {
   const options = [
     `--name=${containerName('machine')}`,
     '--network=none',
-    // The image inherits this signal, which tells systemd to shut down.
+    // The Machine image inherits this stop signal, which makes systemd shut down.
     '--stop-signal=SIGRTMIN+3',
     '--cap-add=SYS_ADMIN',
     '--security-opt=seccomp=unconfined',

@@ -1,12 +1,9 @@
 // @ts-check
-/**
- * Measures how fast this host's processors are with all cores busy, compared to the host on which the table of costs
- * was measured.
- */
+/** Measures how fast this host's processors are with all cores busy, compared to the reference host of set-up's time estimates. */
 import { Worker, isMainThread, parentPort } from 'node:worker_threads';
 import { fileURLToPath } from 'node:url';
 
-/** Milliseconds that one turn took on that host with all cores busy. */
+/** Milliseconds that one run of the test workload took on the reference host with all cores busy. */
 const turnMs = 20;
 const turns = 20;
 /** Number of first measurements that are ignored, because the code is still being compiled. */
@@ -30,7 +27,7 @@ function takeTurn() {
 }
 
 /**
- * Returns how many times longer work takes here than on the host of the table; 1 means equally fast. The measurement
+ * Returns how many times longer work takes here than on the reference host; 1 means equally fast. The measurement
  * takes about half a second.
  * @param {number} cores
  * @returns {Promise<number>}

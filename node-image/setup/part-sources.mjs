@@ -1,5 +1,5 @@
 // @ts-check
-/** Obtains a part: from the cache, from elsewhere on this host, from its official release, or by building it. */
+/** Obtains programs that Slipway needs: from the cache, from elsewhere on this host, from their official release, or by building. */
 import { constants } from 'node:fs';
 import { access, chmod, copyFile, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -34,7 +34,7 @@ export function programPath(part, program) {
 }
 
 /**
- * Returns the source from which a missing part would come. Called before any step runs.
+ * Chooses whether missing programs are copied from this host, downloaded or built. Called before any set-up step runs.
  * @param {Part} part
  * @returns {Promise<Exclude<Source, 'cache'>>}
  */
@@ -46,7 +46,7 @@ export async function chooseSource(part) {
 }
 
 /**
- * Obtains a missing part and moves it into the cache when it is complete.
+ * Copies, downloads or builds missing programs, and moves their folder into the cache when it is complete.
  * @param {{part: Part, source: Exclude<Source, 'cache'>, go: () => Promise<Go>, log: string,
  *   detail: (text: string) => void}} task go is only called if the part has to be built
  * @returns {Promise<Source>} the source from which the part finally came
@@ -63,7 +63,8 @@ export async function obtainPart({ part, source, go, log, detail }) {
       await chmod(join(complete, 'bin', program), 0o755);
     }
     await writeFile(join(complete, 'source'), `${from}\n`);
-    // An incomplete folder can only exist if a user changed it, because finished builds are renamed into place.
+    // Deletes the program's folder in the cache. It can only exist, incomplete, if a user changed it, because finished builds are renamed
+    // into place.
     await rm(final, { recursive: true, force: true });
     await mkdir(dirname(final), { recursive: true });
     await rename(complete, final);
@@ -79,7 +80,7 @@ export async function obtainPart({ part, source, go, log, detail }) {
  * @returns {Promise<{bin: string, from: Source}>}
  */
 async function fetchPart({ part, source, go, work, log, detail }) {
-  // Searches this host again, because a part that was built meanwhile may contain the program.
+  // Looks for the program on this host again, because another build that has finished meanwhile may contain it.
   const host = await findOnHost(part);
   if (host !== undefined) {
     for (const program of part.programs) await copyFile(host, join(work, program));

@@ -1,5 +1,5 @@
 // @ts-check
-/** Plans the steps that obtain missing parts. */
+/** Plans the set-up steps that download or build missing programs. */
 import { chooseSource, obtainPart } from './part-sources.mjs';
 import { step } from './step.mjs';
 

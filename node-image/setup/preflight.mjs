@@ -34,7 +34,7 @@ export function checkSystem({ platform, arch, node }) {
 }
 
 /**
- * Returns the disk space in bytes that the missing parts need.
+ * Returns the disk space in bytes that set-up needs for the missing programs and images.
  * @param {{builds: boolean, images: boolean}} work
  */
 export function neededBytes({ builds, images }) {

@@ -45,7 +45,7 @@ export class Progress {
     let detail = '';
     let reminded = '';
     const remind = () => {
-      // Skips the report of a step whose detail has not changed if another line was printed recently.
+      // Does not repeat a step's unchanged progress line if another line was printed recently.
       if (detail !== '' && detail === reminded && this.#now() - this.#lastLine < 1.5 * reminderMs) return;
       reminded = detail;
       this.line(shown());

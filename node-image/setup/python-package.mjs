@@ -42,7 +42,7 @@ export async function installPythonPackage({ wanted, programs, into, log }) {
   const target = join(into, 'package');
   const flags = ['--no-deps', '--only-binary=:all:', '--no-compile', '--require-hashes'];
   try {
-    // The package is installed into a separate folder, so a rule that requires virtual environments need not apply.
+    // Overrides the user's pip settings, such as requiring a virtual environment, because the package goes into a separate folder.
     const env = { PIP_REQUIRE_VIRTUALENV: '0', PIP_USER: '0', PIP_NO_INPUT: '1', PIP_ROOT_USER_ACTION: 'ignore' };
     const options = { env, log, timeoutMs: installMs };
     await runCommand(command, [...args, 'install', ...flags, '--target', target, '--requirement', pinned], options);

@@ -46,7 +46,7 @@ export async function planSteps(found, kubernetesVersion) {
   const release = releaseOf(kubernetesVersion);
   const { engine } = found;
   const decision = engine === undefined ? 'use' : decideEngine(await engineFacts(engine));
-  // The engine's images are only known once it runs. So this plan starts the engine, and the next one does the rest.
+  // Set-up cannot see which images exist until Docker runs. This plan therefore starts Docker, and a second plan does the rest.
   if (decision === 'start') {
     const start = step({
       name: 'docker',
@@ -86,7 +86,7 @@ export async function planSteps(found, kubernetesVersion) {
       : [
           step({
             name: 'postgresql',
-            // apt-get runs only once at a time.
+            // Waits for the other steps that may run apt-get, because only one apt-get can run at a time.
             after: ['docker', 'base', 'load-balancer-image'],
             title: 'PostgreSQL for tests',
             run: (log, detail) => installPostgresql({ log, detail }),
@@ -148,7 +148,7 @@ async function planGo({ toBuild, engineReady }) {
   const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild), withPip });
   if (toBuild.length > 0 && !pullable) throw problem;
   return async () => {
-    // A release that was expected but not published must be built after all.
+    // Go is needed after all, because an expected official release was not published. Tries to pull Go's image now.
     if (!pullable) await docker(['pull', '--quiet', image]).catch(() => Promise.reject(problem));
     return inTurn;
   };

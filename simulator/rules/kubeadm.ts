@@ -62,7 +62,7 @@ export const phasesOf: Readonly<Record<KubeadmStage, readonly [KubeadmPhase, ...
   node: ['node-preflight', 'node'],
 };
 
-/** Same value as `etcdutl snapshot restore --bump-revision` gets. */
+/** Amount by which a restore raises etcd's revision. A real restore passes the same to `etcdutl snapshot restore --bump-revision`. */
 const revisionBump = 1_000_000_000;
 
 /** Runs a phase of a simulated kubeadm command: leaves it unchanged, continues with the next phase or ends the command. */
@@ -108,7 +108,7 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
   'etcd-add': (cluster, machine) => {
     const peerUrl = `https://${machine.address}:2380`;
     const existing = cluster.etcd.members.find((member) => member.peerUrl === peerUrl);
-    // kubeadm uses an existing member with the Machine's address as its own.
+    // If etcd already lists a member with the Machine's address, kubeadm reuses it instead of adding a learner.
     const added = existing === undefined ? addLearner(cluster, machine) : { cluster, value: existing };
     if (added.refused !== undefined) return cluster;
     return proceed(added.cluster, { ...machine, etcd: { memberId: added.value.id, upAt: cluster.at + machine.timing.etcd } });

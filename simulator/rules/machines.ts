@@ -75,7 +75,7 @@ function comeUp(machine: SimulatedMachine): SimulatedMachine {
   };
 }
 
-/** Switches a Machine off and on, or only on if it is off. Does this once per `since`. */
+/** Restarts a Machine, or starts it if it is off. `since` identifies the request, so a repeated request changes nothing. */
 export function restartMachine(
   cluster: SimulatedCluster,
   { name, uid, since }: { readonly name: string; readonly uid: string; readonly since: number },

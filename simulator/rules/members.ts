@@ -2,8 +2,6 @@ import { etcdOf } from '../../domain/version/etcd-upgrade.ts';
 import { promotableShare, protocolTimes } from './timing.ts';
 import type { EtcdMemberState, SimulatedCluster, SimulatedMachine } from './state.ts';
 
-/** Functions about etcd's members at the cluster's current time. */
-
 export function voters(cluster: SimulatedCluster): readonly EtcdMemberState[] {
   return cluster.etcd.members.filter((member) => !member.learner);
 }

@@ -30,7 +30,7 @@ export function addLearner(cluster: SimulatedCluster, machine: SimulatedMachine)
   const { members } = cluster.etcd;
   const member = newMember(cluster, machine, true);
   if (!serves(cluster)) return etcdError(cluster, refusals.unavailable);
-  // kubeadm continues with an existing member instead of failing (kubeadm#2095).
+  // etcd refuses a second member with the same peer URL. kubeadm avoids this by reusing the existing member (kubeadm#2095).
   const existing = members.find(({ peerUrl }) => peerUrl === member.peerUrl);
   if (existing !== undefined) return etcdError(cluster, refusals.exists);
   if (members.some(({ learner }) => learner)) return etcdError(cluster, refusals.learners);

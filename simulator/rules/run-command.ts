@@ -12,8 +12,8 @@ export type CommandAnswer =
   | { readonly done: true; readonly exitCode: number; readonly output: string };
 
 /**
- * All attempts of a step have generations within the same thousand. They share a failure, and only the next step
- * generation runs the command again.
+ * Size of the range of generation numbers that the attempts of one step use. A failed command returns its failure to all attempts in that
+ * range, and runs again only for a later range.
  */
 const block = 1000;
 
@@ -46,7 +46,7 @@ export function runCommand(cluster: SimulatedCluster, request: CommandRequest): 
   return { cluster: start(cluster, machine, request), value: { done: false, waitingFor: request.operation } };
 }
 
-/** True if runCommand would attach to the command or return its result instead of starting it. */
+/** True if the kubeadm command has already started on the Machine, so that runCommand would not start it again. */
 export function hasBegun(
   cluster: SimulatedCluster,
   request: Pick<CommandRequest, 'machine' | 'operation' | 'generation'>,
@@ -73,7 +73,7 @@ function start(cluster: SimulatedCluster, machine: SimulatedMachine, request: Co
   const { operation, stage, generation, version, backup } = request;
   const { run: last, ...rest } = machine;
   const others = [...machine.earlierRuns, ...(last === undefined ? [] : [last])].filter((run) => run.operation !== operation);
-  // A reset makes all other commands count as never run, but still refuses their outdated attempts.
+  // After `kubeadm reset`, the Machine's other commands may run again. Their outdated attempts are still refused.
   const earlierRuns = stage === 'reset' ? others.map((run) => undo(cluster, run)) : others;
   const [phase] = phasesOf[stage];
   return enter(
@@ -87,7 +87,7 @@ function start(cluster: SimulatedCluster, machine: SimulatedMachine, request: Co
   );
 }
 
-/** Records the generation of a call that attached or got a result, so that older attempts are refused. */
+/** Records the generation of the latest attempt that asked for a kubeadm command, so that older attempts are refused. */
 function remember(cluster: SimulatedCluster, machine: SimulatedMachine, { operation, generation }: CommandRequest): SimulatedCluster {
   const mark = (run: KubeadmRun): KubeadmRun => (run.operation === operation ? { ...run, latest: generation } : run);
   const { run, earlierRuns } = machine;
@@ -101,7 +101,7 @@ function undo(cluster: SimulatedCluster, run: KubeadmRun): KubeadmRun {
   return { ...run, undone: true, ended: run.ended ?? { at: cluster.at, exitCode: 255, output: 'a reset ended it' } };
 }
 
-/** Writes files to a Machine. Only records the kind of bootstrap data, which stays until a reset. */
+/** Simulates writing files to a Machine. It records only the kind of bootstrap data, which stays until `kubeadm reset`. */
 export function writeFiles(cluster: SimulatedCluster, request: { readonly machine: string; readonly role?: BootstrapRole }): Outcome<null> {
   const reached = reachMachine(cluster, request.machine);
   if (reached.refused !== undefined) return reached;

@@ -6,13 +6,13 @@ import { nextNodeTimes, updateNodes } from './nodes.ts';
 import { nextPodTimes, updatePods } from './pods.ts';
 import type { SimulatedCluster, MembershipEntry } from './state.ts';
 
-/** Rules in the order of cause and effect. Each changes only what is not up to date at the cluster's time. */
+/** The simulator's rules, ordered so that causes come before their effects. Each brings one aspect of a cluster up to its time. */
 const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
 
 /** Maximum number of rounds at one point in time. More mean that two rules keep reverting each other. */
 const maxRounds = 200;
 
-/** Returns the cluster at `now`, after all events since its last time have happened in order. */
+/** Advances a simulated cluster to the time `now`, applying all events until then in order. */
 export function settle(cluster: SimulatedCluster, now: number): SimulatedCluster {
   let current = applyRules(cluster);
   for (;;) {
@@ -22,7 +22,7 @@ export function settle(cluster: SimulatedCluster, now: number): SimulatedCluster
   }
 }
 
-/** Clusters that no rule changes any more at their time. Several calls ask for the same cluster. */
+/** Caches cluster states that the simulator's rules no longer change, so that further calls need not apply the rules again. */
 const resting = new WeakSet<SimulatedCluster>();
 
 function applyRules(cluster: SimulatedCluster): SimulatedCluster {

@@ -61,10 +61,7 @@ function parseSnapshot(text: string): EtcdSnapshot | undefined {
   }
 }
 
-/**
- * Checks only for the expected fields, to distinguish it from a snapshot of a real etcd. Its checksum was verified
- * before.
- */
+/** Tells a simulated etcd snapshot from a real one by its fields. It checks no more, because the checksum was verified before. */
 function isSnapshot(value: unknown): value is EtcdSnapshot {
   return (
     typeof value === 'object' && value !== null && 'revision' in value && 'values' in value && 'nodes' in value && 'workloads' in value

@@ -25,7 +25,7 @@ export type SimulatedCluster = {
   readonly uploadedVersion?: string;
   /** Kubernetes version to which CoreDNS and kube-proxy belong. */
   readonly addonsVersion?: string;
-  /** When the add-ons were upgraded to that version. Undefined if they still have the cluster's first version. */
+  /** When CoreDNS and kube-proxy were last upgraded. Undefined if they still have the cluster's first version. */
   readonly addonsSince?: number;
   /** Set after a restore to another address: the API server's new URL, and whether the old keys were kept. */
   readonly moved?: { readonly to: string; readonly keys: 'kept' | 'own' };
@@ -33,10 +33,7 @@ export type SimulatedCluster = {
   readonly workloads: Workloads;
   readonly faults: readonly Fault[];
   readonly chaos?: Chaos;
-  /**
-   * Number of calls by operation and Machine. Random faults depend on it, so that they do not depend on calls for other
-   * clusters.
-   */
+  /** Number of calls by operation and Machine. Random faults are drawn from it, so that calls for other clusters do not affect them. */
   readonly calls: Readonly<Record<string, number>>;
 };
 
@@ -68,15 +65,15 @@ export type SimulatedMachine = {
   readonly bootstrapData?: BootstrapRole;
   /** True after a join has written the kubelet's files. Another join needs a reset first. */
   readonly joinBegun?: true;
-  /** Undefined: the Machine's one system update is not installed yet. */
+  /** State of the one operating system update that each simulated Machine has. Undefined if it is not installed yet. */
   readonly update?: 'installed' | 'in effect';
   /** The latest kubeadm command on the Machine. */
   readonly run?: KubeadmRun;
-  /** The last run of every other operation. Their outdated attempts are refused. */
+  /** The last run of each other kubeadm command on the Machine, kept so that outdated attempts can be refused. */
   readonly earlierRuns: readonly KubeadmRun[];
   /** The etcd member whose data is on the Machine, and when its process starts to serve if the Machine stays on. */
   readonly etcd?: { readonly memberId: string; readonly upAt: number };
-  /** Replaces the etcd version that belongs to the Machine's Kubernetes version. */
+  /** etcd version on the Machine, if it is not the one that belongs to its Kubernetes version. */
   readonly etcdVersion?: string;
   readonly apiServer?: { readonly upAt: number };
   /** When the control plane's certificates expire. */
@@ -84,7 +81,7 @@ export type SimulatedMachine = {
   /** Whether the API server's `/readyz` answers ok, and since when. */
   readonly readyz: { readonly ok: boolean; readonly since: number };
   readonly kubelet?: { readonly upAt: number };
-  /** The `since` of the last restart request, which identifies the attempt. */
+  /** Identifies the last restart request by its `since` field, so that a repeated request does not restart the Machine again. */
   readonly restartedFor?: number;
   /** Snapshots of the Machine's etcd member, by the backup's ID. Removed when they are discarded. */
   readonly snapshots?: Readonly<Record<string, EtcdSnapshot>>;
@@ -92,7 +89,7 @@ export type SimulatedMachine = {
 
 export type BootstrapRole = 'init' | 'join-control-plane' | 'join-worker';
 
-/** Durations in milliseconds, chosen when the Machine was created. */
+/** How long a simulated Machine's components take to start, in milliseconds. Chosen when the Machine is created. */
 export type Timing = {
   /** Milliseconds from the Machine's creation until its sshd answers. */
   readonly vm: number;
@@ -139,11 +136,11 @@ export type KubeadmRun = {
   /** Name of the durable command, "kubeadm-join" or "kubeadm-reset-12". */
   readonly operation: string;
   readonly stage: KubeadmStage;
-  /** Kubernetes version to which the command changes the cluster or the Machine. */
+  /** Kubernetes version to which this kubeadm command upgrades the cluster or the Machine. */
   readonly version?: string;
   /** ID of the backup that the command restores. */
   readonly backup?: string;
-  /** Generation of the attempt that started the command. */
+  /** Generation (attempt number) of the call that started this kubeadm command. */
   readonly generation: number;
   /** Generation of the latest attempt that asked for the command. Older attempts are refused. */
   readonly latest: number;
@@ -167,7 +164,7 @@ export type Etcd = {
   readonly values: Readonly<Record<string, string>>;
   readonly alarms: readonly { readonly memberId: string; readonly alarm: 'NOSPACE' | 'CORRUPT' }[];
   readonly membersEver: number;
-  /** All member lists since the cluster's start, oldest first. Undefined before the first one. */
+  /** History of etcd's member list since the cluster's start, oldest first. Undefined before etcd has a member. */
   readonly memberships?: readonly MembershipEntry[];
 };
 
@@ -219,7 +216,7 @@ export type Workloads = {
   readonly budgets: readonly DisruptionBudget[];
   /** Controllers of Pods. They recreate a Pod after its eviction. */
   readonly controllers: readonly Controller[];
-  /** All objects that were applied, "Namespace//kube-flannel". */
+  /** Keys of all Kubernetes objects that were applied, for example "Namespace//kube-flannel". */
   readonly applied: readonly string[];
   /**
    * True if a network add-on was applied. Undefined in states saved by older simulators, whose Nodes became Ready

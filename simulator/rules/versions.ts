@@ -30,8 +30,8 @@ export function configurationProblem(
   if (uploadedVersion === undefined) return undefined;
   const refused = refusedConfiguration(version, uploadedVersion);
   if (refused !== undefined) return `unable to fetch the kubeadm-config ConfigMap: ${refused}`;
-  // A control plane runs images of the uploaded version, but only has those of its own version, and there is no
-  // registry.
+  // A joining control plane needs the images of the version in kubeadm's uploaded configuration. It has only those of its own version, and
+  // the simulator has no registry.
   if (role === 'worker' || version === uploadedVersion) return undefined;
   return `[ERROR ImagePull]: failed to pull image registry.k8s.io/kube-apiserver:${uploadedVersion}`;
 }

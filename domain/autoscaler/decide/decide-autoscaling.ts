@@ -24,7 +24,7 @@ export function decideAutoscaling(input: AutoscalerInput): AutoscalerDecision {
   if (stop !== undefined) {
     const stopped = pending.map(({ index, pods }) => ({ podClass: index, pods, reason: stop, groups: {} }));
     const staying = input.nodes.map(({ name }) => ({ node: name, reason: stop })).sort((a, b) => (a.node < b.node ? -1 : 1));
-    // Forgets since when Nodes have been unneeded, because that could not be observed during the stop.
+    // Resets the timers of unneeded Nodes, because the autoscaler does not check Nodes while scaling is stopped.
     const memory = { ...input.memory, unneededSince: {}, unremovable: {} };
     return { giveUp, waiting: [...waiting, ...stopped], staying, limits: [], differences, memory };
   }

@@ -46,7 +46,7 @@ export function decideScaleDown(
     }
   }
 
-  // Closes Nodes that do not exist yet, so that no Pod of a removed Node is planned onto them.
+  // Nodes that do not exist yet accept no Pods here, so that the simulation moves no Pod of a removed Node onto them.
   for (const { slots } of snapshot.pools) for (const slot of slots) if (slot.like.name === undefined) slot.isOpen = false;
   const emptier = new NodeEmptier(input, snapshot);
   const mark = snapshot.mark();
@@ -111,7 +111,7 @@ function findLeaver(input: AutoscalerInput, snapshot: Snapshot, index: number, p
   return pool && { slot, pool, names };
 }
 
-/** Counts the Pods that must be evicted, by class. */
+/** Counts the Pods that must be evicted from a Node, by class of equal Pods. */
 function movingOf({ classes, settings }: AutoscalerInput, pods: readonly PodRow[]): ReadonlyMap<number, number> {
   const moving = new Map<number, number>();
   for (const [, index, , , deletionAt] of pods) {

@@ -13,7 +13,7 @@ import type { Snapshot } from '../place/snapshot.ts';
 
 type Growth = { readonly scaleUp?: ScaleUp; readonly waiting: readonly Waiting[]; readonly limits: readonly LimitHit[] };
 
-/** A node group during a scale-up: `room` if it may grow, else `skip` with the reason. */
+/** A node group that a scale-up considers. `room` is set if the group may grow; otherwise `skip` says why it may not. */
 type Choosable = {
   readonly view: GroupView;
   readonly room: Room | undefined;
@@ -115,8 +115,8 @@ function fullOf({ maxSize, target, spareHosts }: NodeGroup): Skip {
 }
 
 /**
- * Returns one option for each group that can take waiting Pods. Similar groups form one option if Pods must be spread
- * or groups are balanced.
+ * Returns a scale-up option for each node group that can take pending Pods. Similar groups form one option if Pods must be spread or groups
+ * are balanced.
  */
 function findOptions(
   input: AutoscalerInput,
@@ -169,8 +169,8 @@ function sum(numbers: ReadonlyMap<unknown, number>): number {
 type Shared = { readonly shared: readonly Room[]; readonly estimate: Estimate };
 
 /**
- * Limits the Nodes that several groups add together to `most`. Shares this number among the growing groups. If no Pod
- * can be placed that way, for example when Pods must be spread and only one Node is allowed, one group gets all of it.
+ * Estimates a scale-up of several node groups again, with at most `most` new Nodes shared among them. If no Pod can be placed that way, for
+ * example when Pods must be spread and only one Node is allowed, one group gets all the Nodes.
  */
 function estimateWithin(
   snapshot: Snapshot,
@@ -239,7 +239,7 @@ function balanceNodes({ groups, estimate }: Option, sizes: ReadonlyMap<string, N
   return new Map(groups.map(({ name }) => [name, (bound.get(name) ?? 0) + (shares.get(name) ?? 0)]));
 }
 
-/** Returns for each class of Pods that still waits why each group cannot take it. */
+/** Returns, for each class of equal Pods that stays pending, why each node group cannot take it. */
 function refuseAll(
   snapshot: Snapshot,
   choosable: readonly Choosable[],

@@ -25,7 +25,7 @@ export function askDrainRules([, index, , createdAt, deletionAt]: PodRow, input:
   if (deletionAt !== undefined && deletionAt + longTerminating < now) return stays;
   const { owner, namespace, safeToEvict, localVolumes = [], unreadable } = podClass;
   const replicas = owner && input.controllers?.[`${namespace}/${owner.kind}/${owner.name}`];
-  // Only Kubernetes' own controllers are listed, so a missing controller of another API group may still exist.
+  // The input lists only Kubernetes' own controllers, so only those count as deleted if they are not listed.
   if (owner !== undefined && owner.group === undefined && controllers.includes(owner.kind) && input.controllers !== undefined) {
     if (replicas === undefined) return block({ code: 'ControllerGone' });
     if (replicas < settings.minReplicaCount) return block({ code: 'TooFewReplicas', replicas, min: settings.minReplicaCount });
@@ -68,12 +68,12 @@ export class Budgets {
     this.#left = budgets.map(({ disruptionsAllowed }) => disruptionsAllowed);
   }
 
-  /** Returns the indexes of the budgets that select Pods of a class. */
+  /** Returns the indexes of the PodDisruptionBudgets that select a class of equal Pods. */
   of(index: number): readonly number[] {
     return (this.#known[index] ??= this.#find(this.#classes[index]));
   }
 
-  /** Returns the first PodDisruptionBudget that allows no further eviction of Pods of some classes, and the class concerned. */
+  /** Returns the first PodDisruptionBudget that would block the eviction of these classes of Pods, and the class that it blocks. */
   findUsedUp(classes: Iterable<number>): { readonly budget: string; readonly podClass: number } | undefined {
     for (const podClass of classes) {
       const place = this.#asked(podClass).find((each) => (this.#left[each] ?? 0) < 1);
@@ -99,8 +99,8 @@ export class Budgets {
   }
 
   /**
-   * Returns the budgets to check. Pods with the annotation safe-to-evict are checked only when they are evicted, not
-   * before.
+   * Returns the PodDisruptionBudgets to check before a Node is chosen for removal. For Pods annotated as safe to evict there are none;
+   * their budgets apply only at the eviction.
    */
   #asked(index: number): readonly number[] {
     return this.#classes[index]?.safeToEvict === 'true' ? [] : this.of(index);

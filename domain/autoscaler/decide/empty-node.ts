@@ -14,7 +14,7 @@ export type Leaver = { readonly slot: Slot; readonly pool: Pool; readonly names:
 export class NodeEmptier {
   readonly #input: AutoscalerInput;
   readonly #snapshot: Snapshot;
-  /** Classes whose Pods fit on no Node. They need no further test, because the free room only shrinks. */
+  /** Classes of Pods that fit on no other Node. They are not tested again, because each simulated removal only reduces free room. */
   readonly #stuck = new Set<number>();
 
   constructor(input: AutoscalerInput, snapshot: Snapshot) {
@@ -58,8 +58,8 @@ export class NodeEmptier {
   }
 
   /**
-   * Remembers that Pods of a class fit nowhere. Not for classes with rules about other Pods, because these can allow a
-   * Pod later.
+   * Remembers that a class of Pods fits on no Node. Skips classes with affinity or spread rules, because moving other Pods can make them
+   * fit later.
    */
   #learn(index: number): void {
     const snapshot = this.#snapshot;

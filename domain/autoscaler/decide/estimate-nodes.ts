@@ -21,9 +21,9 @@ export type Estimate = {
 };
 
 /**
- * Returns how many new Nodes the waiting Pods need, if some node groups may grow. Places the largest Pods first, each
- * on the first Node with room. Nodes in the same state share a slot, so that their number does not affect the running
- * time. Leaves the snapshot unchanged.
+ * Returns how many new Nodes the pending Pods need in the given node groups. Simulates placing the largest Pods first, each on the first
+ * Node with room. Identical Nodes are handled together, so their number does not affect the running time. Leaves the snapshot of the
+ * cluster unchanged.
  */
 export function estimateNodes(snapshot: Snapshot, groups: readonly Room[], pending: readonly Pending[]): Estimate {
   const mark = snapshot.mark();
@@ -32,7 +32,7 @@ export function estimateNodes(snapshot: Snapshot, groups: readonly Room[], pendi
   return estimate;
 }
 
-/** Does the same as `estimateNodes`, but leaves the Pods in the snapshot until the caller undoes it. */
+/** Estimates the new Nodes for pending Pods like `estimateNodes`, but leaves the Pods in the snapshot for the caller to undo. */
 export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: readonly Pending[]): Estimate {
   const pools: Pool[] = [];
   const owners = new Map<Slot['like'], string>();
@@ -49,7 +49,7 @@ export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: r
   const sizes = new Map(pending.map(({ index }) => [index, sizeOn(snapshot, first?.template, index)]));
   const placed = new Map<number, number>();
   for (const { index, pods } of pending.toSorted((a, b) => (sizes.get(b.index) ?? 0) - (sizes.get(a.index) ?? 0))) {
-    // Existing Nodes take more of these Pods as soon as there are as many Nodes as minDomains requires.
+    // With minDomains, existing Nodes are tried too: their spread constraint allows more Pods once enough new Nodes are added.
     const hasMinDomains = snapshot.shapes[index]?.nodeRules.some((rule) => rule.kind === 'spread' && rule.minDomains > 1) === true;
     const count = placePods(snapshot, hasMinDomains ? [...snapshot.pools, ...pools] : pools, index, pods);
     if (count > 0) placed.set(index, count);
@@ -69,7 +69,7 @@ export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: r
   return { nodes: count(used), placed, bound: count(bound) };
 }
 
-/** Returns the classes that not every group's new Node can take. */
+/** Returns the classes of pending Pods that fit on a new Node of only some node groups, or of none. */
 function findBound(snapshot: Snapshot, news: readonly Slot[], classes: Iterable<number>): ReadonlySet<number> {
   return new Set(
     [...classes].filter((index) => {

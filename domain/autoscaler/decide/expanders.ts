@@ -3,7 +3,7 @@ import type { Resources } from '../pod-class.ts';
 import type { Expander } from '../../../api/autoscaler.ts';
 import type { AutoscalerSettings } from '../settings.ts';
 
-/** What an option of a scale-up achieves, as far as expanders use it. */
+/** A scale-up option, reduced to the facts by which the expanders score it. */
 export type Candidate = {
   readonly namespace: string;
   readonly group: string;
@@ -42,7 +42,7 @@ const scores: Readonly<Record<Exclude<Expander, 'random'>, Score>> = {
 
 export type Choice = { readonly chosen: string; readonly scores: ReadonlyMap<string, Partial<Record<Expander, number>>> };
 
-/** Chooses an option. Each expander keeps the best options that the one before it left; the seed decides between equal ones. */
+/** Chooses a scale-up option. Each expander keeps the best options that the one before it left; the random seed breaks ties. */
 export function chooseCandidate(
   candidates: readonly Candidate[],
   { settings, clusterNodes, seed }: { readonly settings: Settings; readonly clusterNodes: number; readonly seed: string },

@@ -5,9 +5,9 @@ import { standingOf } from '../place/node-standing.ts';
 
 /** How far a node group is from its requested size. */
 export type GroupProgress = {
-  /** Number of Nodes that will become ready without a further request. */
+  /** Number of Nodes of the group that are being created or are starting, and need no further scale-up. */
   readonly upcoming: number;
-  /** Number of upcoming Nodes that have registered already. */
+  /** Number of the group's Nodes that have registered but are still starting. `upcoming` includes them. */
   readonly starting: number;
   readonly backOff?: BackOff;
   readonly giveUp?: GiveUp;
@@ -20,7 +20,7 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
   const own = nodes.filter((node) => node.group === group.name && node.deleting !== true);
   const starting = own.filter((node) => standingOf(node, input) === 'starting').length;
   const requestedAt = memory.requests[group.name]?.at;
-  // Machines that do not exist yet count as late from the time of the request.
+  // For Machines that do not exist yet, the provisioning timeout runs from the time of the scale-up request.
   const toBeMade = requestedAt === undefined ? 0 : Math.max(0, group.target - own.length - group.unregistered.length);
 
   const before = memory.backOffs[group.name];

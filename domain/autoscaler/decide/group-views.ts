@@ -6,16 +6,16 @@ import { exampleOf, rememberNode, templateOf, type KnownTemplate } from '../plac
 import { findMissingDevice } from '../place/node-standing.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 
-/** A node group with everything that a decision derives from it once. */
+/** A node group with its Node template and its scale-up progress, computed once for each decision. */
 export type GroupView = {
   readonly group: NodeGroup;
   readonly template: KnownTemplate | undefined;
-  /** Template to use while the group has no Nodes. */
+  /** Stored template of the group's Nodes, for use while the group has none. */
   readonly remembered: NodeTemplate | undefined;
   readonly progress: GroupProgress;
 };
 
-/** Returns the views of all node groups, sorted by name. */
+/** Returns each node group with its Node template and its scale-up progress, sorted by name. */
 export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): readonly GroupView[] {
   const groups = input.nodeGroups.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return groups.map((group) => {
@@ -23,8 +23,8 @@ export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): rea
     const example = node && { node, pods: (onNodes[input.nodes.indexOf(node)] ?? []).flatMap((row) => input.classes[row[1]] ?? []) };
     const before = input.memory.templates[group.name];
     const seen = example === undefined ? before : rememberNode(example, group, input.settings);
-    // A Node that still lacks its devices is used for this decision, but does not replace the remembered template,
-    // which has them.
+    // A Node whose devices, such as GPUs, have not appeared yet serves as the group's template for this decision only. The stored template
+    // is kept, because it has the devices.
     const remembered = node !== undefined && findMissingDevice(node, input) !== undefined ? before : seen;
     return { group, remembered, template: templateOf(group, input, { example, remembered: seen }), progress: progressOf(group, input) };
   });

@@ -28,7 +28,7 @@ export function totalsOf(
   );
 }
 
-/** Treats a limit of 0 as no limit. */
+/** Returns `left`, the amount that a cluster-wide limit still allows, or Infinity if the limit is 0, which means no limit. */
 function unlessNone(limit: number, left: number): number {
   return limit === 0 ? Number.POSITIVE_INFINITY : left;
 }

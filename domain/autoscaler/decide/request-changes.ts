@@ -41,7 +41,7 @@ function whyMore(scaleUp: ScaleUp | undefined, group: string): string {
 /** Reasons to keep a Node for now although it is still unneeded. */
 const stillUnneeded: readonly string[] = ['Unneeded', 'Delay', 'NextTurn', 'MinSize', 'Limit'];
 
-/** Removes Machines from requested changes if a newer decision needs them again. */
+/** Takes Machines out of a requested scale-down if a newer decision of the autoscaler needs their Nodes again. */
 export function confirmChanges(changes: readonly GroupChange[], { scaleDown, staying }: AutoscalerDecision): readonly GroupChange[] {
   const needed = new Set(staying.filter(({ reason }) => !stillUnneeded.includes(reason.code)).map(({ node }) => node));
   for (const { node } of scaleDown?.nodes ?? []) needed.delete(node);

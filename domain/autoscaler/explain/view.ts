@@ -47,7 +47,7 @@ export type NodeStatus = {
   readonly name: string;
   readonly group?: string;
   readonly reason: string;
-  /** When the reason was found, in epoch milliseconds; undefined: now. */
+  /** When the autoscaler found the reason to keep the Node, in epoch milliseconds; undefined if the current decision found it. */
   readonly lookedAt?: number;
   readonly unneededSince?: number;
 };

@@ -5,14 +5,14 @@ const size = 32;
 type Room = { readonly free: readonly number[]; readonly isOpen: boolean };
 
 /**
- * Up to `size` consecutive Nodes of a pool, with their free resources in arrays. Most Nodes refuse a Pod for lack of
- * resources, and this finds out fast.
+ * Up to `size` consecutive Nodes with their free resources in flat arrays. The placement simulation scans these arrays to skip full Nodes
+ * quickly, because most Nodes refuse a Pod for lack of resources.
  */
 export class Chunk {
-  /** Index in the pool after the chunk's last Node. */
+  /** Index just after this chunk's last Node in the pool's list of Nodes. */
   end = 0;
   readonly #nodes: Room[] = [];
-  /** Free amounts, by resource and then by Node. */
+  /** Free resources of the chunk's Nodes, indexed by resource and then by Node. */
   readonly #free: Float64Array[] = [];
   #isStale = true;
 
@@ -26,7 +26,7 @@ export class Chunk {
     this.#isStale = true;
   }
 
-  /** Marks the arrays as outdated, because the free resources of a Node have changed. */
+  /** Marks the cached free resources of the chunk's Nodes as outdated. Called when those of a Node change. */
   touch(): void {
     this.#isStale = true;
   }

@@ -8,13 +8,13 @@ export class DomainCounter {
   /** Index of the topology key in `Pool.domains`; −1 if each Node is its own domain. */
   readonly key: number;
   readonly classes: ReadonlySet<number>;
-  /** Decides which Nodes count; undefined: all. */
+  /** Selects the Nodes whose Pods are counted; undefined selects all Nodes. */
   readonly countsOn: ((node: NodeOfKind) => boolean) | undefined;
   total = 0;
   readonly #pods: number[] = [];
   readonly #knownBy: ('Node' | 'Pod' | undefined)[] = [];
   #known = 0;
-  /** The domain with the fewest Pods, and the count of the next one. Computed again after each change. */
+  /** Caches the topology domain with the fewest Pods, and the second-lowest Pod count. Computed again after each change. */
   #lowest: { readonly domain: number; readonly pods: number; readonly next: number } | undefined;
 
   constructor(key: number, classes: ReadonlySet<number>, countsOn?: (node: NodeOfKind) => boolean) {
@@ -24,7 +24,7 @@ export class DomainCounter {
   }
 
   /**
-   * Registers a domain that contains a Node.
+   * Registers a topology domain, such as a zone, that contains a Node.
    * @returns whether the domain was unknown before
    */
   know(domain: number): boolean {
@@ -35,7 +35,7 @@ export class DomainCounter {
     return true;
   }
 
-  /** Undoes `know`, because the Node was not created after all. A domain with Pods stays known. */
+  /** Unregisters a topology domain whose planned Node is not created after all. A domain with Pods stays registered. */
   forget(domain: number): void {
     if (this.#knownBy[domain] !== 'Node') return;
     this.#knownBy[domain] = 'Pod';
@@ -63,12 +63,12 @@ export class DomainCounter {
     return this.#pods[domain] ?? 0;
   }
 
-  /** Returns the number of known domains, including this one even if it is unknown. */
+  /** Returns the number of topology domains, counting `domain` even if it has no Node or Pod yet. */
   domainsWith(domain: number): number {
     return this.#known + (this.#knownBy[domain] === undefined ? 1 : 0);
   }
 
-  /** Returns the fewest Pods in any other domain; Infinity if there is no other. */
+  /** Returns the lowest Pod count among the topology domains other than `domain`; Infinity if there is no other. */
   lowestBut(domain: number): number {
     this.#lowest ??= this.#findLowest();
     return this.#lowest.domain === domain ? this.#lowest.next : this.#lowest.pods;

@@ -18,7 +18,7 @@ export type ShapeSources = {
   readonly numberOfResource: (name: string) => number;
 };
 
-/** Prepares all classes for placement, including the rules between their Pods. */
+/** Prepares each class of equal Pods for simulated scheduling, including the affinity and spread rules between classes. */
 export function makeShapes(sources: ShapeSources): readonly Shape[] {
   const { classes, input, numberOfResource } = sources;
   const shapes = classes.map((podClass): Shape => {
@@ -48,8 +48,8 @@ export function makeShapes(sources: ShapeSources): readonly Shape[] {
 }
 
 /**
- * Creates the counters that rules between Pods need. Rules that count the same Pods share a counter, and each class
- * gets the list of counters that count its Pods.
+ * Creates the Pod counters that affinity and spread rules need. Rules that count the same Pods share a counter, and each class of Pods gets
+ * the list of counters that count it.
  */
 class Linker {
   readonly #sources: ShapeSources;
@@ -88,7 +88,7 @@ class Linker {
     own.countedBy.push(owners);
   }
 
-  /** Applies affinity terms. One Pod must match all terms, and be in the same domain for each. */
+  /** Adds the rules for required Pod affinity. Only Pods that match all terms count, and each term needs one in its topology domain. */
   keepTogether(index: number, terms: readonly PodAffinityTerm[]): void {
     const sets = terms.map(({ pods }) => this.#index.find(pods));
     const named = sets.reduce((both, set) => new Set([...both].filter((other) => set.has(other))));

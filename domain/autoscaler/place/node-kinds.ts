@@ -9,11 +9,11 @@ import { ZONE_LABELS } from './predicates/volumes.ts';
  */
 export type NodeLike = { readonly name?: string; readonly labels: Labels; readonly taints: readonly Taint[] };
 
-/** One or more identical Nodes, with a numeric ID that all Nodes of the same shape share. */
+/** One or more identical Nodes. `kind` is an ID that all Nodes with the same taints and relevant labels share. */
 export type NodeOfKind = { readonly like: NodeLike; readonly kind: number };
 
 export const HOSTNAME = 'kubernetes.io/hostname';
-/** Stands for a topology key that has the same value on all Nodes. */
+/** Pseudo topology key that has the same value on all Nodes, for rules that span the whole cluster. */
 export const CLUSTER = '';
 
 /**

@@ -3,8 +3,8 @@ import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import type { NoScaleUp } from '../refusal.ts';
 
 /**
- * Returns a device that other Nodes of the group have and this Node lacks, or that annotations or earlier Nodes name.
- * Its device plugin has not started yet, or is broken. undefined if none is missing.
+ * Returns a device, such as a GPU, that this Node lacks although its group's annotations or other current or earlier Nodes have it. The
+ * device plugin has then not started yet, or is broken. undefined if no device is missing.
  */
 export function findMissingDevice(
   { group: name, allocatable }: NodeFacts,
@@ -22,8 +22,8 @@ export function findMissingDevice(
 }
 
 /**
- * Returns the devices, such as GPUs, that any Node of each group has. Without capacity annotations, this is the only source
- * after the worker restarts.
+ * Returns the devices, such as GPUs, that any Node of each group has. After a worker restart, only this and the capacity annotations show
+ * which devices a group's Nodes should have.
  */
 const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
   const devices = new Map<string | undefined, NodeFacts['allocatable']>();
@@ -48,7 +48,7 @@ export function standingOf(
   );
   const { maxNodeStartupTime = settings.maxNodeStartupTime } = nodeGroups.find(({ name }) => name === node.group)?.options ?? {};
   const isYoung = now - node.createdAt < maxNodeStartupTime;
-  // An older Node without its devices counts as ready, because it still serves other Pods.
+  // After maxNodeStartupTime, a Ready Node counts as ready even without its devices, because it still serves other Pods.
   if (node.readySince !== undefined && !isStarting && !(isYoung && findMissingDevice(node, input) !== undefined)) return 'ready';
   return isYoung ? 'starting' : 'unready';
 }

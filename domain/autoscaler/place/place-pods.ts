@@ -2,12 +2,12 @@ import type { DomainCounter } from './domain-counter.ts';
 import type { DomainRule, Shape } from './shape.ts';
 import type { Pool, Slot, Snapshot } from './snapshot.ts';
 
-/** Number of Nodes that may still be created. */
+/** Number of new Nodes that the simulated placement of Pods may still add. */
 type NewNodes = { left: number };
 
 /**
- * Places Pods of one class, each on the first Node that can take it, and leaves them there. Creates a Node only for a
- * Pod that no other Node can take.
+ * Places equal Pods in the snapshot of the cluster, each on the first Node that can take it. Adds a Node only for a Pod that no other Node
+ * can take.
  * @returns the number of placed Pods
  */
 export function placePods(snapshot: Snapshot, pools: readonly Pool[], index: number, pods: number): number {
@@ -20,8 +20,8 @@ export function placePods(snapshot: Snapshot, pools: readonly Pool[], index: num
 }
 
 /**
- * Places Pods without rules about other Pods. A Node that has refused such a class never takes it later, so the search
- * never goes back.
+ * Places equal Pods that have no Pod affinity or spread rules. A Node that refused one never takes a later one, so the search never goes
+ * back.
  */
 function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, index }: PodOfClass, pods: number): number {
   const floor = Number.POSITIVE_INFINITY;
@@ -49,8 +49,8 @@ function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, inde
 }
 
 /**
- * Places Pods with rules about other Pods. Creates Nodes only when no existing Node can take a Pod. After that it tries
- * the existing ones again, because the rules may allow them now.
+ * Places equal Pods that have Pod affinity or spread rules. Adds Nodes only when no existing Node can take a Pod. After that it tries the
+ * existing ones again, because the rules may allow them now.
  */
 function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClass, pods: number): number {
   const { shape } = pod;
@@ -60,7 +60,7 @@ function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClas
   while (left > 0) {
     const { floor, missing } = levelOfNodes(snapshot, pools, shape);
     for (const [place, { slots }] of pools.entries()) starts[place] = skipFull(slots, shape, starts[place] ?? 0);
-    // Number of Nodes that can be created in one step, because the other Nodes cannot take more Pods before that.
+    // Number of Nodes to add before existing Nodes are tried again, because only then can spread rules allow more Pods there.
     const atOnce = isSpread ? 1 : missing > 0 ? missing : Number.POSITIVE_INFINITY;
     const placed =
       placeOnce(snapshot, pools, { ...pod, floor, starts, newNodes: { left: 0 } }, left) ||
@@ -72,8 +72,8 @@ function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClas
 }
 
 /**
- * Fills one domain after the other as far as its rules allow, and repeats this until no domain takes a Pod, because a
- * Pod in one domain may allow more Pods in another.
+ * Fills one topology domain after the other with Pods as far as their rules allow. Repeats this until no domain takes a Pod, because a Pod
+ * in one domain may allow more Pods in another.
  */
 function placeOnce(
   snapshot: Snapshot,
@@ -97,7 +97,7 @@ function placeOnce(
   return pods - left;
 }
 
-/** Returns the index of the first slot at or after `from` that has resources for a Pod or would have to be created. */
+/** Returns the index of the first slot (set of identical Nodes) from `from` on that has resources for a Pod or is still unused. */
 function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: number): number {
   const isFull = ({ isUsed, free }: Slot): boolean =>
     isUsed && resources.some((resource, place) => (free[resource] ?? 0) < (amounts[place] ?? 0));
@@ -108,7 +108,7 @@ function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: n
 
 type PodOfClass = { readonly shape: Shape; readonly index: number };
 
-/** State of placing one class of Pods. `floor`: number of such Pods on the emptiest Node (see `levelOfNodes`). */
+/** State while equal Pods are placed on a pool of Nodes. `floor`: number of such Pods on the emptiest Node (see `levelOfNodes`). */
 type Filling = PodOfClass & { readonly pool: Pool; readonly from: number; readonly floor: number; readonly newNodes: NewNodes };
 
 function fill(
@@ -132,13 +132,13 @@ function fill(
     filled.isUsed = true;
     snapshot.place(pool, filled, index, each);
     left -= each * nodes;
-    // The loop ends before it advances, because this slot may have room for more Pods next time.
+    // Stops without advancing `place`, because these Nodes may have room for more Pods in the next call.
     if (left === 0) break;
   }
   return { placed: pods - left, next: place };
 }
 
-/** Returns the index of the next slot that takes Pods. An existing Node must also have enough resources. */
+/** Returns the index of the next slot (set of identical Nodes) that accepts Pods. Skips existing Nodes without enough resources. */
 function findOpen({ slots }: Pool, shape: Shape, from: number): number {
   let place = from;
   for (let slot = slots[place]; slot !== undefined; slot = slots[place]) {
@@ -149,7 +149,7 @@ function findOpen({ slots }: Pool, shape: Shape, from: number): number {
   return place;
 }
 
-/** Moves `nodes` Nodes out of a slot into a new slot before it. */
+/** Splits `nodes` Nodes off a slot (set of identical Nodes), so that they can get other Pods than the rest. Returns their slot. */
 function split(pool: Pool, place: number, nodes: number): Slot {
   const slot = pool.slots[place];
   if (slot === undefined) throw new RangeError(`no slot ${place}`);
@@ -165,7 +165,7 @@ function isForOneNode({ nodeRules }: Shape): boolean {
   return nodeRules.some(({ kind }) => kind === 'together');
 }
 
-/** Returns how many more Pods of a class each Node of a slot can take. */
+/** Returns how many more Pods of a class fit on each Node of a slot (set of identical Nodes). */
 export function roomOnNode(snapshot: Snapshot, shape: Shape, slot: Slot, index: number, floor: number): number {
   let room = Number.POSITIVE_INFINITY;
   for (let place = 0; place < shape.resources.length; place += 1) {
@@ -182,7 +182,7 @@ export function roomOnNode(snapshot: Snapshot, shape: Shape, slot: Slot, index: 
   return room;
 }
 
-/** Returns how many more Pods one rule about single Nodes allows. `floor` has the meaning that `levelOfNodes` gives it. */
+/** Returns how many more Pods an affinity or spread rule by host name allows on a Node. `floor`: Pod count of the emptiest Node. */
 export function roomByNodeRule(rule: DomainRule, slot: Slot, floor: number): number {
   const here = countOn(rule.counter, slot);
   if (rule.kind === 'spread') {
@@ -192,7 +192,7 @@ export function roomByNodeRule(rule: DomainRule, slot: Slot, floor: number): num
   return here > 0 || (rule.self && rule.all.every(({ total }) => total === 0)) ? Number.POSITIVE_INFINITY : 0;
 }
 
-/** Returns how many more Pods of a class its rules about domains allow in these domains. */
+/** Returns how many more Pods of a class their affinity and spread rules allow in these topology domains, such as a zone. */
 export function roomInDomain({ rules }: Shape, domains: readonly number[]): number {
   let room = Number.POSITIVE_INFINITY;
   for (const rule of rules) room = Math.min(room, roomByRule(rule, domains[rule.counter.key] ?? -1));
@@ -211,8 +211,8 @@ export function roomByRule(rule: DomainRule, domain: number): number {
 }
 
 /**
- * For Pods that are spread over single Nodes. `floor`: number of Pods on the emptiest Node; Infinity if there is none.
- * `missing`: number of Nodes that `minDomains` requires in addition. While Nodes are missing, the floor is 0.
+ * Returns the facts for a spread constraint by host name. `floor`: number of Pods on the emptiest Node; Infinity if there is none.
+ * `missing`: number of further Nodes that `minDomains` requires. While Nodes are missing, the floor is 0.
  */
 export function levelOfNodes(
   snapshot: Snapshot,

@@ -4,11 +4,11 @@ import type { PodClass } from '../pod-class.ts';
 /** A rule about the other Pods in the domain of a Node, for example in its zone. */
 export type DomainRule =
   /**
-   * `self`: a Pod of the class also excludes further Pods of its own class. `claim`: name of the ReadWriteOncePod
-   * volume that causes the rule.
+   * Anti-affinity. `self`: the Pods of this class also exclude each other. `claim`: name of the ReadWriteOncePod volume, if one causes the
+   * rule.
    */
   | { readonly kind: 'apart'; readonly counter: DomainCounter; readonly self: boolean; readonly claim?: string }
-  /** `all`: counters of all affinity terms. While they count no Pod, a Pod that matches its own terms may be the first. */
+  /** Pod affinity. `all` has the counters of all terms. While they count no Pod, a Pod that matches its own terms may be placed. */
   | { readonly kind: 'together'; readonly counter: DomainCounter; readonly self: boolean; readonly all: readonly DomainCounter[] }
   | {
       readonly kind: 'spread';
@@ -21,18 +21,18 @@ export type DomainRule =
 /** A class of Pods, prepared for fast checks against many Nodes. */
 export type Shape = {
   readonly podClass: PodClass;
-  /** Resources that one Pod needs, by number, and below the amount of each. */
+  /** Indexes of the resources that one Pod requests. `amounts` has the requested amounts in the same order. */
   readonly resources: readonly number[];
   readonly amounts: readonly number[];
-  /** True if the class requires specific Nodes. A result for one Node then does not hold for others of its kind. */
+  /** True if the Pods require specific Nodes. Whether they fit then cannot be cached for Nodes with the same labels and taints. */
   readonly isPinned: boolean;
-  /** Cached results of checks, by kind of Node. */
+  /** Caches whether the Pods may run on each kind of Node. Nodes of one kind have the same taints and relevant labels. */
   readonly fits: (boolean | undefined)[];
   /** Classes whose Pods cannot share a Node with a Pod of this class. May include the class itself. */
   readonly apart: Set<number>;
-  /** Rules about domains such as zones, and below the rules about single Nodes. */
+  /** Affinity and spread rules for topology domains such as zones. `nodeRules` has those for single Nodes. */
   readonly rules: DomainRule[];
   readonly nodeRules: DomainRule[];
-  /** Counters that count the Pods of this class. */
+  /** Counters of affinity and spread rules that must be updated when a Pod of this class is placed. */
   readonly countedBy: DomainCounter[];
 };

@@ -19,25 +19,25 @@ export type Slot = {
   readonly like: NodeLike;
   readonly kind: number;
   count: number;
-  /** Free resources of each Node in the slot, by number of the resource. */
+  /** Free resources of each of these identical Nodes, by the index of the resource. */
   readonly free: number[];
-  /** Number of Pods on each Node in the slot, by class. */
+  /** Number of Pods on each of these identical Nodes, by class of equal Pods. */
   readonly pods: Map<number, number>;
-  /** Whether the Nodes accept Pods. For existing Nodes only `setOpen` may change it. */
+  /** Whether the simulation may place Pods on these Nodes. For existing Nodes only `setOpen` may change it. */
   isOpen: boolean;
-  /** False for Nodes that do not exist and have no Pod, so that they need not be created. */
+  /** False for planned Nodes on which no Pod has been placed, so that they need not be created. */
   isUsed: boolean;
-  /** Chunk that contains the slot. Only slots of existing Nodes have one. */
+  /** Cache of free resources that covers this Node and the ones next to it in the pool. Only existing Nodes have one. */
   chunk?: Chunk;
 };
 
-/** Slots that are in the same domain for every topology key that Pods use, except the host name. */
+/** Nodes that are in the same domain for every topology key that Pods use, except the host name. */
 export type Pool = { readonly domains: readonly number[]; readonly slots: Slot[] };
 
-/** A placement in the log. `nodes`: number of Nodes that the slot had at that time. */
+/** An entry of the undo log: Pods that were placed on a slot of identical Nodes. `nodes`: the slot's number of Nodes at that time. */
 type Placed = { readonly pool: Pool; readonly slot: Slot; readonly index: number; readonly pods: number; readonly nodes: number };
 
-/** Position of the first slot in `pools` that may have room for a class. */
+/** Position in `pools` of the first Node that may have room for a class of Pods. */
 export type Start = { readonly pool: number; readonly place: number };
 const beginning: Start = { pool: 0, place: 0 };
 
@@ -55,14 +55,14 @@ export class Snapshot {
   readonly #numbers = new Map<string, number>();
   readonly #kinds: NodeKinds;
   readonly #topologyKeys: readonly string[];
-  /** For each topology key, the number that stands for each domain, by name: for example the number of each zone. */
+  /** For each topology key, maps the name of each domain, such as a zone, to its number. */
   readonly #domains: readonly Map<string, number>[];
   readonly #log: Placed[] = [];
   readonly #starts = new Map<number, Start>();
-  /** Previous values of `#starts`, with the length of the log at that time. */
+  /** Earlier positions at which the search for a free Node began, each with the length of the undo log, so that `undo` restores them. */
   readonly #earlierStarts: { readonly at: number; readonly index: number; readonly start: Start }[] = [];
 
-  /** @param others classes in addition to `input.classes`, such as those of DaemonSets; their numbers follow */
+  /** @param others Pod classes in addition to `input.classes`, such as those of DaemonSets; their indexes follow those of the input */
   constructor(input: AutoscalerInput, { onNodes }: PlacedPods, others: readonly PodClass[] = []) {
     this.#input = input;
     const classes = [...input.classes, ...others];
@@ -107,19 +107,19 @@ export class Snapshot {
   }
 
   makeSlot(like: NodeLike, { allocatable, volumeLimits = {} }: Pick<NodeTemplate, 'allocatable' | 'volumeLimits'>, count: number): Slot {
-    // A CSI driver without a limit has unlimited volumes. A resource that a Node does not list is missing.
+    // A Node can attach any number of volumes of a CSI driver without a limit. It has 0 of any other resource that it does not list.
     const free = this.resources.map((name) => (name.startsWith('volumes of ') ? Number.POSITIVE_INFINITY : 0));
     for (const name in allocatable) free[this.#numberOf(name)] = allocatable[name] ?? 0;
     for (const driver in volumeLimits) free[this.#numberOf(`volumes of ${driver}`)] = volumeLimits[driver] ?? 0;
     return { like, kind: this.#kinds.numberOf(like), count, free, pods: new Map(), isOpen: true, isUsed: like.name !== undefined };
   }
 
-  /** Returns the pool of an existing Node. */
+  /** Returns the pool of an existing Node: the Nodes in the same topology domains. */
   poolOf(slot: Slot): Pool | undefined {
     return this.#pools.get(slot);
   }
 
-  /** Appends a slot to the pool with the same domains. */
+  /** Adds a slot of identical Nodes to the pool of Nodes that are in the same topology domains. */
   addSlot(pools: Pool[], slot: Slot): Pool {
     const domains = this.#topologyKeys.map((key, place) => this.#domainOf(place, key === CLUSTER ? CLUSTER : slot.like.labels[key]));
     let pool = pools.find((each) => each.domains.every((domain, place) => domain === domains[place]));
@@ -136,7 +136,7 @@ export class Snapshot {
     return pool;
   }
 
-  /** Returns a slot of new Nodes of a template, with the Pods that DaemonSets create on each. */
+  /** Returns a slot that stands for identical new Nodes of a group's template, with the Pods that DaemonSets create on each. */
   makeNew(template: KnownTemplate, count: number): Slot {
     const slot = this.makeSlot({ labels: template.labels, taints: template.taints }, template, count);
     for (const name in template.overhead) {
@@ -152,7 +152,7 @@ export class Snapshot {
     return slot;
   }
 
-  /** Places Pods on each Node of the slot; a negative number removes them. */
+  /** Places Pods on each of the identical Nodes in a slot; a negative number removes them. */
   place(pool: Pool, slot: Slot, index: number, pods: number): void {
     const placed = { pool, slot, index, pods, nodes: slot.count };
     this.#move(placed, pods);
@@ -160,8 +160,8 @@ export class Snapshot {
   }
 
   /**
-   * Returns where the search for room begins. All Nodes before that have refused the class, and Pods are only added to
-   * them until `undo`.
+   * Returns the position of the first Node that may have room for a class of Pods. All Nodes before it have refused such a Pod, and they
+   * only get fuller until `undo`.
    */
   startFor(index: number): Start {
     return this.#starts.get(index) ?? beginning;
@@ -172,7 +172,7 @@ export class Snapshot {
     this.#starts.set(index, start);
   }
 
-  /** Returns a mark to which `undo` can return. */
+  /** Returns the current position in the log of Pod placements. `undo` reverts the placements after it. */
   mark(): number {
     return this.#log.length;
   }
@@ -216,7 +216,7 @@ export class Snapshot {
   }
 
   /**
-   * Registers the domains of pools for spread rules, because a zone counts even if none of the Pods runs there.
+   * Registers the topology domains of these Nodes with the spread rules, because a zone counts even if none of the Pods runs there.
    * @returns a function that removes the newly registered domains
    */
   knowDomains(pools: readonly Pool[]): () => void {
@@ -270,8 +270,9 @@ export class Snapshot {
 }
 
 /**
- * Gives Pods that are being deleted, or whose Node is being removed, a separate class at the end of `classes`.
- * @returns the new class by the original one
+ * Appends a copy of the Pod class to `classes` for Pods that are being deleted or whose Node is being removed, so that spread rules can
+ * ignore them.
+ * @returns the index of each copy by the index of its original
  */
 function separateLeaving(input: AutoscalerInput, onNodes: PlacedPods['onNodes'], classes: PodClass[]): ReadonlyMap<number, number> {
   const twins = new Map<number, number>();

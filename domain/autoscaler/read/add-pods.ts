@@ -4,7 +4,7 @@ import type { PodClass } from '../pod-class.ts';
 /** Pods that do not exist, for which the user wants to know what the autoscaler would do. */
 export type ExtraPods = { readonly name: string; readonly podClass: PodClass; readonly count: number };
 
-/** Adds such Pods to an input. They have no Node, and are old enough that the autoscaler may add Nodes for them. */
+/** Adds hypothetical Pods to the autoscaler's input. They have no Node, and are old enough to trigger a scale-up. */
 export function addPods(input: AutoscalerInput, extra: readonly ExtraPods[]): AutoscalerInput {
   const classes = [...input.classes, ...extra.map(({ podClass }) => podClass)];
   const createdAt = input.now - 60_000;

@@ -79,7 +79,7 @@ function foreignGroup({ kind, apiVersion }: { readonly kind: string; readonly ap
   return apiVersion === undefined || group === controllerGroups[kind] ? {} : { group };
 }
 
-/** @returns the text as `word` if it is one of `words`, else as `unreadable` */
+/** Parses an annotation's value. Returns `[text, undefined]` if it is one of `words`, else `[undefined, text]`. */
 function readWord<Word extends string>(
   text: string | undefined,
   words: readonly Word[],

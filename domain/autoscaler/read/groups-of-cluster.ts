@@ -60,7 +60,7 @@ function standingOf(
     infrastructure: { ssh: requirements },
     failureDomain,
   } = deployment;
-  // Free hosts, minus those that Machines need that were requested earlier and have no host yet.
+  // Number of hosts left for a scale-up: the free ones, minus those needed by Machines that still wait for a host.
   const spareHosts =
     requirements === undefined
       ? undefined

@@ -74,8 +74,7 @@ function areAnnotationsAlike({ annotations: a }: Metadata, { annotations: b }: M
 }
 
 /**
- * Returns whether a volume matters for the comparison. Tokens and configuration do not: every Pod has them, some with
- * random names.
+ * Returns whether a volume matters when two Pods are compared. Tokens and configuration do not: every Pod has them, some with random names.
  */
 function counts({ hostPath, emptyDir, persistentVolumeClaim, ephemeral }: KubernetesVolume): boolean {
   return (hostPath ?? emptyDir ?? persistentVolumeClaim ?? ephemeral) !== undefined;

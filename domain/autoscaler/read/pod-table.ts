@@ -16,7 +16,7 @@ type Row = {
   readonly deletionAt: number | undefined;
 };
 
-/** Number of an owner's classes whose example Pods are compared with a new Pod. If none is alike, the Pod is classified. */
+/** Largest number of known Pods of the same owner that a new Pod is compared with, to reuse their class instead of computing it. */
 const compared = 8;
 
 /** The Pods of a cluster, as a watch reports them. Classifies each Pod once and then keeps only a short row. */
@@ -45,7 +45,7 @@ export class PodTable {
   set(pod: KubernetesPod): void {
     const before = this.#rows.take(pod.metadata.uid);
     this.add(pod);
-    // Released last, because the old row may be the only one of its class, which would otherwise be dropped.
+    // Releases the Pod's old class last. If no other Pod has that class, it would otherwise be dropped and computed again.
     if (before !== undefined) this.#release(before.known);
   }
 

@@ -89,7 +89,7 @@ function readBound(
 }
 
 /**
- * Reads a claim that has no volume.
+ * Reads a PersistentVolumeClaim that is not bound to a volume.
  * @param free volumes of its StorageClass that are not claimed
  */
 function readUnbound(
@@ -97,7 +97,7 @@ function readUnbound(
   storageClass: KubernetesStorageClass | undefined,
   free: readonly KubernetesVolume[],
 ): VolumeClaim {
-  // If such a claim names a volume, that volume was lost.
+  // If an unbound claim names a volume, that volume was lost.
   if (
     storageClass?.volumeBindingMode !== 'WaitForFirstConsumer' ||
     spec.volumeName !== undefined ||

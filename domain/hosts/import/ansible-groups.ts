@@ -20,8 +20,7 @@ export function arrangeGroups(statements: readonly AnsibleStatement[]): readonly
   const holdings = statements.flatMap((each) => (each.kind === 'child' && each.group !== everybody ? [each] : []));
   const above = new Map(names.map((name) => [name, new Set<string>()]));
   const depths = new Map(names.map((name) => [name, name === everybody ? 0 : 1]));
-  // Each pass handles one more level. The number of passes is limited, because groups that contain each other would
-  // never end.
+  // Each pass handles one more level of nested groups. The number of passes is limited, because groups may contain each other.
   for (let [pass, changed] = [0, true]; changed && pass < names.length; pass += 1) {
     changed = false;
     for (const { group, child } of holdings) {

@@ -121,7 +121,7 @@ function createReader(document: Document.Parsed, lines: LineCounter, problems: L
         return node.items.map((item) => ({ key: textOf(item), value: undefined, line: lineOf(item, line) }));
       }
       if (isMap(node)) return node.items.map((pair) => ({ key: textOf(pair.key), value: pair.value, line: lineOf(pair.key, line) }));
-      // A single name counts as a map with one entry, and nothing as an empty map.
+      // Where the inventory should have a map, a single name counts as a map with one entry, and an empty value as an empty map.
       const text = textOf(node);
       if (text !== '') return [{ key: text, value: undefined, line: lineOf(node, line) }];
       if (node !== undefined && node !== null && !isScalar(node)) {

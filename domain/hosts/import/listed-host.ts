@@ -18,7 +18,7 @@ export type ListedHost = {
   readonly labels?: Readonly<Record<string, string>>;
   readonly power?: HostPower;
   readonly packageRepository?: PackageRepository;
-  /** Path of the private key file, as written. */
+  /** Path of the private SSH key file, as the user wrote it in the list of hosts. */
   readonly keyFile?: string;
   /** Fingerprint ("SHA256:…") or public host key ("ssh-ed25519 AAAA…"). */
   readonly hostKey?: string;

@@ -9,7 +9,7 @@ import type { NodeGroup } from './worker-groups.ts';
 /** Something that the cluster has and that new Machines created by Slipway would lack, with advice. */
 export type Difference = { readonly message: string; readonly next: string };
 
-/** Folders that exist on every Machine or are created when needed. */
+/** Matches folders that static Pods may mount without harm to an adoption: every Machine has them, or creates them when needed. */
 const everywhere = /^\/(etc\/(ssl|pki|ca-certificates|localtime|kubernetes\/pki)|usr\/(local\/)?share\/ca-certificates|var\/log)(\/|$)/;
 
 export function findDifferences({

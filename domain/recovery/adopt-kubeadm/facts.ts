@@ -70,7 +70,7 @@ export type KubeadmCluster = {
   /** Members of etcd. Empty if etcd does not run on the control planes. */
   readonly members: readonly EtcdMember[];
   readonly workloads: readonly Workload[];
-  /** True if the group that kubeadm creates for administrators has its permissions. */
+  /** True if kubeadm's group of administrators (kubeadm:cluster-admins) has its RBAC binding. */
   readonly hasAdministrators: boolean;
 };
 

@@ -54,8 +54,8 @@ export function toManifestSettings(configuration: Fields, endpoint: HostAndPort)
 }
 
 /**
- * Fields that are part of the Cluster, the SSHCluster or the Machines' version, or that have no effect on an existing
- * cluster.
+ * Fields of kubeadm's ClusterConfiguration that are not copied to the KubeadmControlPlane. They belong to the Cluster, the SSHCluster or
+ * the Machines' version, or have no effect on an existing cluster.
  */
 const saidElsewhere = [
   'apiVersion',

@@ -12,7 +12,7 @@ import { describeGroup, groupWorkers, type NodeGroup } from './worker-groups.ts'
 export type DescribedCluster = {
   /** Documents of the manifest as plain objects. */
   readonly documents: readonly Fields[];
-  /** Groups of Nodes by the names of their owners, the control plane first. */
+  /** Groups of Nodes by the name of their KubeadmControlPlane or MachineDeployment, the control plane first. */
   readonly owners: ReadonlyMap<string, NodeGroup>;
 };
 

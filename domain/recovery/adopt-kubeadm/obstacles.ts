@@ -87,7 +87,7 @@ function mixedClusters(hosts: readonly KubeadmHost[]): readonly Obstacle[] {
       ];
 }
 
-/** Returns why no facts about a cluster are known although the hosts themselves have no obstacle. */
+/** Returns the obstacle to adoption if no control plane has reported facts about the cluster. */
 function explainSilence({ hosts, unanswered }: KubeadmFacts, known: readonly Obstacle[]): readonly Obstacle[] {
   if (unanswered !== undefined) {
     return [

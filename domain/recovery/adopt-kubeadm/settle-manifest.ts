@@ -26,7 +26,7 @@ export function settleManifest(documents: readonly Fields[]): SettledManifest | 
     const text = renderDocuments(kept);
     const parsed = parseManifest(text);
     if (parsed.ok) return { text, desired: parsed.cluster, unsaid };
-    // Removes one setting at a time, because this may solve other problems too and changes the positions in its list.
+    // Removes one refused setting at a time and validates again, because a removal may solve other problems and shifts list indexes.
     const problem = parsed.problems.find(({ path }) => leftOut.test(path));
     const next =
       problem === undefined

@@ -2,7 +2,7 @@ import type { Taint } from '../../../api/taint.ts';
 import type { Flags, KubeadmCluster, KubeadmHost, KubeadmNode } from './facts.ts';
 import { ownKubeletSettings } from './kubelet-settings.ts';
 
-/** Nodes that will belong to one owner. New Machines of the owner get the settings that all these Nodes share. */
+/** Nodes that will belong to one KubeadmControlPlane or MachineDeployment. Its new Machines get the settings that they all share. */
 export type NodeGroup = {
   readonly nodes: readonly KubeadmNode[];
   readonly version: string;
