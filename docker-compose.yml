@@ -1,31 +1,31 @@
-# Slipway for a team: PostgreSQL for Temporal and the store, Temporal with its Web UI, and two workers on this host.
+# Runs Slipway for a team on one host: PostgreSQL, Temporal with its Web UI, and two workers. Needs Docker Compose 2.24
+# or later. docs/production.md explains monitoring and upgrades.
 #
-# For one person `slipway up` is enough. Needs Docker Compose 2.17 or later. Run `npm run setup` once on this host, which
-# carries the machines: it makes their images. The first line below makes the passwords, and never replaces a .env.
+# The first command builds the machine images. The second writes random passwords to .env, and fails if that file exists.
 #
+#   npm run setup
 #   (umask 077; set -C; for name in POSTGRES STORE; do echo "SLIPWAY_${name}_PASSWORD=$(openssl rand -hex 24)"; done > .env)
 #   docker compose up --detach --wait
 #   export TEMPORAL_ADDRESS=127.0.0.1:7233 TEMPORAL_NAMESPACE=slipway
 #   npx slipway get clusters
 #
-# Environment, in .env beside this file or in the shell:
-#   SLIPWAY_POSTGRES_PASSWORD    required; of Temporal's role. PostgreSQL keeps the one of its first start.
-#   SLIPWAY_STORE_PASSWORD       required; of the store's role
-#   SLIPWAY_HOST                 name of this host in task queues and on machines; "local" unless set. The first start
-#                                decides: a worker with another name is refused.
-#   SLIPWAY_TEMPORAL_PORT        port of 127.0.0.1 for Temporal, 7233 unless set (`slipway up` uses the same one)
-#   SLIPWAY_UI_PORT              port of 127.0.0.1 for the Web UI, 8080 unless set
-#   SLIPWAY_POSTGRES_PORT        port of 127.0.0.1 for PostgreSQL, 5433 unless set
-#   SLIPWAY_METRICS_PORT         port of 127.0.0.1 for the first worker's Prometheus metrics, 9464 unless set
-#   SLIPWAY_SECOND_METRICS_PORT  the same for the second worker, 9465 unless set
-#   DOCKER_SOCKET                the engine that carries the machines, /var/run/docker.sock unless set
+# Variables, from .env or the shell:
+#   SLIPWAY_POSTGRES_PASSWORD      required: password of Temporal's database role. PostgreSQL sets it only at its first start
+#   SLIPWAY_STORE_PASSWORD         required: password of the store's database role
+#   SLIPWAY_HOST                   name of this host in the installation (default: local). Do not change it later
+#   SLIPWAY_TEMPORAL_PORT          port of Temporal (default: 7233, which `slipway up` uses too)
+#   SLIPWAY_UI_PORT                port of the Web UI (default: 8080)
+#   SLIPWAY_POSTGRES_PORT          port of PostgreSQL (default: 5433)
+#   SLIPWAY_METRICS_PORT           port of the first worker's Prometheus metrics (default: 9464)
+#   SLIPWAY_SECOND_METRICS_PORT    port of the second worker's metrics (default: 9465)
+#   SLIPWAY_TEMPORAL_METRICS_PORT  port of Temporal's metrics (default: 9466)
+#   SLIPWAY_CACHE                  folder with the programs that set-up built (default: ~/.cache/slipway)
+#   TEMPORAL_CODEC_ENDPOINT        address at which browsers reach `slipway codec-server` (default: none)
+#   DOCKER_SOCKET                  socket of the Docker engine that runs the machines (default: /var/run/docker.sock)
 #
-# What to back up: PostgreSQL, and the volume slipway-home, which has the clusters' backups and keys/store.json. Keep a
-# copy of that key apart from the rest, because nobody can read the store's secrets without it. `docker compose down`
-# keeps the volumes, `docker compose down --volumes` deletes them.
+# Put other variables of the workers, such as SLIPWAY_BACKUPS, into the file worker.env.
 #
-# Nothing is published beyond 127.0.0.1: a user who reaches Temporal may do anything to the clusters, and one who reaches
-# the engine's socket is root on this host. For access from elsewhere, see docs/production.md.
+# All ports listen on 127.0.0.1 only, because this Temporal checks no credentials: every client may change every cluster.
 name: slipway
 
 x-temporal: &temporal
@@ -41,27 +41,27 @@ services:
     image: &postgres postgres:16.10
     restart: unless-stopped
     mem_limit: 2g
-    # It changes its user as it starts.
+    # Omits no-new-privileges, because the entrypoint switches from root to the user postgres.
     security_opt: []
     shm_size: 256m
     stop_grace_period: 60s
     environment:
       POSTGRES_USER: temporal
       POSTGRES_PASSWORD: &password ${SLIPWAY_POSTGRES_PASSWORD:?set it in .env, see the head of docker-compose.yml}
-    # The workers use this host's network.
+    # Published, because the workers run in the host's network.
     ports:
       - 127.0.0.1:${SLIPWAY_POSTGRES_PORT:-5433}:5432
     volumes:
       - postgresql-data:/var/lib/postgresql/data
     healthcheck:
-      # Asks over TCP, because at the first start a temporary server answers on the socket.
+      # Uses TCP, because during the first start a temporary server listens on the Unix socket.
       test: ['CMD', 'pg_isready', '--quiet', '--host=127.0.0.1', '--username=temporal']
       interval: 5s
       timeout: 5s
       retries: 12
       start_period: 30s
 
-  # Makes both databases, or brings their schemas up to this version, and ends. Does nothing when run again.
+  # Creates Temporal's two databases, migrates their schemas to this version, and exits. Idempotent.
   temporal-schema:
     <<: *temporal
     image: temporalio/admin-tools:1.29.1-tctl-1.18.4-cli-1.5.0
@@ -99,11 +99,17 @@ services:
       POSTGRES_USER: temporal
       POSTGRES_PWD: *password
       BIND_ON_IP: 0.0.0.0
+      # All of Temporal's services run in this container, so they reach each other on loopback.
+      TEMPORAL_BROADCAST_ADDRESS: 127.0.0.1
+      PROMETHEUS_ENDPOINT: 0.0.0.0:9090
+      # Stops the daily request to Temporal's update service.
+      TEMPORAL_VERSION_CHECK_DISABLED: '1'
       LOG_LEVEL: warn
-      # Fixed for the life of the database.
+      # Temporal cannot change this number after its first start.
       NUM_HISTORY_SHARDS: '512'
     ports:
       - 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}:7233
+      - 127.0.0.1:${SLIPWAY_TEMPORAL_METRICS_PORT:-9466}:9090
     healthcheck:
       test: ['CMD', 'nc', '-z', 'localhost', '7233']
       interval: 5s
@@ -111,7 +117,7 @@ services:
       retries: 24
       start_period: 30s
 
-  # The namespace, thirty days of finished histories, and what lists and the Web UI show of a cluster. Then it ends.
+  # Creates the namespace, which keeps finished workflows for 30 days, and Slipway's search attributes. Idempotent.
   temporal-namespace:
     <<: *temporal
     image: temporalio/admin-tools:1.29.1-tctl-1.18.4-cli-1.5.0
@@ -128,13 +134,13 @@ services:
         namespace=$$TEMPORAL_NAMESPACE
         temporal operator namespace describe --namespace "$$namespace" >/dev/null 2>&1 ||
           temporal operator namespace create --namespace "$$namespace" --retention 720h
-        # A new namespace is known to all of Temporal some ten seconds later.
+        # Temporal caches namespaces, so a new one can be used only after about ten seconds.
         for attempt in $$(seq 60); do
           known=$$(temporal operator search-attribute list --namespace "$$namespace" 2>/dev/null) && break
           sleep 1
         done
         for attribute in ClusterName:Keyword ClusterPhase:Keyword KubernetesVersion:Keyword ClusterHealthy:Bool ClusterBlocked:Bool; do
-          case $${known:?the namespace did not become known} in *"$${attribute%%:*}"*) continue ;; esac
+          case $${known:?Temporal did not find the new namespace within a minute} in *"$${attribute%%:*}"*) continue ;; esac
           temporal operator search-attribute create --namespace "$$namespace" --name "$${attribute%%:*}" --type "$${attribute##*:}"
         done
 
@@ -148,6 +154,8 @@ services:
     environment:
       TEMPORAL_ADDRESS: temporal:7233
       TEMPORAL_DEFAULT_NAMESPACE: slipway
+      TEMPORAL_NOTIFY_ON_NEW_VERSION: 'false'
+      TEMPORAL_CODEC_ENDPOINT: ${TEMPORAL_CODEC_ENDPOINT:-}
     ports:
       - 127.0.0.1:${SLIPWAY_UI_PORT:-8080}:8080
     healthcheck:
@@ -157,7 +165,7 @@ services:
       retries: 12
       start_period: 10s
 
-  # Creates the store's role and database, sets the role's password, and ends. The first worker creates the tables.
+  # Creates the store's role and database, sets the role's password, and exits. The first worker creates the tables.
   store-database:
     <<: *temporal
     image: *postgres
@@ -180,12 +188,11 @@ services:
         select 'create database slipway owner slipway' where not exists (select from pg_database where datname = 'slipway') \gexec
         SQL
 
-  # Runs workflows, and reaches this host's machines. Another host is another installation, with a store and a namespace
-  # of its own (docs/adr/0004-two-task-queues.md).
+  # Runs workflows and activities, and manages the machines on this host's Docker engine.
   worker: &worker
     build:
       context: .
-      # Builds what an npm package runs, so that the worker writes nothing beside its code and starts without bundling.
+      # Builds the same dist/ as the npm package, so that the worker needs no writable code folder and starts without bundling.
       dockerfile_inline: |
         FROM node:24-bookworm-slim AS build
         WORKDIR /opt/slipway
@@ -201,23 +208,24 @@ services:
         COPY --from=build /opt/slipway/package.json ./
         COPY --from=build /opt/slipway/dist dist
         CMD ["node", "--import", "./dist/workers/no-call-stacks.mjs", "dist/workers/main.js"]
-    # Part of the worker's identity in Temporal. Both workers have the same process ID.
+    # Temporal identifies a worker by host name and process ID, and both workers have the same process ID.
     hostname: worker
     init: true
     restart: unless-stopped
     mem_limit: 2g
     # A worker stops its activities within five seconds; commands on machines continue without it.
     stop_grace_period: 20s
-    # Machines answer on ports of this host's 127.0.0.1, and new networks must avoid this host's routes.
+    # The worker connects to ports that machines publish on the host's 127.0.0.1, and reads the host's routes to choose free subnets.
     network_mode: host
     depends_on:
       temporal-namespace: { condition: service_completed_successfully }
       store-database: { condition: service_completed_successfully }
+    env_file: [{ path: worker.env, required: false }]
     environment: &worker-environment
       TEMPORAL_ADDRESS: 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}
       TEMPORAL_NAMESPACE: slipway
       SLIPWAY_HOST: ${SLIPWAY_HOST:-local}
-      # glibc returns freed memory to the system.
+      # These two make glibc return freed memory to the system.
       MALLOC_ARENA_MAX: "2"
       MALLOC_MMAP_THRESHOLD_: "131072"
       SLIPWAY_HOME: /var/lib/slipway
@@ -227,16 +235,24 @@ services:
       SLIPWAY_WEB_UI: http://127.0.0.1:${SLIPWAY_UI_PORT:-8080}
       SLIPWAY_METRICS_ADDRESS: 127.0.0.1:${SLIPWAY_METRICS_PORT:-9464}
     volumes:
+      # The store's key and the clusters' backups, shared by both workers.
       - slipway-home:/var/lib/slipway
-      # Each worker has these two for itself: software that it has packed for hosts, and snapshots that it verifies.
+      # Scratch space of each worker: software that it packs for hosts, and snapshots that it verifies.
       - /var/cache/slipway
       - /tmp
+      # The etcd programs that `slipway backup verify --restore` runs.
+      - type: bind
+        source: ${SLIPWAY_CACHE:-~/.cache/slipway}/etcd
+        target: /var/cache/slipway/etcd
+        read_only: true
+        bind: { create_host_path: false }
+      # Access to this socket equals root on the host.
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
     read_only: true
     security_opt: ['no-new-privileges:true']
     logging: *logging
     healthcheck:
-      # Healthy is a worker that asks for the work of this host's machines, not merely a process that lives.
+      # Checks that the worker polls this host's task queue, because a process can keep running after its pollers have stopped.
       test:
         - CMD
         - node

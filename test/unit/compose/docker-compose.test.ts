@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -26,7 +25,10 @@ const service = z.strictObject({
   depends_on: z
     .record(z.string(), z.strictObject({ condition: z.enum(['service_healthy', 'service_completed_successfully']) }))
     .default({}),
-  volumes: z.array(z.string()).default([]),
+  env_file: z.array(z.object({ path: z.string() })).optional(),
+  volumes: z
+    .array(z.union([z.string(), z.object({ target: z.string(), read_only: z.literal(true) }).transform(({ target }) => target)]))
+    .default([]),
   read_only: z.boolean().optional(),
   init: z.boolean().optional(),
   shm_size: z.string().optional(),
@@ -86,11 +88,6 @@ describe.each(services)('$name', (each) => {
     const ends = services.some(({ depends_on }) => depends_on[each.name]?.condition === 'service_completed_successfully');
     expect(ends ? each.restart.startsWith('on-failure:') : each.healthcheck !== undefined && each.restart === 'unless-stopped').toBe(true);
   });
-
-  test('has scripts with valid shell syntax', () => {
-    const script = each.entrypoint?.join(' ') === '/bin/sh -euc' ? (each.command ?? []).join('\n') : 'true';
-    expect(() => execFileSync('sh', ['-n'], { input: script.replaceAll('$$', '$'), stdio: 'pipe' })).not.toThrow();
-  });
 });
 
 describe('the workers', () => {
@@ -125,7 +122,6 @@ describe('the workers', () => {
   test('are healthy when they poll the task queue of their host', () => {
     const script = worker.healthcheck?.test.at(-1)?.replaceAll('$$', '$') ?? '';
     expect(script).toContain(waitingTaskQueue('${process.env.SLIPWAY_HOST}'));
-    expect(() => execFileSync(process.execPath, ['--input-type=module', '--check'], { input: script, stdio: 'pipe' })).not.toThrow();
   });
 
   test('are built from every folder that worker and CLI import, and not from .env', () => {

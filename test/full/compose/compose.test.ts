@@ -1,0 +1,174 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Connection, WorkflowClient } from '@temporalio/client';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { z } from 'zod';
+import { parsePayloadKeys, payloadConverter } from '../../../api/encrypted-payloads.ts';
+import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
+import { readersWorkflowId, readQuery, readWorkflowId } from '../../../workflows/contracts/reads.ts';
+import { removeInstallation } from '../../e2e/harness/docker.ts';
+import { expectSound } from '../../e2e/harness/expect-sound.ts';
+import { findFreePorts } from '../../e2e/harness/free-ports.ts';
+import { createInstallation, type Installation } from '../../e2e/harness/installation.ts';
+import { writeManifest } from '../../e2e/harness/manifest.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { until } from '../../e2e/harness/until.ts';
+import { useBrowser } from '../../workflow/browser/use-browser.ts';
+import { webUi } from '../../workflow/browser/web-ui.ts';
+import { cloneInto, composeFile, makeStandIns, removeStandIns, type Shell } from './compose.ts';
+import { temporalModules } from './programs.ts';
+
+/** Starts the real docker-compose.yml in a fresh clone, as its head says. The tests build on each other. */
+
+const page = useBrowser();
+const [temporal, ui, postgres, metrics, secondMetrics, temporalMetrics, codec] = await findFreePorts(7);
+const cluster = `compose-${temporal}`;
+const namespace = 'slipway';
+let installation: Installation;
+let sh: Shell;
+let storeId: string | undefined;
+const at = (...path: readonly string[]): string => join(installation.home.root, ...path);
+
+beforeAll(async () => {
+  await makeStandIns();
+  installation = await createInstallation('compose');
+  Object.assign(installation.env, {
+    TEMPORAL_ADDRESS: `127.0.0.1:${temporal}`,
+    TEMPORAL_NAMESPACE: namespace,
+    SLIPWAY_PAYLOAD_KEYS_FILE: at('payload-keys'),
+  });
+  sh = await cloneInto(at(), {
+    ...installation.env,
+    COMPOSE_PROJECT_NAME: cluster,
+    SLIPWAY_TEMPORAL_PORT: `${temporal}`,
+    SLIPWAY_UI_PORT: `${ui}`,
+    SLIPWAY_POSTGRES_PORT: `${postgres}`,
+    SLIPWAY_METRICS_PORT: `${metrics}`,
+    SLIPWAY_SECOND_METRICS_PORT: `${secondMetrics}`,
+    SLIPWAY_TEMPORAL_METRICS_PORT: `${temporalMetrics}`,
+    TEMPORAL_CODEC_ENDPOINT: `http://127.0.0.1:${codec}`,
+  });
+});
+afterEach(async ({ task }) => {
+  if (task.result?.state === 'fail') note(await sh('docker compose ps --all; docker compose logs --tail 20 | cut -c1-400'));
+});
+afterAll(async () => {
+  await sh('docker compose down --volumes --rmi local');
+  if (storeId !== undefined) await removeInstallation(storeId);
+  await installation.remove();
+  await removeStandIns();
+});
+
+/** Checks the cluster against a copy of the store, because the harness reads only stores in a directory. */
+async function expectClusterSound(): Promise<void> {
+  const copy = `rm -rf "$1/store" "$1/keys"; . ./.env; docker compose cp second-worker:/var/lib/slipway/keys "$1/keys"; echo "$SLIPWAY_STORE_PASSWORD"`;
+  // A copy fails if a worker writes meanwhile.
+  await until(
+    'a copy of the store',
+    async () => {
+      const env = { PGPASSWORD: (await sh(copy, at())).trim() };
+      return installation.succeed(['store', 'copy', '--from', `postgres://slipway@127.0.0.1:${postgres}/slipway`], { env });
+    },
+    { timeoutMs: 120_000 },
+  );
+  await expectSound(installation, cluster);
+}
+
+function connect(): WorkflowClient {
+  const connection = Connection.lazy({ address: `127.0.0.1:${temporal}` });
+  onTestFinished(() => connection.close());
+  return new WorkflowClient({
+    connection,
+    namespace,
+    dataConverter: payloadConverter(parsePayloadKeys(readFileSync(at('payload-keys'), 'utf8'))),
+  });
+}
+
+async function findWorker(): Promise<string> {
+  return /[^/\s]+-md-\S+/.exec(await installation.succeed(['get', 'machines', '-o', 'name']))?.[0] ?? '';
+}
+
+async function noteMemory(when: string): Promise<void> {
+  note(`${when}:\n${await sh(`docker stats --no-stream --format '{{.Name}} {{.MemUsage}} {{.CPUPerc}}' $(docker compose ps --quiet)`)}`);
+}
+
+test('starts with two healthy workers and 512 shards after one command has made its passwords', async () => {
+  for (const { version } of Object.values(temporalModules)) expect(composeFile).toContain(`:${version.slice(1)}\n`);
+  await expect(sh('docker compose up --detach --wait')).rejects.toThrow(/SLIPWAY_\w+_PASSWORD/);
+  await sh(/^# {3}(\(umask.*)$/m.exec(composeFile)?.[1] ?? 'false');
+  await sh('docker compose up --detach --wait');
+  storeId = /worker ready: .*store ([\w-]+)/.exec(await sh('docker compose logs worker'))?.[1];
+
+  const healthy = await sh(`docker compose ps --format '{{.Service}} {{.Health}}' | sort`);
+  expect(healthy.trim().split('\n')).toEqual(
+    ['postgresql', 'second-worker', 'temporal', 'temporal-ui', 'worker'].map((name) => `${name} healthy`).toSorted(),
+  );
+  const described = await sh(`docker compose run --rm --no-deps -T temporal-namespace 'temporal operator cluster describe -o json'`);
+  expect(JSON.parse(described)).toMatchObject({ historyShardCount: 512 });
+  await noteMemory('without clusters');
+});
+
+test('encrypts payloads with the commands of docs/production.md', async () => {
+  await sh(
+    /^\(umask 077; openssl rand -base64 32 > payload-keys\)$[^`]+/m.exec(readFileSync(at('clone/docs/production.md'), 'utf8'))?.[0] ??
+      'false',
+  );
+  await sh('mv payload-keys ..');
+  const described = await sh(
+    `docker compose run --rm --no-deps -T temporal-namespace 'temporal operator namespace describe -n slipway -o json'`,
+  );
+  expect(described).toMatch(/"slipway-payload-key": *"\w+"/);
+});
+
+test('creates a sound cluster although one worker is killed in the middle of kubeadm', async () => {
+  const manifest = await writeManifest(installation, { cluster, controlPlanes: 1, workers: 1 });
+  const applied = installation.succeed(['apply', '--yes', '-f', manifest, '--reason', 'a trial']);
+  const { workflowService } = connect();
+  const victim = await until('a worker to run kubeadm', async () => {
+    const query = 'WorkflowType="initControlPlane"';
+    const [{ execution = null } = {}] = (await workflowService.listWorkflowExecutions({ namespace, query })).executions;
+    const { pendingActivities } = await workflowService.describeWorkflowExecution({ namespace, execution });
+    const kubeadm = pendingActivities.find(({ activityType }) => activityType?.name === 'runKubeadm');
+    return /^slipway@([\w-]+):/.exec(kubeadm?.lastWorkerIdentity ?? '')?.[1];
+  });
+  await sh('docker compose kill "$1"', victim);
+  note(`killed ${victim}`);
+  await applied;
+
+  expect(await sh('docker compose ps --status running --services')).not.toMatch(new RegExp(`^${victim}$`, 'm'));
+  await expectClusterSound();
+  const log = await sh('docker compose logs --no-log-prefix worker second-worker');
+  expect(log).toContain(`"cluster":"${cluster}","operation":"${cluster}-create-1","workflow":"cluster/${cluster}"`);
+  await sh('docker compose up --detach --wait');
+  await noteMemory('with one cluster');
+});
+
+test("restores a cluster's backup into an etcd inside a worker's container", async () => {
+  await installation.succeed(['backup', 'create', cluster]);
+  const verified = await installation.succeed(['backup', 'verify', cluster, '--restore', '-o', 'json']);
+  expect(verified).toContain('"totalKeys"');
+});
+
+test("a reader's query returns the journal of a real machine", async () => {
+  const { publicKey, privateKey } = createSealingKeyPair();
+  const input = {
+    cluster: { identity: { name: cluster } },
+    machine: { name: await findWorker() },
+    unit: 'kubelet',
+    lines: 5,
+    recipient: publicKey,
+  };
+  const [client, read] = [connect(), { nonce: 'logs', type: 'readMachineLogs', input, actor: 'anna' }];
+  await client.getHandle(readersWorkflowId).query(readQuery, read);
+  const { sealed } = z.object({ sealed: z.string() }).parse(await client.getHandle(readWorkflowId(read)).result());
+  expect(Buffer.from(unseal(privateKey, sealed, 'logs')).toString()).toContain('kubelet');
+});
+
+test('the Web UI shows an encrypted payload through the codec server', async () => {
+  const address = `http://127.0.0.1:${ui}`;
+  const server = installation.start(['codec-server', '--port', `${codec}`, '--origin', address]);
+  onTestFinished(() => server.kill('SIGTERM'));
+  await expect.poll(server.story).toContain('codec server at');
+  await webUi({ page: page(), address, namespace }).open(`cluster/${cluster}`);
+  await expect.poll(() => page().locator('body').innerText(), { timeout: 60_000 }).toContain(`"name": "${cluster}"`);
+});
