@@ -62,6 +62,13 @@ gpg --armor --export >&3`,
   }
 }
 
+/** Returns a script that makes the repository a host's only package source. */
+export function useOnly({ uri, signingKey }: TestRepository): string {
+  return `echo '${signingKey}' >/etc/apt/trusted.gpg.d/lab.asc
+rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*
+. /etc/os-release; echo "deb ${uri} $VERSION_CODENAME main" >/etc/apt/sources.list.d/lab.list`;
+}
+
 /**
  * Script that turns the downloaded containerd and runc packages into newer versions. containerd gets another configuration file
  * and depends on a new package with a kernel's file name. Also adds versions 1 and 2 of an empty package kubectl.

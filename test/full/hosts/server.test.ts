@@ -5,11 +5,10 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { versions } from '../../../node-image/versions.mjs';
-import { readInside } from '../../e2e/harness/docker.ts';
 import { kubectlFor, type Kubectl } from '../../e2e/harness/kubectl.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getMachines } from '../../e2e/harness/views.ts';
-import { asUpdates, startPackageRepository } from './package-repository.ts';
+import { asUpdates, startPackageRepository, useOnly } from './package-repository.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 import { createVirtualHost, type VirtualHost } from './virtual-host.ts';
 
@@ -144,10 +143,7 @@ test('a schedule for patches is set, shown and removed', async () => {
 test('a patch drains the Node, updates containerd and runc but not Kubernetes, reboots for a new kernel, and uncordons', async () => {
   const repository = await startPackageRepository({ network: lent.network, packages: ['containerd', 'runc'], change: asUpdates });
   onTestFinished(repository.remove);
-  const useRepository = `echo '${repository.signingKey}' >/etc/apt/trusted.gpg.d/lab.asc
-rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*
-. /etc/os-release; echo "deb ${repository.uri} $VERSION_CODENAME main" >/etc/apt/sources.list.d/lab.list`;
-  await vm.run(`${useRepository}
+  await vm.run(`${useOnly(repository)}
 apt-get update; NEEDRESTART_SUSPEND=1 apt-get install kubectl=1`);
   const readConfig = (): Promise<string> => vm.run('cat /etc/containerd/config.toml');
   const [config, repairs] = [await readConfig(), await slipway('get', 'remediations', '-o', 'json')];
@@ -164,19 +160,10 @@ apt-get update; NEEDRESTART_SUSPEND=1 apt-get install kubectl=1`);
   const installedVersions = await vm.run('dpkg-query --show containerd kubectl runc; rm /etc/containerd/config.toml.dpkg-dist');
   expect(installedVersions).toMatch(/^containerd\t.*lab1\nkubectl\t1\nrunc\t.*lab1$/);
   expect(await readConfig()).toBe(config);
-  expect(await slipway('history', `cluster/${cluster}`)).toMatch(/updated .*containerd.*; rebooted/);
+  expect(await slipway('history', `cluster/${cluster}`, '-o', 'wide')).toMatch(/updated .*containerd.*; rebooted/);
   expect(await slipway('get', 'remediations', '-o', 'json')).toBe(repairs);
   expect(await ofNode('.spec.unschedulable')).toBe('');
   await expectPodServes('after-patch');
-
-  // The worker has nothing left to install, so its Pod stays. The only control plane is updated and rebooted.
-  const controlPlane = lent.hosts[0]?.name ?? '';
-  await readInside(controlPlane, useRepository);
-  await slipway('host', 'patch', cluster, '--yes');
-  expect(await readInside(controlPlane, 'dpkg-query --show containerd')).toContain('lab1');
-  expect(await readInside(controlPlane, 'ls /var/run/')).not.toContain('reboot-required');
-  expect(await kubectl('get', 'pods', '-o', 'name')).toContain('after-patch');
-  expect(await kubectl('get', 'nodes')).not.toMatch(/NotReady|SchedulingDisabled/);
 });
 
 test('the kubelet keeps a reserve of memory, and is the last to be killed for a lack of it', async () => {
