@@ -68,8 +68,8 @@ export default defineConfig({
           include: ['test/contract/**/*.test.ts', 'test/e2e/**/*.test.ts', ...full],
           pool: 'forks',
           ...native,
-          // Each file has an installation of its own. With three at a time, etcd missed kubeadm's timeout of two seconds.
-          // `npm test` runs only one, because other tests run beside it.
+          // Limits how many test files create real clusters at once: with three, etcd missed kubeadm's timeout of two seconds.
+          // `npm test` allows one, because other tests run beside it.
           maxWorkers: isFull ? installationsAtOnce() : 1,
           // The harness ends a command that hangs, and waits for as long as there is progress.
           testTimeout: 60 * MINUTE,

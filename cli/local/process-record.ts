@@ -23,7 +23,7 @@ export type ProcessRecord = {
   /** Address of the Web UI, for example "http://127.0.0.1:8233". */
   readonly webUi?: string;
   readonly version: string;
-  /** Workflow generation of the worker. Workers before generation 6 do not record it. */
+  /** Version number of the worker's workflow code (`workflowGeneration`). Workers before 6 do not record it. */
   readonly generation?: number;
   /** Address of the worker's store, without a password. Workers before generation 11 do not record it. */
   readonly store?: string;

@@ -25,7 +25,7 @@ import { planUpgrade } from '../rollout/upgrade-way.ts';
 const ordered: readonly StepKind[] = ['UploadConfig', 'UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RemoveMachine'];
 
 export type PlanFollowed =
-  /** The steps may start. In `state` they are removed from the plan that the user confirmed. */
+  /** The next steps match the plan that the user confirmed. `state` keeps only the rest of that plan. */
   | { readonly action: 'follow'; readonly state: ClusterState; readonly reasons: readonly string[] }
   /** The steps deviate from the plan that the user confirmed. `agreedIn` is the ID of the operation with that plan. */
   | { readonly action: 'stop'; readonly agreedIn: string; readonly reasons: readonly string[] };

@@ -32,7 +32,7 @@ export const forCompiler = { GOGC: '400', GOMEMLIMIT: `${Math.floor(totalmem() /
 const asksAtOnce = { GOMAXPROCS: '16' };
 
 /**
- * Builds all programs of a part into `<work>/bin`.
+ * Builds all programs of a component, such as Kubernetes or etcd, into `<work>/bin`.
  * @param {{part: Part, build: ModuleBuild, sources: string, go: Go, work: string, log: string,
  *   detail: (text: string) => void}} task sources: folder with this repository's own main packages
  * @returns {Promise<string>} the folder of the programs

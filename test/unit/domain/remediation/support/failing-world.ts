@@ -123,7 +123,7 @@ export function passTime(world: FailingWorld, ms: number, check: Check): Failing
   while (current.now < end) {
     const { version } = current.state;
     current = look({ ...current, now: Math.min(end, nextEvent(current), current.now + lookMs) }, check);
-    // If nothing has changed, jumps to the next time at which a fault, a step or a timer ends.
+    // If the cluster is unchanged, the simulated clock jumps to the next end of a fault, a step or a timer.
     if (current.state.version === version) {
       const { state: settled, now: at } = current;
       const times = [nextEvent(current), nextRemediation(settled, at) ?? end, nextNotice(settled, at) ?? end, at + 6 * 60 * minute];
