@@ -62,8 +62,9 @@ const largestPart = 64 * 1024 * 1024;
 
 async function readWhole(content: AsyncIterable<Buffer>, where: string): Promise<Uint8Array> {
   const bytes = await readUpTo(content, largestPart);
-  if (bytes === undefined)
+  if (bytes === undefined) {
     throw new BackupDamagedError(where, `the backup's revisions or secrets are larger than ${largestPart / 1024 / 1024} MiB`);
+  }
   return bytes;
 }
 

@@ -86,8 +86,9 @@ async function carry(request: {
       pipeline(attached, saved).finally(() => problems.end()),
     ]);
     const { ExitCode } = await callEngine(what, signal, (options) => exec.inspect(options));
-    if (ExitCode !== 0)
+    if (ExitCode !== 0) {
       throw new DockerRequestError(`${what}: containerd failed to export the images: ${(await told).trim().slice(-1000)}`, {});
+    }
   } finally {
     signal.removeEventListener('abort', stop);
     // Ends the export's connection, because an export whose output is not read never ends.

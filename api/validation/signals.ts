@@ -30,8 +30,9 @@ export const checkSignal: Check<string> = (signal) => {
   if (isAlert(signal)) return checkAlert(signal);
   const [type = '', status, ...more] = signal.split('=');
   const isBesideNode = BESIDE_NODES.includes(type);
-  if (isBesideNode && status !== undefined)
+  if (isBesideNode && status !== undefined) {
     return { message: `${type} is not a condition, so it has no status`, expected: `use "${type}"` };
+  }
   if (isBesideNode) return undefined;
   const meant = status === undefined ? findNearest(type, BESIDE_NODES) : undefined;
   if (meant !== undefined) {

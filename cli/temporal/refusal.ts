@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { PayloadKeyError } from '../../api/encrypted-payloads.ts';
 import { loadTemporalConfig } from '../../node-image/temporal-config.mjs';
 import { NotAllowedError, SetupError, type CliError } from '../errors.ts';
@@ -46,14 +45,17 @@ export function isDenied(error: unknown): boolean {
   return code === PERMISSION_DENIED || code === UNAUTHENTICATED;
 }
 
-const claimsSchema = z.object({ sub: z.string().regex(/^\P{C}{1,200}$/u), exp: z.number().optional(), permissions: z.array(z.string()) });
-
 /** Returns the token's subject if the token is a JWT that has not expired and grants only the read role. Does not check the signature. */
 function findReader(): { readonly user: string; readonly namespace: string } | undefined {
   try {
     const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
     const [, payload = ''] = String(connectionOptions.apiKey).split('.');
-    const { sub: user, exp = Infinity, permissions } = claimsSchema.parse(JSON.parse(Buffer.from(payload, 'base64url').toString()));
+    // The claims are checked by hand, because every command loads this file and zod is slow to load.
+    const claims: unknown = JSON.parse(Buffer.from(payload, 'base64url').toString());
+    const { sub: user, exp = Infinity, permissions }: Readonly<Record<string, unknown>> = typeof claims === 'object' ? { ...claims } : {};
+    if (typeof user !== 'string' || !/^\P{C}{1,200}$/u.test(user) || typeof exp !== 'number' || !Array.isArray(permissions)) {
+      return undefined;
+    }
     const has = (role: string): boolean => permissions.includes(`${namespace}:${role}`);
     return exp * 1000 > Date.now() && has('read') && !has('write') && !has('admin') ? { user, namespace } : undefined;
   } catch {

@@ -32,8 +32,9 @@ export function decideVolumeDetach(facts: VolumeDetachFacts): VolumeDetachDecisi
   if (waitingFor.length === 0) {
     return { action: 'done', reasons: [attached.length === 0 ? 'no volume is attached' : 'only volumes of Pods that stay are attached'] };
   }
-  if (!reachable)
+  if (!reachable) {
     return { action: 'giveUp', left: waitingFor, reasons: ['its Node does not answer, so its volumes would never be detached'] };
+  }
   if (timeoutMs > 0 && elapsedMs >= timeoutMs) {
     return { action: 'giveUp', left: waitingFor, reasons: [`nodeVolumeDetachTimeoutSeconds of ${timeoutMs / 1000} s is over`] };
   }

@@ -21,8 +21,9 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
     const reason = `${other.id} goes first`;
     return wait([{ subject: state.identity.name, reasons: [reason], operation: other.id }], reason);
   }
-  if (facts === undefined)
+  if (facts === undefined) {
     return { action: 'observe', start: [], waiting: [], reasons: ["the control plane's health must be checked first"] };
+  }
   const [next] = machinesToPatch(state, operation);
   const held = waitForControlPlane(state, next, facts);
   if (held !== undefined) return { ...wait([held], 'the control plane is not healthy'), recheckMs: recheckEveryMs };

@@ -98,7 +98,7 @@ test('load balancer backends, Nodes and their labels are restored after changes 
   );
   expect(repaired.operations.slice(1).map(({ actor: by, verb, changes = [] }) => `${by} ${verb}: ${changes.join()}`)).toEqual([
     expect.stringMatching(/^slipway repair: the load balancer does not forward to/),
-    `slipway replace: the Node of Machine ${deleted}`,
+    `slipway replace: the Node of Machine ${deleted} was deleted outside Slipway`,
     expect.stringContaining(`${label}=one`),
   ]);
   expect(repaired.machines.map((machine) => machine.name)).not.toContain(deleted);
