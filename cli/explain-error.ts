@@ -3,15 +3,12 @@ import { CliError, SetupError } from './errors.ts';
 import { findFullDisk, findFullDiskOfServer } from './local/full-disk.ts';
 import { localHome } from './local/home.ts';
 import { shellWord } from './render/shell-word.ts';
-import { explainRefusal } from './temporal/refusal.ts';
 
 /**
- * Returns a more precise error if the real cause is a full disk or that Temporal denied access. A command that only times out
+ * Returns a more precise error if the real cause is a full disk. A command that only times out
  * cannot see the cause itself.
  */
 export function explainError(error: unknown): unknown {
-  const refused = explainRefusal(error);
-  if (refused !== undefined) return refused;
   const isSilence = error instanceof CliError && (error.kind === 'noWorker' || error.kind === 'temporalUnreachable');
   if (!saysFull(error) && !isSilence) return error;
   const full = saysFull(error) ? findFullDisk(localHome(), [process.cwd(), tmpdir()]) : findFullDiskOfServer();

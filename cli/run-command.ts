@@ -2,6 +2,7 @@ import { CommanderError } from 'commander';
 import { CliError } from './errors.ts';
 import { describeExitCodes, exitCodeOf } from './exit-codes.ts';
 import { explainError } from './explain-error.ts';
+import { explainRefusal } from './temporal/refusal.ts';
 import { joinNames } from './arguments/other-names.ts';
 import { buildProgram } from './program.ts';
 import { renderError } from './render/error.ts';
@@ -20,7 +21,7 @@ export async function runCommand(words: readonly string[]): Promise<void> {
     const program = await buildProgram(words);
     await program.parseAsync([...joinNames(words)], { from: 'user' });
   } catch (error) {
-    process.exitCode = report(explainError(error));
+    process.exitCode = report((await explainRefusal(error)) ?? explainError(error));
   }
 }
 

@@ -1,5 +1,4 @@
 import { PayloadKeyError } from '../../api/encrypted-payloads.ts';
-import { loadTemporalConfig } from '../../node-image/temporal-config.mjs';
 import { NotAllowedError, SetupError, type CliError } from '../errors.ts';
 
 // Codes of google.rpc.Code, which gRPC uses.
@@ -7,7 +6,7 @@ const PERMISSION_DENIED = 7;
 const UNAUTHENTICATED = 16;
 
 /** Returns the error for the user if a token, a permission or a key of payloads is missing; otherwise undefined. */
-export function explainRefusal(error: unknown): CliError | undefined {
+export async function explainRefusal(error: unknown): Promise<CliError | undefined> {
   const keyError = causesOf(error).find((cause) => cause instanceof PayloadKeyError);
   if (keyError !== undefined) {
     return new SetupError({
@@ -17,7 +16,7 @@ export function explainRefusal(error: unknown): CliError | undefined {
     });
   }
   if (!isDenied(error)) return undefined;
-  const reader = findReader();
+  const reader = await findReader();
   if (reader !== undefined) {
     return new NotAllowedError({
       what: `${reader.user} may only read in namespace ${reader.namespace}, and this command needs the role write`,
@@ -46,11 +45,12 @@ export function isDenied(error: unknown): boolean {
 }
 
 /** Returns the token's subject if the token is a JWT that has not expired and grants only the read role. Does not check the signature. */
-function findReader(): { readonly user: string; readonly namespace: string } | undefined {
+async function findReader(): Promise<{ readonly user: string; readonly namespace: string } | undefined> {
+  // Imported lazily, because every command loads this file and Temporal's packages are slow to load.
+  const { loadTemporalConfig } = await import('../../node-image/temporal-config.mjs');
   try {
     const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
     const [, payload = ''] = String(connectionOptions.apiKey).split('.');
-    // The claims are checked by hand, because every command loads this file and zod is slow to load.
     const claims: unknown = JSON.parse(Buffer.from(payload, 'base64url').toString());
     const { sub: user, exp = Infinity, permissions }: Readonly<Record<string, unknown>> = typeof claims === 'object' ? { ...claims } : {};
     if (typeof user !== 'string' || !/^\P{C}{1,200}$/u.test(user) || typeof exp !== 'number' || !Array.isArray(permissions)) {

@@ -66,7 +66,7 @@ export async function openSession(
     await (isDirect ? untilAnswered(target.address, connection.ensureConnected()) : connection.ensureConnected());
   } catch (cause) {
     await connection.close();
-    const refused = explainRefusal(cause);
+    const refused = await explainRefusal(cause);
     if (refused !== undefined) throw refused;
     const isBusy = isDirect && performance.now() - startedAt >= patienceMs && (await tryConnection(target.address)) === undefined;
     throw unreachable(target, cause, isBusy ? `: it accepts connections, but has not answered for ${patienceMs / 1000} s` : '');
