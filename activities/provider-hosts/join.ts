@@ -16,7 +16,7 @@ export class ForeignHostError extends Error {
 const folder = 'provider-hosts/';
 const keyOf = (name: string): string => `${folder}${name}.json`;
 const recordSchema = z.object({ engine: z.string().optional() });
-/** Timeout for the check of the backups' destination. */
+/** Milliseconds in which `requireSharedBackups` must write its probe and get the other provider hosts' answers. */
 const probeTimeoutMs = 30_000;
 
 /** Lists the names of the provider hosts whose workers have ever started with this store. */

@@ -1,5 +1,6 @@
 import { Context } from '@temporalio/activity';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { providerOf } from '../../api/provider-name.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
@@ -159,7 +160,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
 }
 
 function isOverSsh(desired: DesiredCluster): boolean {
-  return servingHost({ host: '', desired }) === anyHost;
+  return providerOf(desired.controlPlane.infrastructure) === 'ssh';
 }
 
 function ignoreAway(error: unknown): undefined {

@@ -15,7 +15,7 @@ type Call = { readonly host: string; readonly activity: string; readonly input: 
 
 /**
  * Runs an activity once on a worker of a provider host.
- * @throws HostAwayError, or an error with the name and message of the activity's own
+ * @throws HostAwayError if no worker of that host starts the activity in time; else the activity's error, with the host in its message
  */
 export type RunOnHost = <Result>(call: Call, limits: { readonly signal: AbortSignal; readonly timeoutMs: number }) => Promise<Result>;
 

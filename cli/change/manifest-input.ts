@@ -67,7 +67,7 @@ async function* download(address: string): AsyncIterable<Uint8Array> {
   const login = decodeURIComponent(`${url.username}:${url.password}`);
   const headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
   [url.username, url.password] = ['', ''];
-  // Node has setGlobalProxyFromEnv from version 24.14.
+  // Makes fetch use HTTP_PROXY and HTTPS_PROXY. Node before 24.14 lacks this function, and connects directly.
   const restoreProxy = 'setGlobalProxyFromEnv' in http ? http.setGlobalProxyFromEnv() : undefined;
   try {
     const response = await fetch(url, { headers, signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) });

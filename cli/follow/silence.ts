@@ -88,7 +88,7 @@ export class SilenceLines {
 
   /**
    * Records that Temporal and the workers answer again.
-   * @returns whether a line about the outage had been printed
+   * @returns true if the CLI has printed that Temporal or the workers did not answer
    */
   over(): boolean {
     const wasTold = this.#told !== undefined;

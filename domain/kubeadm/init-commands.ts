@@ -3,7 +3,6 @@ import { initRuns } from './init-phases.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
 import { kubeadmConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
-import { kubectlAsKubelet } from './static-pods.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
 
 /**
@@ -48,6 +47,9 @@ function finalizeKubelet({ skipPhases, kubeletCertificates = '/var/lib/kubelet/p
     'fi',
   ];
 }
+
+/** kubectl with the credentials of the Machine's kubelet, which may read the Pods of its own Node. */
+const kubectlAsKubelet = 'kubectl --kubeconfig /etc/kubernetes/kubelet.conf --namespace kube-system --request-timeout=10s';
 
 /**
  * Restarts the kubelet if the API lacks the Pod of its etcd, from which `kubeadm join` reads etcd's address. A new API

@@ -29,9 +29,6 @@ export function startupProbePatches({ patches, timeouts }: KubeadmCommand = {}):
   }));
 }
 
-/** kubectl with the credentials of the Machine's kubelet, which may read the Pods of its own Node. */
-export const kubectlAsKubelet = 'kubectl --kubeconfig /etc/kubernetes/kubelet.conf --namespace kube-system --request-timeout=10s';
-
 /**
  * Returns a command that waits up to 15 s until the API shows the Machine's static Pods as Ready, and always succeeds. The
  * cluster workflow plans the next removal when the command ends, and its preflight reports Pods that are still not Ready.

@@ -31,7 +31,7 @@ export function decideNotices(previous: readonly ToldNotice[], now: readonly Not
   };
 }
 
-/** Returns the notices that currently apply to a cluster: about waits that need a person, and about problems that block nothing. */
+/** Returns a cluster's current notices: for waits that need a person, and for problems such as expiring certificates. */
 export function currentNotices(state: ClusterState, now: number): readonly Notice[] {
   const waits = findWaits({ state }, now).flatMap((wait) => noticeOfWait(wait, now));
   return [...oneOfEach(waits), ...lostNotices(state, now), ...removalNotices(state), ...staleNotices(state), ...expiryNotices(state)];

@@ -14,8 +14,8 @@ export type RecoverOntoRequest = {
 };
 
 /**
- * Decides which keys a cluster gets that is created from another cluster's backup. If both clusters run, it needs new keys, because
- * credentials of one must not open the other.
+ * Decides whether the new cluster of `recover --from` keeps the backup's certificate authorities. With --allow-clone it gets its own,
+ * because the old cluster keeps running and must not accept the new one's credentials.
  */
 export function keysFor({ allowClone }: Pick<RecoverOntoRequest, 'allowClone'>): RecoveryKeys {
   return allowClone ? 'own' : 'kept';

@@ -27,7 +27,7 @@ export class CommandHandlers {
     for (const name of commandNames) this.#register(name);
   }
 
-  /** Returns the remembered answers to commands, to be passed on at a continue-as-new. */
+  /** Returns the answers to earlier updates. The cluster workflow passes them to its next run at a continue-as-new. */
   answered(): readonly AnsweredUpdate[] {
     return this.#answered;
   }

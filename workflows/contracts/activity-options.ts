@@ -128,7 +128,7 @@ export const remote: ActivityOptions = {
  */
 export const delivery: ActivityOptions = { ...remote, startToCloseTimeout: '12 hours' };
 
-/** Activity options for attempts that have a fallback. If they do not succeed soon, the caller uses the fallback. */
+/** Activity options with only three attempts, for work such as reading a journal or uncordoning, whose failure the caller handles. */
 export const brief: ActivityOptions = {
   ...common,
   startToCloseTimeout: '60 seconds',
