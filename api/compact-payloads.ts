@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { deflateSync, inflateSync } from 'node:zlib';
 
-/** The fields of Temporal's Payload that are used here. */
+/** The fields of Temporal's Payload that compression and encryption need. */
 export type Payload = { readonly metadata?: Readonly<Record<string, Uint8Array>> | null; readonly data?: Uint8Array | null };
 
 /** Bytes from which a payload is compressed. Temporal's limit is 2 MiB. Smaller payloads stay readable in Temporal's Web UI. */

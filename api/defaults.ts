@@ -26,7 +26,7 @@ export const DEFAULT_ROLLOUT = {
 /** Cluster API's defaults for remediating Machines. */
 export const DEFAULT_REMEDIATION = { retryPeriodSeconds: 0, minHealthyPeriodSeconds: 3600, nodeStartupTimeoutSeconds: 600 } as const;
 
-/** kubeadm's default validity in days: of a Machine's certificates and, in the next constant, of certificate authorities. */
+/** kubeadm's default validity in days of a Machine's certificates, and of certificate authorities. */
 export const CERTIFICATE_DAYS = 365;
 export const AUTHORITY_DAYS = 3650;
 

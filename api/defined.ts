@@ -2,7 +2,7 @@ type Defined<Fields> = { readonly [Key in keyof Fields as undefined extends Fiel
   readonly [Key in keyof Fields as undefined extends Fields[Key] ? Key : never]?: Exclude<Fields[Key], undefined>;
 };
 
-/** Returns the fields whose value is not undefined, so that optional fields without a value are neither stored nor compared. */
+/** Returns a copy of an object without its undefined fields, so that they are neither stored nor compared. */
 export function defined<Fields extends object>(fields: Fields): Defined<Fields>;
 export function defined(fields: object): object {
   // Uses a plain loop for speed: plans and manifests call this thousands of times.

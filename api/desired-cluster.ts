@@ -116,7 +116,7 @@ export type BootstrapSpec = {
   readonly users: readonly BootstrapUser[];
   readonly preKubeadmCommands: readonly SecretValue[];
   readonly postKubeadmCommands: readonly SecretValue[];
-  /** Commands that run at every boot, before everything else. */
+  /** Commands that the Machine runs at every boot, before its container runtime starts. */
   readonly bootCommands?: readonly SecretValue[];
   /** Lines of /etc/fstab, split into fields: device, mount point, type, options, dump, pass. */
   readonly mounts?: readonly (readonly string[])[];

@@ -16,7 +16,7 @@ export class PayloadKeyError extends Error {
 }
 
 const encrypted = 'binary/encrypted';
-/** The data of an encrypted payload is nonce · ciphertext · tag. */
+/** Length of the nonce. An encrypted Temporal payload consists of nonce, ciphertext and authentication tag, in this order. */
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const CIPHER = 'aes-256-gcm';

@@ -55,7 +55,7 @@ export const withArticle = (kind: string): string => `${kind.startsWith('SSH') ?
 
 export const isKind = (kind: string): kind is Kind => Object.hasOwn(KINDS, kind);
 
-/** For example "cluster.x-k8s.io/v1beta1". Default: the oldest version that Slipway reads. */
+/** Returns a kind's apiVersion, for example "cluster.x-k8s.io/v1beta1"; by default with the oldest version that Slipway reads. */
 export const apiVersionOf = <K extends Kind>(kind: K, version: Version<K> = KINDS[kind].versions[0]): string => {
   const { group } = KINDS[kind];
   return group === GROUPS.kubernetes ? version : `${group}/${version}`;

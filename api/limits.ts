@@ -38,7 +38,7 @@ export const LIMITS = {
   resources: 100,
   /** Cluster API's limit on the conditions of a MachineHealthCheck. */
   conditions: 100,
-  /** Largest number of rules in a RemediationPolicy. There is one for each signal. */
+  /** Largest number of rules in a RemediationPolicy, which has one rule for each health signal. */
   remediationRules: 100,
   /** Largest number of hosts in an SSHHostPool. */
   hosts: 1000,

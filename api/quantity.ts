@@ -1,8 +1,8 @@
 declare const unitOf: unique symbol;
 
 /**
- * A number with a unit that the compiler checks. It refuses arithmetic with it and comparisons with plain numbers or
- * other units, so cores cannot be mistaken for thousandths of a core. At run time and in JSON it is a plain number.
+ * A number with a unit that the compiler checks: TypeScript refuses arithmetic on it and comparisons with plain numbers or other units, so
+ * cores cannot be mistaken for thousandths of a core. At run time and in JSON it is a plain number.
  */
 type Quantity<Unit extends string> = { readonly [unitOf]: Unit };
 
@@ -41,7 +41,6 @@ export function minus(a: Quantity<string>, b: Quantity<string>): unknown {
   return Number(a) - Number(b);
 }
 
-/** Returns `whole` divided by `part`, not rounded. */
 export function ratio<Amount extends Quantity<string>>(whole: Amount, part: Amount): number {
   return Number(whole) / Number(part);
 }

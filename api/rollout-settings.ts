@@ -8,7 +8,7 @@ export type Amount = number | `${number}%`;
 
 /** spec.rollout of a KubeadmControlPlane. */
 export type ControlPlaneRollout = {
-  /** 1: a new Machine joins before an old one is removed. 0: an old one is removed first, which needs at least 3 replicas. */
+  /** 1: a new control-plane Machine joins before an old one is removed. 0: an old one is removed first, which needs at least 3 replicas. */
   readonly maxSurge?: 0 | 1;
   /** Epoch milliseconds. From this time on, Machines that were made earlier are replaced. */
   readonly after?: number;

@@ -1,4 +1,7 @@
-/** Where a store is. Messages and records use `shown`, because `url` may contain a password. */
+/**
+ * Location of Slipway's store: a directory or a PostgreSQL database. Messages and records use `shown`, because `url` may contain a
+ * password.
+ */
 export type StoreAddress =
   | { readonly kind: 'directory'; readonly path: string; readonly shown: string }
   | { readonly kind: 'postgres'; readonly url: string; readonly shown: string; readonly hasPassword: boolean };
@@ -26,7 +29,8 @@ export function parseStoreAddress(text: string, source: string): StoreAddress {
   const wrong = (problem: string): StoreAddressError => new StoreAddressError(`${source} ${problem}`);
   if (!/^postgres(ql)?:\/\//.test(text)) throw wrong(`is not a store address: use ${storeAddressForms}`);
   const url = URL.canParse(text) && !/[#\s]|%(?![\da-f]{2})/i.test(text) ? new URL(text) : undefined;
-  // A password with an unescaped "/" or "?" ends the host early, and the rest of it would be shown as the database.
+  // Requires a plain database name, because an unescaped "/" or "?" in a password would put part of the password into the URL's path, which
+  // messages show.
   if (url === undefined || !/^\/[^/@]+$/.test(url.pathname)) {
     throw wrong('is not of the form postgres://USER@HOST:PORT/DATABASE; percent-encode special characters of a password');
   }

@@ -92,7 +92,7 @@ const selectControlPlaneFields = ({ controlPlane: { name: _name, ...fields }, pk
 
 type Owner = Pick<DesiredMachineDeployment, 'deletion' | 'join'> & { readonly rollout?: object; readonly remediation?: object };
 
-/** Fills in empty maps for groups of fields, so that a group that is added or removed as a whole is listed field by field. */
+/** Fills in missing sections, such as `rollout`, with empty maps, so that the diff lists an added or removed section field by field. */
 const fillIn = <T extends Owner>(owner: T) => ({
   ...owner,
   rollout: owner.rollout ?? {},
@@ -165,7 +165,7 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
   ...defined({ taint }),
 });
 
-/** Returns a MachineHealthCheck with owners, conditions and range written as texts. */
+/** Returns a MachineHealthCheck as a diff shows it: its selected owners, Node conditions and unhealthy range are texts. */
 const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, unhealthyRange, ...rest }: MachineHealthCheck) => ({
   ...rest,
   owners: owners.map(({ role, name }) => `${role === 'worker' ? 'MachineDeployment' : 'KubeadmControlPlane'}/${name}`),

@@ -49,8 +49,8 @@ export const generateManifest = (options: GenerateOptions): string => {
 };
 
 /**
- * Fields of a generated manifest that hold a user's option unchanged. Other fields are derived from them, so their problems are
- * duplicates.
+ * Fields of a generated manifest that hold a user's option unchanged. Only their validation problems are reported, because those of derived
+ * fields would be duplicates.
  */
 const OWN_FIELDS = new Set(['metadata.name', 'metadata.namespace', 'spec.replicas', 'spec.version']);
 

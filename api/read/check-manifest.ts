@@ -24,7 +24,7 @@ type CheckedManifest = {
   readonly resources: readonly Resource[];
   /** Problems in the order in which the checks found them. {@link listProblems} sorts them. */
   readonly problems: readonly ManifestProblem[];
-  /** False when a document could not be read. An object that seems to be missing may be in that document. */
+  /** False if a document of the manifest could not be read. An object that seems to be missing may be in that document. */
   readonly isComplete: boolean;
 };
 

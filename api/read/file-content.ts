@@ -15,11 +15,11 @@ export const decodeContent = (bytes: Uint8Array, encoding: Encoding): Uint8Array
 
 const unpack = (bytes: Uint8Array): Uint8Array | undefined => {
   try {
-    // Unpacks in large chunks, because joining many small ones would take longer than the unpacking.
+    // Decompresses in large chunks, because joining many small buffers would take longer than the decompression.
     const { buffer, byteOffset, length } = gunzipSync(bytes, { maxOutputLength: LIMITS.clusterBytes, chunkSize: 256 * 1024 });
     return new Uint8Array(buffer, byteOffset, length);
   } catch {
-    // The library's message is dropped, because it does not help a user.
+    // Invalid or oversized gzip data. zlib's error message is dropped, because it does not help a user.
     return undefined;
   }
 };

@@ -27,8 +27,8 @@ const BINARY: ScalarTag = {
 };
 
 /**
- * Additions to the library's types. `kubectl` types each unquoted word as kubectl does. `core` leaves `yes` and `1_000`
- * as text, for callers that know the type of each field, but reads `0644` as octal, where the library would read 644.
+ * Custom scalar tags for the `yaml` package. `kubectl` types each unquoted word as kubectl does. `core` leaves `yes` and `1_000` as text,
+ * for callers that know the type of each field, but reads `0644` as octal, where the package would read 644.
  */
 export const TAGS = {
   kubectl: [BINARY, tagOf('bool', BOOLEAN), tagOf('int', INTEGER), tagOf('float', FLOAT)],

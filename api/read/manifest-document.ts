@@ -10,7 +10,7 @@ export type Path = readonly (string | number)[];
 /** One document of a manifest as plain values, with the position of each value in the file. */
 export type ManifestDocument = {
   readonly source?: string;
-  /** Position in the file, from 1. Empty documents are not counted. */
+  /** Position of the YAML document in its file, from 1. Empty documents are not counted. */
   readonly number: number;
   readonly value: Readonly<Record<string, unknown>>;
   /**
@@ -66,7 +66,7 @@ export const argumentsAt = (document: ManifestDocument, path: Path): readonly Wr
   });
 };
 
-/** Returns a kind or name for use in messages, but only if it is a short word, as valid ones are. */
+/** Returns an object's kind or name for use in messages; undefined unless it is one short word, as valid kinds and names are. */
 const shortWord = (text: string | undefined): string | undefined => (text !== undefined && /^[\w.-]{1,63}$/.test(text) ? text : undefined);
 
 /** Largest length of a text in a validation message. Messages quote names from the manifest, which can have any length. */

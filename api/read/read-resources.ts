@@ -18,7 +18,7 @@ import type { Wrong } from '../validation/wrong.ts';
  */
 export type Resource<K extends Kind = Kind> = {
   readonly kind: K;
-  /** undefined if Slipway does not read the version that the document names. */
+  /** API version of the document, such as "v1beta2"; undefined if Slipway does not read that version. */
   readonly version?: Version;
   readonly name: string;
   readonly namespace: string;
@@ -110,14 +110,14 @@ const readIdentity = (document: ManifestDocument): { readonly name: string; read
   const { name, namespace } = isMap(metadata) ? metadata : {};
   return {
     name: typeof name === 'string' ? name : '',
-    // Default of kubectl for objects without a namespace.
+    // An object without a namespace is in "default", as for kubectl.
     namespace: typeof namespace === 'string' ? namespace : 'default',
   };
 };
 
 type Identity = {
   readonly kind?: Kind;
-  /** undefined if Slipway does not read the kind in the version that the document names. */
+  /** API version of the document; undefined if Slipway does not read its kind in that version. */
   readonly version?: Version;
   readonly wrong?: Wrong & { readonly path: readonly string[]; readonly isDoubtful?: boolean };
 };

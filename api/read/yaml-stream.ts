@@ -48,8 +48,7 @@ export type StreamLimits = {
 const OF_MANIFESTS: StreamLimits = { depth: LIMITS.yamlDepth, values: LIMITS.yamlNodes };
 
 /**
- * Lexemes that do not stand for characters of the text. The library emits them before plain values, before documents
- * and after broken lists.
+ * Control characters that the YAML lexer emits before plain values, before documents and after broken lists. They are not part of the text.
  */
 const WIDTHLESS: ReadonlySet<string> = new Set(['\u001F', '\u0002', '\u0018']);
 
@@ -156,7 +155,7 @@ const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core
     if (wrong !== undefined) return { stopped: { offset: parser.offset, wrong } };
     if (isNextJson(lexeme)) {
       compose(parser.next(SEPARATOR));
-      // Corrects the offset, because the inserted separator is not part of the text.
+      // Corrects the parser's offset, because the document separator inserted between two JSON objects is not in the text.
       parser.offset -= SEPARATOR.length;
     }
     compose(parser.next(lexeme));

@@ -66,7 +66,7 @@ export const toValues = ({
     budget.nodes -= 1;
     if (budget.nodes >= 0 && path.length <= budget.depth) return true;
     find(offset, budget.nodes < 0 ? TOO_MANY : TOO_DEEP);
-    // Stops all further visits, so that the limit is reported only once.
+    // Stops converting the YAML, so that too many values or too deep nesting are reported only once.
     budget.nodes = Number.NEGATIVE_INFINITY;
     return false;
   };
@@ -146,7 +146,7 @@ export const toValues = ({
   };
 
   const value = visit(parsed.contents, { path: [], keyOffset: offsetOf(parsed.contents) ?? 0, siblings: root });
-  // Computes line and column only when they are requested, because that is slow.
+  // Converts an offset in the YAML text to line and column only on request, because that is slow.
   const positionOf = (offset: number | undefined): Position => (offset === undefined ? START : toPosition(offset));
   return {
     value,

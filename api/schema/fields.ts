@@ -29,7 +29,7 @@ export const object = <Fields extends z.ZodRawShape>(fields: Fields) =>
     }),
   );
 
-/** Adds checks to a schema. Only the first problem is reported, because later checks mostly repeat it. */
+/** Adds validation checks to a zod schema. Only the first failed check is reported, because later ones mostly repeat its problem. */
 export const checked = <Schema extends z.ZodType>(schema: Schema, ...checks: readonly Check<z.output<Schema>>[]) =>
   schema.superRefine((value, context) => {
     const wrong = findWrong(checks, value);

@@ -25,7 +25,7 @@ const toPath = (path: readonly PropertyKey[]): Path => path.map((part) => (typeo
 const EXAMPLES: Readonly<Record<string, string>> = {
   version: `write a version such as "${newestRelease}"`,
   kubernetesVersion: `write a version such as "${newestRelease}"`,
-  // YAML reads 0644 as a number and true as a boolean.
+  // The next two fields are often written unquoted, and YAML then reads 0644 as a number and true as a boolean.
   permissions: 'write octal digits in quotes, such as "0644"',
   sudo: 'write a rule of sudoers, such as "ALL=(ALL) NOPASSWD:ALL"',
 };

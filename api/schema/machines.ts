@@ -70,7 +70,7 @@ const seconds = (accepted: number, what: string) => onlyNumber(accepted, `${what
 
 const patience = integer({ min: 0, max: YEAR_SECONDS, expected: 'write a number of seconds, at most a year; 0 means no limit' });
 
-/** v1beta2: the same fields as in machineFields. Timeouts are whole seconds below `deletion`. */
+/** v1beta2: fields that the Machine templates of control planes and workers share. Timeouts are whole seconds below `deletion`. */
 export const machineFieldsV1Beta2 = {
   deletion: object({
     nodeDrainTimeoutSeconds: patience.optional().describe(DRAIN_TIMEOUT),

@@ -44,7 +44,7 @@ export const secretSchema = object({
   apiVersion: z.literal(apiVersionOf('Secret')),
   kind: z.literal('Secret'),
   metadata: objectMeta(checkObjectName),
-  // The objects that refer to the Secret decide which type it must have.
+  // The schema accepts any type of Secret, because the required type depends on the object that refers to it.
   type: z.string().optional(),
   data: data.optional(),
   stringData: data.optional(),

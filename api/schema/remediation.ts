@@ -25,7 +25,7 @@ export const controlPlaneRemediation = object({
   minHealthyPeriod: text(checkDuration).optional().meta(HEALTHY_PERIOD),
 }).optional();
 
-/** v1beta2: the same settings, in the field `remediation`. */
+/** v1beta2: schema of a KubeadmControlPlane's `remediation`, which v1beta1 calls remediationStrategy. */
 export const controlPlaneRemediationV1Beta2 = object({
   maxRetry,
   retryPeriodSeconds: seconds(0)

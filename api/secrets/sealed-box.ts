@@ -105,7 +105,7 @@ export function unseal(privateKey: string | KeyObject, sealed: string, context: 
     decipher.setAuthTag(box.subarray(HEADER_BYTES, HEADER_BYTES + TAG_BYTES));
     return Buffer.concat([decipher.update(box.subarray(HEADER_BYTES + TAG_BYTES)), decipher.final()]);
   } catch {
-    // The library's own error is dropped, because it says less and might contain the input.
+    // Node's decryption error is dropped, because it explains less than this one and might contain the input.
     throw new SealedBoxError(`the sealed value for ${context} was altered or was sealed for another place; seal it again`);
   }
 }

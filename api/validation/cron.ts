@@ -12,7 +12,7 @@ const FIELDS: readonly Field[] = [
 ];
 const EXPECTED = 'write five fields, minute hour day month weekday, such as "*/10 * * * *" or "0 3 * * 1-5"';
 
-/** Short forms that Kubernetes' CronJobs accept. */
+/** Short forms of cron expressions that Kubernetes' CronJobs accept. */
 const SHORT_FORMS: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',
   '@daily': '0 0 * * *',
@@ -97,7 +97,7 @@ const includes = (text: string, value: number, field: Field): boolean =>
     return value >= first && value <= last && (value - first) % step === 0;
   });
 
-/** Returns the range of a valid part of a field. "5/10" means "5-31/10": it continues to the largest value. */
+/** Returns first value, last value and step of one part of a cron field. "5/10" runs from 5 to the field's largest value. */
 const rangeOf = (part: string, field: Field): { readonly first: number; readonly last: number; readonly step: number } => {
   const [range = '', step] = part.split('/');
   const [from = '', to] = range === '*' ? [String(field.min), String(field.max)] : range.split('-');

@@ -35,7 +35,7 @@ export const checkNetworkRules = (resources: readonly Resource[]): readonly Mani
     const [pods, services] = [parseNetwork(podText), parseNetwork(textAt(document, SERVICES) ?? DEFAULT_NETWORK.serviceCIDR)];
     const [controlPlane] = ofKind(resources, 'KubeadmControlPlane');
     const managerArguments = controlPlane === undefined ? [] : argumentsAt(controlPlane.document, MANAGER_ARGUMENTS);
-    // If the argument is given several times, the last value applies.
+    // If the controller manager's node CIDR mask flag is given several times, the last value applies.
     const nodeMask = readNodeMask(Object.fromEntries(managerArguments.map(({ name, value }) => [name, value])));
     const counted = countMachines(resources);
     // A machine count above the limit is reported elsewhere, so it must not also be reported as a Pod network that is too small.

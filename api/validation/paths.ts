@@ -19,7 +19,7 @@ export const checkAbsolutePath: Check<string> = (path) => {
 export const checkMountPath: Check<string> = (path) =>
   checkAbsolutePath(path) ?? (path.includes(':') ? { message: 'must not contain ":"', expected: 'use a path without a colon' } : undefined);
 
-/** Folders that the machine itself needs. A mount over one of them would hide its contents. */
+/** Folders that the machine itself needs. A mount from the manifest must not hide their contents. */
 const MACHINE_MOUNTS = new Set([
   '/',
   '/dev',

@@ -8,7 +8,7 @@ import { findNearest } from './suggestions.ts';
 type Reference = {
   readonly from: Kind;
   readonly path: Path;
-  /** Path of the field in v1beta2, if it differs. */
+  /** Path of the reference field in v1beta2, if it differs from that in v1beta1. */
   readonly newPath?: Path;
   readonly to: readonly [Kind, ...Kind[]];
 };
@@ -121,7 +121,7 @@ const checkNamespaces = (resources: readonly Resource[]): readonly ManifestProbl
     referencesOf(resource).flatMap(({ path }) => {
       const { document } = resource;
       const named = valueAt(document, [...path, 'namespace']);
-      // Compares a reference's namespace with that of the Cluster or SSHHostPool. The namespaces of the objects are checked above.
+      // A reference may name only the namespace of the Cluster or SSHHostPool.
       if (typeof named !== 'string' || named === owner.namespace) return [];
       const wrong = {
         message: 'must be the namespace of the object itself',
@@ -145,7 +145,7 @@ type Target = { readonly kind: Kind; readonly name: string };
 const readTarget = (resource: Resource, { path, to }: Pick<Reference, 'path' | 'to'>): Target | undefined => {
   const reference = valueAt(resource.document, path);
   const { name, kind } = isMap(reference) ? reference : {};
-  // A wrong kind is reported elsewhere. The name is still checked, with the first allowed kind.
+  // If a reference has a wrong kind, which the schema reports, its name is still looked up among objects of the first allowed kind.
   return typeof name === 'string' ? { name, kind: to.find((known) => known === kind) ?? to[0] } : undefined;
 };
 
@@ -157,7 +157,7 @@ const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[
       const target = readTarget(resource, reference);
       if (target === undefined) return [];
       const names = resources.filter(({ kind }) => kind === target.kind).map(({ name }) => name);
-      // If a document has an invalid name, it may be the intended target, so no missing target is reported.
+      // A reference is not reported as dangling if an object of its kind has an invalid name, because that may be the intended target.
       if (names.includes(target.name) || names.some(isWrongName)) return [];
       const nearest = findNearest(target.name, names) ?? (names.length === 1 ? names[0] : undefined);
       const add = `add a document of kind ${target.kind} and this name`;
@@ -176,8 +176,7 @@ const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[]
   const references = resources.flatMap((resource) =>
     referencesOf(resource).map((reference) => ({ to: reference.to, target: readTarget(resource, reference) })),
   );
-  // Kinds to which a reference without a name may point. That reference is reported elsewhere, so no document of these
-  // kinds is reported as unused.
+  // A reference without a name could mean any object of its allowed kinds, so none of those objects is reported as unused.
   const open = new Set<Kind>(references.flatMap(({ to, target }) => (target === undefined ? to : [])));
   const targets = new Set(references.flatMap(({ target }) => (target === undefined ? [] : [`${target.kind}/${target.name}`])));
   return resources

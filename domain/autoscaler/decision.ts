@@ -9,7 +9,7 @@ export type ScaleUpOption = {
   readonly nodes: Readonly<Record<string, number>>;
   /** Number of waiting Pods that would run with this option. */
   readonly pods: number;
-  /** Score that each expander gave; for `random`, whether this option was drawn. */
+  /** Score that each expander gave this scale-up option; for the expander `random`, whether the option was drawn. */
   readonly scores: Partial<Readonly<Record<Expander, number>>>;
 };
 
@@ -54,10 +54,7 @@ export type Waiting = {
 /** A Node that is not removed, and why. `lookedAt`: when an earlier decision found the reason; undefined if this one did. */
 export type Staying = { readonly node: string; readonly reason: Stay; readonly unneededSince?: number; readonly lookedAt?: number };
 
-/**
- * A resource for which a group's annotations announce another amount than its first real Node has. The Node's amount is
- * used.
- */
+/** A resource whose amount in a node group's capacity annotations differs from that of its real Node. The Node's amount is used. */
 export type TemplateDifference = { readonly group: string; readonly resource: string; readonly announced: number; readonly found: number };
 
 export type AutoscalerDecision = {

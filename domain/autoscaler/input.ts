@@ -89,7 +89,7 @@ export type VolumeClaim = {
   readonly zones?: Readonly<Record<string, readonly string[]>>;
 };
 
-/** Everything on which one decision depends. Plain JSON, so that it can be stored and replayed with other settings. */
+/** Everything on which one autoscaler decision depends. Plain JSON, so that it can be stored and replayed with other settings. */
 export type AutoscalerInput = {
   /** Time of the decision, in epoch milliseconds. */
   readonly now: number;

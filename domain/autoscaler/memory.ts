@@ -20,7 +20,7 @@ type Unremovable = { readonly at?: number; readonly until: number; readonly stay
 
 type Times = Readonly<Record<string, number>>;
 
-/** State that one decision passes to the next. Times are in epoch milliseconds. */
+/** State that the autoscaler keeps from one decision to the next. Times are in epoch milliseconds. */
 export type AutoscalerMemory = {
   /** Since when each Node has been unneeded, by its name. */
   readonly unneededSince: Times;
@@ -30,7 +30,7 @@ export type AutoscalerMemory = {
   readonly backOffs: Readonly<Record<string, BackOff>>;
   /** Scale-ups that were requested and are not complete, by node group. */
   readonly requests: Readonly<Record<string, { readonly at: number }>>;
-  /** Template of each group's latest real Node. */
+  /** Node template of each node group, taken from its latest real Node. */
   readonly templates: Readonly<Record<string, NodeTemplate>>;
   readonly lastScaleUp: Times;
   readonly lastScaleDown: Times;

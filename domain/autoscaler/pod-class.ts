@@ -59,7 +59,7 @@ export type PodClass = {
   readonly labels: Labels;
   /** The Pod's controller. `group`: its API group, if that is not Kubernetes' own group for this kind. */
   readonly owner?: { readonly kind: string; readonly name: string; readonly group?: string };
-  /** True if an annotation says to treat it like a Pod of a DaemonSet. */
+  /** True if an annotation tells the autoscaler to treat the Pod like one of a DaemonSet. */
   readonly daemonSetPod?: true;
   readonly priority?: number;
   /** Requests of the whole Pod, with sidecars and overhead; rounded up. */

@@ -36,7 +36,7 @@ export type Skip =
   /** The inventory has too few free hosts for the pending Pods. `spare`: number of free hosts. */
   | { readonly code: 'NoHost'; readonly spare: number }
   | ({ readonly code: 'Limit' } & LimitHit)
-  /** The group could take the Pod, but another group was chosen. */
+  /** This node group could take the pending Pod, but the autoscaler chose to grow another one. */
   | { readonly code: 'NotChosen'; readonly chosen: string };
 
 /** Why no Node is added for a Pod, independent of the groups. */

@@ -5,7 +5,7 @@ import { cores, gibibytes, type Bytes, type Millicores, type Range } from '../..
 /** Settings of Cluster Autoscaler: its flags in camel case. Times are in milliseconds. */
 export type AutoscalerSettings = GroupOptions & {
   readonly scanInterval: number;
-  /** Each expander keeps the best options that the one before it left. If several remain, one is chosen at random. */
+  /** Expanders that choose the node group to grow. Each narrows down the options that the previous one left; ties are broken at random. */
   readonly expander: readonly Expander[];
   /** For the expander `price`: cost of a Node per hour, by group. */
   readonly prices: Readonly<Record<string, number>>;

@@ -47,14 +47,14 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   const { newest, schedule, failure, key, problem } = facts;
   const damaged = facts.damaged === undefined ? '' : `; damaged: ${facts.damaged.join(', ')}`;
   const failed = `${damaged}${describeFailure(failure)}`;
-  // A destination that the worker cannot reach makes recovery impossible.
+  // Backups count as unhealthy if the worker cannot reach their destination, because it could not recover from them.
   if (problem !== undefined) return condition(type, 'False', { reason: 'DestinationUnavailable', message: problem });
   if (newest === undefined) {
     const advice =
       schedule === undefined
         ? `take one with slipway backup create cluster/${cluster}, or schedule them with slipway backup schedule cluster/${cluster}`
         : `the schedule is ${describeTime(schedule)}`;
-    // A new schedule has not run yet, but without any backup the cluster is still not protected.
+    // A cluster without a backup is unprotected, so the condition is False even if its new schedule has not had time to run.
     return condition(type, 'False', {
       reason: 'NoBackup',
       message: `there is no ${facts.damaged === undefined ? '' : 'good '}backup: ${advice}${failed}`,
@@ -87,8 +87,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
 }
 
 /**
- * Returns the age limit in milliseconds. Earlier versions stored half an hour for every schedule without a limit, even
- * for daily ones, so the limit is then calculated from the schedule.
+ * Returns the age in milliseconds from which the newest backup is too old. A stored value that equals the default of half an hour is
+ * recalculated from the cron expression, because earlier releases stored it even for daily schedules.
  */
 function limitOf({ cron, maxAgeMs }: { readonly cron: string; readonly maxAgeMs: number }): number {
   return maxAgeMs === DEFAULT_BACKUP_SCHEDULE.maxAgeMs ? usualLimits(cron).maxAgeMs : maxAgeMs;

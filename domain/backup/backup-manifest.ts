@@ -90,8 +90,8 @@ export type BackupManifest = Pick<BackupHeader, 'formatVersion' | 'id' | 'cluste
   /** When the cluster was created, in epoch milliseconds. */
   readonly clusterCreatedAt: number;
   /**
-   * Settings that commands have made: pauses, approvals, overrides and a backup schedule. undefined if there were none,
-   * or if the version that made the backup did not store them.
+   * Settings that CLI commands have made: pauses, approvals, overridden fields and a backup schedule. undefined if there were none, or if
+   * the Slipway release that made the backup did not store them.
    */
   readonly sayings?: Sayings;
   readonly parts: readonly BackupPart[];

@@ -85,7 +85,10 @@ export type ScheduleRequest =
   | { readonly kind: 'remove' }
   | { readonly kind: 'pause'; readonly paused: boolean };
 
-/** A request about a cluster's backup schedule. With `settled`, the answer waits until Temporal's schedule matches the cluster's. */
+/**
+ * A request to show, remove, pause or trigger a cluster's backup schedule. With `settled`, the answer waits until the Temporal schedule
+ * matches the one stored with the cluster.
+ */
 export type ScheduleQuestion =
   | { readonly kind: 'show'; readonly settled?: true }
   | { readonly kind: 'remove' }

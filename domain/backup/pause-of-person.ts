@@ -3,8 +3,8 @@ import type { BackupSchedule } from '../../api/backup-schedule.ts';
 type Paused = Pick<BackupSchedule, 'paused'>;
 
 /**
- * Returns whether a user has paused or resumed a schedule since it was last set. Changes of the schedule keep the
- * user's choice, unless they change `paused` as well.
+ * Returns whether a user has paused or resumed a backup schedule since Slipway last set it. An update of the schedule keeps the user's
+ * choice, unless it changes `paused` as well.
  */
 export function isPauseOfPerson({
   last,

@@ -89,8 +89,8 @@ function machinesAskedToGo(state: ClusterState, { id }: Operation): ReadonlySet<
 }
 
 /**
- * Restores the settings that commands had made before the operation. Settings that commands made since then for other
- * owners stay.
+ * Restores the settings that CLI commands had made before the aborted operation. Later settings stay if they concern a control plane or
+ * MachineDeployment outside of that operation.
  */
 function withSettingsOfBefore(
   { overrides = [], ...state }: ClusterState,

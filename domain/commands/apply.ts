@@ -98,7 +98,7 @@ function applySame(state: ClusterState, request: ApplyRequest, now: number): Dec
   }
 }
 
-/** Records that the manifest now owns fields that another command had set to the same value. */
+/** Drops the overrides of fields for which the applied manifest now has the value that a command such as `scale` had set. */
 function takeOverFields(state: ClusterState, manifest: DesiredCluster): ClusterState {
   const { overrides } = state;
   if (overrides === undefined) return state;
@@ -131,8 +131,8 @@ function scopeOfAll(operations: readonly Operation[]): Scope {
 }
 
 /**
- * Returns the agreed plan that stays valid when an operation is resumed. If the operation stopped because its plan had
- * changed, the user accepts the new plan by resuming it.
+ * Returns the user-confirmed plan that a resumed operation must keep to. Undefined unless the operation is Blocked, and also if it blocked
+ * because its steps deviated from that plan: resuming accepts the new steps.
  */
 export function agreedOnResume(operation: Operation | undefined): AgreedPlan | undefined {
   return operation?.phase === 'Blocked' && operation.evidence?.error !== planChangedError ? operation.plan : undefined;

@@ -78,9 +78,8 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
 }
 
 /**
- * Keeps the agreed plans of operations when `scale` or `restart` changes the specification. These commands do not
- * change templates, so each step is still compared with the plan. The plan's hash is not checked again, because it
- * belongs to the earlier specification.
+ * Keeps user-confirmed plans in force when `scale` or `restart` changes the specification. These commands do not change Machine templates,
+ * so each step is still compared with the plan. The plan's hash is not checked again, because it belongs to the earlier specification.
  */
 export function keepAgreed(state: ClusterState, change: Pick<AgreedPlan, 'scaled'> = {}): ClusterState {
   const operations = state.operations.map((operation) =>
@@ -133,8 +132,8 @@ export function mayBeSideBySide(state: ClusterState): boolean {
 }
 
 /**
- * Returns the agreed plan that a new operation takes over: from an operation that it supersedes, or from a held
- * rollout.
+ * Returns the user-confirmed plan that a new operation inherits: from an operation that it supersedes, or from a rollout that was paused or
+ * waited for approval.
  */
 export function agreedBefore(state: ClusterState, scope: Scope): AgreedPlan | undefined {
   const superseded = unfinishedOperations(state).findLast(
@@ -150,7 +149,7 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 
 /** Stores a new specification. Removes approvals and skipped phases that applied only to the old one. */
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
-  // Computes `published` from the old specification, which the cluster still matches, in case the state does not have it yet.
+  // Until steps apply the new specification, the cluster has the configuration and add-ons of the old one, so their hashes are kept.
   const published = publishedBefore(state);
   const words = wordsThatCount({ ...state, desired });
   const { skipped = [], ...rest } = state;

@@ -63,7 +63,7 @@ function countMachines({ controlPlane, machineDeployments }: DesiredCluster): nu
   return machineDeployments.reduce((sum, { replicas }) => sum + replicas, controlPlane.replicas);
 }
 
-/** If an argument is given several times, the last value counts. */
+/** Returns the prefix length of each Node's Pod network from the controller manager's flags. The last value of a repeated flag counts. */
 function nodeMaskOf({ controlPlane }: DesiredCluster): number {
   const { extraArgs } = controlPlane.clusterConfiguration.controllerManager;
   return readNodeMask(

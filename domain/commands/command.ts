@@ -38,7 +38,6 @@ export type CommandAccepted = {
 
 export type Accepted = {
   readonly action: 'accept';
-  /** State of the cluster after the command. */
   readonly state: ClusterState;
   readonly answer: CommandAccepted;
   /** What changes, one line each, or why nothing changes. */

@@ -14,8 +14,7 @@ export function continueOperation(
   const { evidence, plan, ...rest } = operation;
   // If the operation stopped because its plan had changed, the user accepts the new plan by resuming it.
   const agreed = plan === undefined || evidence?.error === planChangedError ? {} : { plan };
-  // If the create was being undone, its cluster is already marked as deleted in the store. It can only continue with
-  // the undo.
+  // A create that was being undone resumes with the undo, because the store has already marked its cluster as deleted.
   const phase = operation.verb === 'create' && state.phase === 'Deleting' ? 'Undoing' : 'Running';
   const resumed = withOperation(state, { ...withDecision(rest, decision), ...agreed, phase });
   return skipped.length === 0 ? resumed : bump({ ...resumed, skipped: [...(state.skipped ?? []), ...skipped] });

@@ -44,7 +44,7 @@ const missing: Partial<Readonly<Record<StepKind, string>>> = {
   ConfigureDetector: "node-problem-detector's setup differs from the manifest",
 };
 
-/** Recorded instead of a hash. It differs from every hash, so the planner writes the content again. */
+/** Replaces the recorded hash of a setting that has drifted. It matches no real hash, so the planner applies the setting again. */
 const changedByHand = 'changed by hand';
 
 /**

@@ -8,8 +8,8 @@ import { ownersIn, type Owner } from '../state/owner.ts';
 import { agreedBefore, mayBeSideBySide, type ChangeRequest } from './change-cluster.ts';
 
 /**
- * Continues rollouts after a pause or a gate has ended. A running operation continues by itself. For rollouts without
- * an operation, this starts a new one that keeps to the agreed plan.
+ * Continues rollouts after a pause has ended or a gate was approved. A running operation continues by itself. For rollouts without one,
+ * this starts a new operation that keeps to the plan that the user confirmed.
  */
 export function goOn(state: ClusterState, changeRequest: ChangeRequest): ClusterState {
   const left = rolloutsLeft(state);

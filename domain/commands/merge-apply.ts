@@ -14,7 +14,7 @@ export type MergedApply = {
   readonly changes: readonly DesiredChange[];
   /** Changes that would overwrite a value that a command set since the last apply. */
   readonly conflicts: readonly ApplyConflict[];
-  /** Overrides that remain after the apply. */
+  /** Fields that still have a value from a command such as `scale`, instead of from the manifest, after the apply. */
   readonly overrides: readonly FieldOverride[];
 };
 
@@ -87,7 +87,7 @@ function keepRestarts(request: {
   readonly desired: DesiredCluster;
 }): {
   readonly desired: DesiredCluster;
-  /** Names of the fields that keep the time of a restart. */
+  /** Names of the rollout.after fields that keep the time of a `slipway restart` instead of the manifest's value. */
   readonly restarted: ReadonlySet<string>;
 } {
   const { current, overrides, desired } = request;

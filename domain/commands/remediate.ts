@@ -219,8 +219,8 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const waiting = remediationsUnderWay(state).filter(
     (each) => isOwn(each.owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
-  // Several remediations may wait for one new Machine, because a failed replacement starts another. Each Node that has become Ready
-  // therefore ends only one of them.
+  // Each new Machine that has become Ready ends only one remediation. Several may be waiting for it, because a failed replacement starts
+  // another remediation.
   const decidedAt = tried.at(-1)?.at ?? now;
   const served = (state.remediations ?? []).filter(
     (each) => isOwn(each.owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
@@ -228,7 +228,7 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const successors = ready.filter(({ phaseSince }) => phaseSince > decidedAt).length;
   const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : successors > 0 ? 'Replaced' : 'Removed';
   if (missing <= 0 || (waiting > missing && successors > served.length)) return endRemediation(state, remediation, { outcome, now });
-  // Without an open operation on the owner nothing creates the replacement, because a person has stopped it.
+  // Calls the remediation off if no open operation is left to create the replacement Machine, because a person has stopped it.
   const isMade = state.operations.some((operation) => isOpen(operation) && touchesOwner(operation.scope, owner));
   return isMade ? state : endRemediation(state, remediation, { outcome: 'CalledOff', now });
 }

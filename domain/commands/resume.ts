@@ -73,7 +73,7 @@ const decidable: Readonly<Record<ResumeHow, readonly OperationPhase[]>> = {
 };
 
 /**
- * Returns the operation that a decision concerns: the one named by ID, else the one whose removal waits, else the only
+ * Returns the operation that `slipway resume` applies to: the one named by ID, else the one whose Machine removal is waiting, else the only
  * one that waits for this decision. Undefined: there is none.
  */
 export function chooseOperation(state: ClusterState, { how, operationId, running = [] }: ResumeRequest): Operation | Refusal | undefined {
@@ -98,7 +98,9 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
   );
 }
 
-/** Ends the waits of running removals. They belong to the operation itself or to a replacement that runs beside it. */
+/**
+ * Makes running Machine removals stop waiting for Pods or volumes. They belong to this operation or to a replacement that runs beside it.
+ */
 function endWaits(
   state: ClusterState,
   { operation, running }: { readonly operation: Operation; readonly running: readonly SkippedPhase[] },

@@ -12,7 +12,7 @@ import type { PlanOrder } from '../state/plan-order-lanes.ts';
 import { touches, mayReach, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
 import { withRolloutPause } from './pause-rollout.ts';
 
-/** The revision to return to, as stored. It contains references instead of secrets. */
+/** The stored revision of the cluster's specification that `undo` returns to. Its secrets are replaced by references. */
 export type UndoTarget = { readonly revision: number; readonly desired: DesiredCluster };
 
 export type UndoRequest = Caller & {

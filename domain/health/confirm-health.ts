@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { HealthReport } from '../state/control-plane-health.ts';
 
 /**
- * Combines two successive health checks of the watch into a report. A finding appears or disappears only if both checks agree on it.
+ * Combines two successive checks of the health watch into a report. A finding appears or disappears only if both checks agree on it.
  * Otherwise it stays as it was last reported.
  */
 export function confirmHealth(

@@ -4,7 +4,7 @@ import type { Drift } from '../state/control-plane-health.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
 
-/** A part of the cluster that the watch has checked for drift. `reason` describes the drift; undefined: there is none. */
+/** A part of the cluster that the health watch has checked for drift. `reason` describes the drift; undefined: there is none. */
 export type SeenPart = Pick<Drift, 'part'> & Partial<Pick<Drift, 'reason'>>;
 
 type Cluster = { readonly desired: DesiredCluster; readonly machines: readonly Machine[] };

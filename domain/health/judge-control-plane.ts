@@ -17,7 +17,7 @@ import {
   type NodeSignal,
 } from '../state/control-plane-health.ts';
 
-/** Facts that the watch has read about one cluster. It asks etcd only if the API server did not answer. */
+/** Facts that the health watch has read about one cluster. It asks etcd only if the API server did not answer. */
 export type WatchedFacts = {
   readonly infrastructure: Observed<readonly { readonly name: string; readonly state: 'running' | 'stopped' | 'absent' }[]>;
   /** True if the API server answered a read that needs etcd's majority. */
@@ -25,7 +25,7 @@ export type WatchedFacts = {
   readonly etcd?: MembersAnswer;
   /** Certificates that expire soon. Undefined: not known. */
   readonly expiring?: readonly CertificateEnd[];
-  /** Parts of the cluster that the watch has checked for drift, each with the difference found, if any. */
+  /** Parts of the cluster that the health watch has checked for drift, each with the difference found, if any. */
   readonly drift?: readonly SeenPart[];
   /** API servers as the load balancer sees them. Undefined: not read this time. */
   readonly backends?: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
@@ -86,8 +86,8 @@ function isUp(machine: string, { infrastructure, backends }: WatchedFacts): bool
 }
 
 /**
- * Returns why the watch cannot tell whether Nodes are Ready. For a while after an outage of the API server it ignores
- * Ready=Unknown, because kubelets need time to report.
+ * Returns why the health watch cannot tell whether Nodes are Ready. For a while after an outage of the API server it ignores Ready=Unknown,
+ * because kubelets need time to report.
  */
 function whyUnseen(nodes: Observed<readonly WatchedNode[]>): string | undefined {
   if (!nodes.known) return nodes.reason;

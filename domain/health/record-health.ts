@@ -9,10 +9,7 @@ import { describeEnd, type CertificateEnd } from '../state/expiring.ts';
 import { isApiSilent, type ControlPlaneHealth, type HealthReport, type LostMachine } from '../state/control-plane-health.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
 
-/**
- * Stores a report of the watch. A report without changes leaves the state as it is, so the cluster workflow does not
- * plan again.
- */
+/** Stores a report of the health watch. A report without changes leaves the state as it is, so the cluster workflow does not plan again. */
 export function recordHealth(
   state: ClusterState,
   { uid, lookedAt, lost, quorumLost, expiring, drift, nodes, unseen, returning, common }: HealthReport,
@@ -60,8 +57,8 @@ function partsOf(health: ControlPlaneHealth | undefined): readonly unknown[] {
 }
 
 /**
- * True if an operation has succeeded since the watch began this health check. The drift that the check found may be corrected by now; if it
- * is not, the next check finds it again.
+ * True if an operation has succeeded since the health watch began this health check. The drift that the check found may be corrected by
+ * now; if it is not, the next check finds it again.
  */
 function isOvertaken({ operations }: ClusterState, lookedAt = Number.POSITIVE_INFINITY): boolean {
   return operations.some(({ phase, endedAt = 0 }) => phase === 'Succeeded' && endedAt >= lookedAt);
@@ -73,7 +70,7 @@ function isSameEnds(before: readonly CertificateEnd[] | undefined, now: readonly
   );
 }
 
-/** Clears the watch's report that etcd has lost its quorum, because the planner has since seen a quorum. */
+/** Clears the health watch's report that etcd has lost its quorum, because the planner has since seen a quorum. */
 export function forgetQuorumLost(state: ClusterState): ClusterState {
   if (state.health?.quorumLost === undefined) return state;
   const { quorumLost: _found, ...health } = state.health;

@@ -3,7 +3,7 @@ import { restoreContainerd, restoreImagesTimer } from './containerd-scripts.ts';
 import { dismissClusterScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
 
-/** Names of processes. The kernel stores only 15 characters. */
+/** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
 /** Matches the command lines of Pods' shims. The host's other containers are in other namespaces of containerd. */
 const shims = '^[^ ]*/containerd-shim[^ ]* -namespace k8s.io ';

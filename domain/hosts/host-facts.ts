@@ -36,7 +36,9 @@ export type HostFacts = {
   readonly machineId: string;
   /** IPv4 address at which other hosts reach this one. */
   readonly nodeAddress?: string;
-  /** Traces of a Kubernetes cluster. `networks`: configuration files of a Pod network; `server`: address of its API server. */
+  /**
+   * Traces of a Kubernetes cluster on the host. `networks`: configuration files of its Pod network; `server`: address of its API server.
+   */
   readonly cluster: { readonly files: readonly string[]; readonly networks: readonly string[]; readonly server?: string };
   readonly missingTools: readonly string[];
   /** True if a firewall drops incoming packets by default. */

@@ -25,7 +25,7 @@ export type HostCheck =
 
 export type HostFinding = {
   readonly check: HostCheck;
-  /** After a failure no Machine can be created on the host. A warning names a limitation. */
+  /** `failure`: no Machine can be created on the host. `warning`: the host is usable, with a limitation. */
   readonly severity: 'failure' | 'warning';
   readonly message: string;
   /** Advice for the host's owner on how to solve the problem. */

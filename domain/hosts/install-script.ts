@@ -66,7 +66,7 @@ ${prepare}${install} ${missing.join(' ')} >/dev/null || {
 `;
 }
 
-/** Unpacks programs and images. Expects the compressed tar archive on standard input. */
+/** Unpacks Kubernetes' programs and images on a host. Expects the compressed tar archive on standard input. */
 export function unpackScript({ id }: { readonly id: string }): string {
   return `set -eu
 rm -f ${softwarePath} ${unpackedPath}
@@ -78,8 +78,8 @@ printf '%s' '${id}' >${unpackedPath}
 }
 
 /**
- * Sets up the unpacked software, which may take minutes without output. Records the installed version last, so that the
- * record exists only if everything succeeded.
+ * Sets up the unpacked Kubernetes software on a host, which may take minutes without output. Records the installed version last, so that
+ * the record exists only if everything succeeded.
  */
 export function installScript(): string {
   return `set -eu

@@ -4,7 +4,7 @@ const networkFolder = '/etc/cni/net.d';
 /** Parts of file names that belong to other container tools. */
 const ownersTools = ['podman', 'nerdctl', 'crio'];
 
-/** Suffix for the owner's own files while the host is a Machine. containerd ignores files with it. */
+/** Suffix that hides a host's own CNI configuration files from containerd while the host is a Machine. */
 const aside = '.before-slipway';
 
 /**

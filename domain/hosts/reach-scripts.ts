@@ -8,7 +8,7 @@ const atOnce = 100;
 /** Seconds to wait until all ports of the test are open. */
 const startSeconds = 15;
 
-/** Returns the time limit for each step of the test, in seconds. */
+/** Returns the time limit in seconds for each step of the connection test between hosts. */
 export function reachSeconds(sites: readonly ReachSite[]): number {
   return startSeconds + patienceSeconds * (1 + Math.ceil(waysTo(sites).length / atOnce));
 }
@@ -34,7 +34,7 @@ cat >/dev/null
 `;
 }
 
-/** Prints the open ports of an address as soon as all are open, or after a timeout. */
+/** Waits, up to a timeout, until a host listens on all ports of the connection test, and prints those that are open. */
 export function awaitListenersScript({ address, opened }: ReachSite): string {
   const ports = opened.map((name) => name.split(' ')[1]);
   return `for _ in $(seq ${startSeconds * 4}); do

@@ -13,7 +13,7 @@ const idPath = `${stagedFolder}/id`;
 export const lookForStagedScript = `echo "staged=$(cat ${idPath} 2>/dev/null)"
 if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
 
-/** Stores the compressed tar archive from standard input. */
+/** Stores the software archive of the next Kubernetes version on the host, from standard input, and extracts its kubeadm. */
 export function receiveStagedScript({ id }: { readonly id: string }): string {
   return `set -eu
 rm -rf ${stagedFolder}

@@ -8,7 +8,7 @@ const ending = '(Error: |panic: |"command failed" err=|flag provided but not def
 const permanent =
   '(unknown (shorthand )?flag|flag provided but not defined|unrecognized feature gate|cannot set feature gate|invalid argument|invalid value|strict decoding error|unknown field|no such file or directory|must be specified|not a valid)';
 
-/** Pods whose manifests kubeadm writes from the user's settings. */
+/** Static Pods of the control plane, which a wrong setting in the user's manifest can keep from starting. */
 const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'];
 
 const prefix = 'slipway: does not start: ';

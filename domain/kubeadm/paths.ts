@@ -11,7 +11,7 @@ export const bootCommandsPath = `${bootstrapFolder}/boot.sh`;
 export const bootUnitPath = '/etc/systemd/system/slipway-boot-commands.service';
 export const preKubeadmPath = `${bootstrapFolder}/pre-kubeadm.sh`;
 export const postKubeadmPath = `${bootstrapFolder}/post-kubeadm.sh`;
-/** Files that record at which of the preKubeadmCommands or postKubeadmCommands a retry continues; see renderCommands. */
+/** Files that record how many preKubeadmCommands and postKubeadmCommands have succeeded, so that a retry continues at the failed one. */
 export const preKubeadmState = `${bootstrapFolder}/pre-kubeadm.state`;
 export const postKubeadmState = `${bootstrapFolder}/post-kubeadm.state`;
 /** List of the manifest's files that have been written. */

@@ -9,7 +9,7 @@ import { quote } from './quote.ts';
  */
 export function renderCommands(
   commands: readonly string[],
-  { state, hash }: { readonly state: string; /** Hash of the commands. If it changes, all run again. */ readonly hash: string },
+  { state, hash }: { readonly state: string; /** Hash of the commands; a new one reruns them all. */ readonly hash: string },
 ): string {
   const whole = commands.join('\n');
   const perhapsParts = commands.length > 1 && !commands.some(isPart);
@@ -45,7 +45,7 @@ function isPart(command: string): boolean {
   return /\\\s*$/.test(command) || (/<<(?!<)/.test(command) && !command.trim().includes('\n'));
 }
 
-/** Saves the variables in a form that the same shell can read. Leaves out bash's read-only variables. */
+/** Shell functions that save the progress and variables of a manifest's commands for a retry. They leave out bash's read-only variables. */
 const functions = `slipway_parse() {
   for slipway_text in "$@"; do printf '%s\\n' "$slipway_text" | sh -n 2>/dev/null || return 1; done
 }

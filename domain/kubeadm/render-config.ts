@@ -64,7 +64,7 @@ function taintsOf({ taints }: { readonly taints?: readonly MachineTaint[] }): { 
   return taints === undefined ? {} : { machineTaints: taints };
 }
 
-/** Converts settings to kubeadm's field names and durations. */
+/** Converts a manifest's skipPhases, patches and timeouts to the fields of kubeadm's configuration file. */
 function commandSettings(command: KubeadmCommand = {}) {
   const { skipPhases, patches, timeouts } = command;
   return {

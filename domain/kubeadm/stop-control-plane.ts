@@ -1,9 +1,9 @@
-/** Names of processes. The kernel stores only 15 characters, and pgrep -x compares these. */
+/** pgrep pattern for the control plane's processes. The names are cut to 15 characters, because the kernel stores no more. */
 const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map((name) => name.slice(0, 15)).join('|');
 
 /**
- * Seconds to wait before processes are killed. A long wait has no use, because the data is given up, and an API server
- * without quorum would wait a minute for its requests.
+ * Seconds after which the processes of an abandoned control plane are killed. The wait is short, because their data is discarded, and an
+ * API server without quorum would wait a minute for its requests.
  */
 const graceSeconds = 3;
 

@@ -29,14 +29,14 @@ export const upgradePartNames: Readonly<Record<UpgradePart, string>> = {
   node: 'kubeadm upgrade',
 };
 
-/** Name of the wait that follows `addons`, until Kubernetes has replaced the Pods. */
+/** Name of the upgrade phase that waits until Kubernetes has replaced the Pods of CoreDNS and kube-proxy. */
 export const addonsRolledOut = 'add-ons rolled out';
 
 export type UpgradeRequest = {
   readonly part: UpgradePart;
   /** The add-on to upgrade if the cluster has only one of CoreDNS and kube-proxy; undefined upgrades both. */
   readonly addon?: string;
-  /** Options for upgrading one Machine; only the parts `node` and `node-preflight` use them. */
+  /** Options for `kubeadm upgrade node` and its preflight. */
   readonly node?: NodeOptions;
   /** Kubernetes version to upgrade to. */
   readonly version: string;
@@ -96,7 +96,7 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
   addons: (detail, { addon = 'all' }) => [
     `said=$(kubeadm upgrade apply phase addon ${addon} --config ${addonsConfigPath}${detail} 2>&1) && status=0 || status=$?`,
     `printf '%s\\n' "$said"`,
-    // Exit code 3, because kubeadm reports success when it skips the add-ons due to a control plane of another version.
+    // Fails if kubeadm has skipped the add-ons because a control plane has another version. kubeadm itself reports success then.
     `case "$said" in *'Skipping upgrade of addons'*) exit 3 ;; esac`,
     'exit "$status"',
   ],

@@ -56,7 +56,7 @@ export function renderHaproxyServerState(slots: SlotAssignment): string {
   const lines = haproxySlots.flatMap((slot, index) => {
     const backend = slots.get(slot);
     if (backend === undefined) return [];
-    // Operational state 0 (stopped), no administrative state, check enabled (6) but without result.
+    // The numbers mark the server as down and not yet checked: operational state 0, no administrative state, check state 6 (enabled).
     return [`1 ${haproxyBackendName} ${index + 1} ${slot} ${backend.address} 0 0 1 1 0 1 0 0 6 0 0 0 - ${backend.port} - 0 0 - - 0`];
   });
   return ['1', `# ${stateFields}`, ...lines, ''].join('\n');
@@ -78,7 +78,7 @@ function head({ frontendPort, paths = haproxyPaths, askedLocally = false }: Hapr
     'global',
     '  log stdout format raw local0 notice',
     '  maxconn 2000',
-    // One thread is fast enough for a control plane, and applies all changes in order.
+    // One HAProxy thread is fast enough for a control plane, and applies all changes of its servers in order.
     '  nbthread 1',
     `  stats socket ${paths.socket} mode 600 level admin`,
     '  stats timeout 10s',

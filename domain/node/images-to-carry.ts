@@ -1,6 +1,6 @@
 /**
- * Returns the images of these repositories that the Machine `there` has and the Machine `here` lacks. A repository is
- * named by its last part, for example "kube-proxy".
+ * Returns the container images to copy to a Machine: those of `repositories` that the source Machine has (`there`) and the target lacks
+ * (`here`). A repository is named by its last part, for example "kube-proxy".
  */
 export function imagesToCarry({
   there,

@@ -66,7 +66,7 @@ function changedTaints<T extends NodeTaint>(node: NodeState<T>, wanted: readonly
   return missing.length === 0 && kept.length === node.taints.length ? undefined : [...kept, ...missing];
 }
 
-/** Returns the name of a taint as it is written in the annotation. */
+/** Returns "key:effect", the form in which a Node's annotation lists the taints that Slipway has set. */
 function nameOf({ key, effect }: NodeTaint): string {
   return `${key}:${effect}`;
 }

@@ -104,10 +104,7 @@ function staleNotices({ identity, backupStale }: ClusterState): readonly Notice[
   return [{ kind: 'BackupStale', subject: identity.name, ...backupStale, next }];
 }
 
-/**
- * Records whether the newest good backup is too old. When that problem ends no notice is sent, but its next occurrence then sends a
- * new one.
- */
+/** Records whether the newest good backup is too old. Slipway sends a notice each time that becomes true, and none when it ends. */
 export function recordBackupStale(state: ClusterState, stale: ClusterState['backupStale']): ClusterState {
   const { backupStale: before, ...rest } = state;
   if ((before === undefined) === (stale === undefined)) return state;

@@ -4,7 +4,7 @@ import type { Notice } from '../state/notice.ts';
 
 const mostReasons = 20;
 const longestReason = 500;
-/** Number of reasons in `text`. It is small because a chat shows the whole message. */
+/** Largest number of a notice's reasons in the webhook's `text`. It is small because a chat shows the whole message. */
 const reasonsInText = 5;
 
 /** JSON body that Slipway sends to the webhook. Its keys are a stable interface (docs/notifications.md). */
@@ -25,8 +25,8 @@ export type WebhookBody = {
 };
 
 /**
- * Builds the message. Reasons should contain no secrets, but are checked once more, because the webhook may send them
- * to another company.
+ * Builds the webhook's JSON body for a notice. Removes secrets from the reasons once more, because the webhook may belong to another
+ * company.
  */
 export function webhookBody(facts: {
   readonly notice: Notice;

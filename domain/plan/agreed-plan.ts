@@ -51,8 +51,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
     // A Machine whose removal was requested may go before its position in the plan. Its entry is then removed from the
     // plan.
     const found = left.findIndex((each) => isSame(each, now));
-    // After a scale, the number of Machines to replace may be lower or higher than planned, so repeated steps may be
-    // skipped.
+    // After a scale, the confirmed plan may list more replacements than are needed, so entries that repeat the last step may be skipped.
     const isNext = found === 0 || (plan.scaled === true && left.slice(0, found).every((each) => isSame(each, plan.begun?.[lane])));
     if (found === -1 || (rule === 'ordered' && !isNext)) {
       const isOneMore = (step.kind !== 'RemoveMachine' || plan.scaled === true || isOwed(state, step)) && isSame(plan.begun?.[lane], now);
@@ -117,22 +116,22 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   const asIfKept = { ...state, machines: state.machines.map((each) => (each.name === machine.name ? kept : each)) };
   const outdated = machine.role === 'control-plane' ? outdatedControlPlanes(asIfKept) : outdatedWorkers(asIfKept, deployment);
   const like = comesBack(state, machine);
-  // The replacement of this Machine is outdated too and will be removed later, so this removal does not use up an entry
-  // of the plan.
+  // The removal is not checked against the confirmed plan if the Machine is up to date, or if its replacement will be outdated too: the
+  // plan's entry is then left for the removal of that replacement.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
   // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';
   return deletion !== undefined || isHeld(state, machine, deployment) || like === 'for good' ? 'asked' : 'ordered';
 }
 
-/** True if the removal of a Machine with the same owner was postponed. This step then stands in for that removal in the plan. */
+/** True if the removal of another Machine with the same owner was postponed. This step then takes its place in the confirmed plan. */
 function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
   const leaving = machines.find((machine) => machine.name === name);
   return machines.some(({ takenBack, role, owner }) => takenBack === true && role === leaving?.role && owner === leaving.owner);
 }
 
 /**
- * True if the owner's rollout is held. A removal then reduces the number of Machines and does not belong to the
+ * True if the rollout of the Machine's owner is paused or waits for approval. Removing the Machine is then a scale-down, not a step of the
  * rollout.
  */
 function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachineDeployment | undefined): boolean {
@@ -141,8 +140,8 @@ function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachi
 }
 
 /**
- * Says whether the Machine's replacement gets the Machine's own template, as after a restart. 'for good': yes, and that template is the
- * final one. 'for now': yes, but a later template follows. Undefined: no.
+ * Returns whether a Machine's replacement would have the same template as the Machine, as after `slipway restart`. 'for good': yes, and it
+ * is the final template. 'for now': yes, but the rollout changes the template later. Undefined: no.
  */
 function comesBack({ desired, machines }: ClusterState, machine: Machine): 'for now' | 'for good' | undefined {
   const [now, inTheEnd] = [machines, []].map((of) => {
@@ -158,7 +157,7 @@ function hasBegun(state: ClusterState, operation: string, { kind, brings }: Plan
   return state.steps.some((step) => step.kind === kind && step.operation === operation && step.brings === brings && step.state !== 'Done');
 }
 
-/** Steps that do not affect running Machines. They may run at any time and have no place in the order. */
+/** Steps that do not affect running Machines. They may run at any time, so the plan that a user confirms leaves them out. */
 const unordered: readonly StepKind[] = ['ProvisionMachine', 'PrepareControlPlane'];
 
 /**

@@ -25,9 +25,8 @@ export function withinRoom(state: ClusterState, plan: ClusterStepPlan): ClusterS
 }
 
 /**
- * Selects the planned steps that start now. Joins come before new Machines, so that few Machines are half finished. The
- * others are planned again later and start in batches, because every start saves the record of the whole cluster to the
- * store.
+ * Selects the planned steps that start now, within the limit on concurrent steps on workers. Joins come before new Machines, so that few
+ * Machines are half finished. The other steps start later in batches, because every start saves the whole cluster's record to the store.
  */
 export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]): readonly PlannedStep[] {
   const room = roomOnWorkers(state);
@@ -42,8 +41,8 @@ export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]):
 }
 
 /**
- * True if no new plan is needed after this report: a step on a worker has succeeded, but too few slots are free for
- * another batch. Thousands of such reports arrive for a thousand Machines, and each plan examines all of them.
+ * True if the cluster workflow need not plan again after this report: a step on a worker Machine has succeeded, but too many others still
+ * run to start another batch. This saves time in large clusters, because each plan examines all Machines.
  */
 export function isForLater(state: ClusterState, { stepId, outcome }: StepReport): boolean {
   const room = roomOnWorkers(state);

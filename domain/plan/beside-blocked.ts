@@ -51,7 +51,10 @@ function isStuck(state: ClusterState, operation: Operation, { name }: Machine): 
   return blockedSteps(state, operation).some(({ machine }) => machine === name);
 }
 
-/** Returns `desired` with the replicas up to which new Machines may be named now. An owner gets 0 unless its operation is in `phase`. */
+/**
+ * Returns `desired` with the replicas up to which new Machines may be created now. A control plane or MachineDeployment gets 0 unless the
+ * operation that changes it is in `phase`.
+ */
 export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
   const desired = heedSpareHosts(state);
   const { controlPlane, machineDeployments } = desired;

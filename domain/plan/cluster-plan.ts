@@ -22,7 +22,7 @@ export type ClusterPlan = {
   readonly steps: readonly ProjectedStep[];
   /** Parts of the cluster, such as a MachineDeployment, whose steps could not be planned to the end, with the reasons. */
   readonly waiting: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
-  /** Conditions that the steps have to wait for and that become true without help. They are not part of `order`. */
+  /** Temporary conditions, such as a Pod that is still starting, that the planned steps will wait for. They are not part of `order`. */
   readonly waits?: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
   /** Points at which a person will have to approve before the rollout continues. */
   readonly gates?: readonly string[];
@@ -30,7 +30,7 @@ export type ClusterPlan = {
   readonly order?: PlanOrder;
   /** Problems of the cluster that do not depend on this change. Undefined: none. */
   readonly warnings?: readonly string[];
-  /** Things that are missing in the cluster although the manifest asks for no change. */
+  /** Machines that were stopped or removed outside of Slipway. Reported if the manifest asks for no change. */
   readonly drift?: readonly Drift[];
   /** Revision of the cluster that the plan is based on. Undefined for a new cluster. */
   readonly revision?: number;

@@ -20,8 +20,7 @@ export function concludeOperations(
   { operations, surge }: Pick<ClusterStepPlan, 'operations' | 'surge'>,
   now: number,
 ): ClusterState {
-  // If the plan has a surge, Machines were added to the state after it was made. An operation that the plan calls "finished" may therefore
-  // still have work to do.
+  // Surge Machines are added to the state after planning, so an operation that the plan calls "finished" may still have work to do.
   const isOutOfDate = ({ action }: StepPlan): boolean => surge !== undefined && action === 'finished';
   return [...operations]
     .filter(([, plan]) => !isOutOfDate(plan))
@@ -60,7 +59,7 @@ export function concludeOperation(
   if (operation.phase === 'Running' && (operation.verb === 'delete' || operation.verb === 'patch')) {
     return withOperation(state, { ...operation, phase: 'Succeeded', endedAt: now });
   }
-  // A change that arrived after the plan was made may have left the owner without some of its Machines.
+  // The operation must not succeed while Machines are missing, which a command that arrived after planning can cause.
   if (
     operation.phase !== 'Running' ||
     ownersIn(state.desired).some((owner) => touchesOwner(operation.scope, owner) && lacksMachines(state, owner))
@@ -71,8 +70,8 @@ export function concludeOperation(
 }
 
 /**
- * Completes a successful operation: forgets what an abort would restore and which phases to skip, except for owners
- * that another operation still changes.
+ * Completes a successful operation: drops the specification that an abort would restore and the phases that a user chose to skip, except
+ * for control planes and MachineDeployments that another operation still changes.
  */
 function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): ClusterState {
   const { previous, previousSettings, skipped = [], recovery, ...done } = state;
@@ -109,8 +108,9 @@ function withReplicasOf(previous: DesiredCluster, { controlPlane, machineDeploym
 }
 
 /**
- * Returns the specification that a later abort of a held rollout restores. It keeps the current pools and replicas.
- * Pools created since get the old version, because their kubelets would otherwise be newer than the control plane.
+ * Returns the specification that a later abort of a paused or unapproved rollout restores: the previous one, with the current
+ * MachineDeployments and replicas. MachineDeployments created since get the old version, because their kubelets would otherwise be newer
+ * than the control plane.
  */
 function withPoolsOf({ controlPlane, machineDeployments }: DesiredCluster, previous: DesiredCluster): DesiredCluster {
   const { version } = previous.controlPlane;

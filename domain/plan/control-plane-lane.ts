@@ -122,7 +122,7 @@ function versionHeldUp(state: ClusterState): LanePlan['waiting'] {
   return held ? [{ subject: state.desired.controlPlane.name, role: 'control-plane', reasons }] : [];
 }
 
-/** Creates an additional Machine only if it could join, according to the preflight. */
+/** Plans a surge Machine for the control plane's rollout only if the preflight checks would let it join. */
 function surgeIfSafe(view: ControlPlaneView, surge: PlannedSurge): LanePlan {
   const { action, checks, reasons } = preflight(view, { kind: 'scaleUp' });
   return action === 'go'
@@ -174,8 +174,8 @@ export function bootstrapNext(
 }
 
 /**
- * Joins the control planes of a new cluster. It needs no facts, because each join checks etcd itself and there is no
- * data to lose yet.
+ * Plans the joins of a new cluster's control-plane Machines without examining the cluster first, because each join checks etcd itself and
+ * there is no data to lose yet.
  */
 function joinNewControlPlanes(state: ClusterState, operation: Operation): LanePlan {
   const unprepared = readyToBootstrap(state, 'control-plane').filter((machine) => !isPrepared(state, machine));
@@ -200,8 +200,8 @@ function isChangingMembership(state: ClusterState, operation: Operation, machine
 }
 
 /**
- * True if the preparation for the join is done. A join that has already started repeats the preparation itself if
- * needed.
+ * True if a control-plane Machine needs no PrepareControlPlane step: that step is done, or the join has started and prepares the Machine
+ * itself.
  */
 function isPrepared(state: ClusterState, machine: Machine): boolean {
   return machine.phase === 'Bootstrapping' || isStepRunning(state, machine, ['JoinControlPlane']) || hasPrepared(state, machine.name);

@@ -9,8 +9,8 @@ import type { StepPlan } from './step-plan.ts';
 import { dateChecks } from '../quorum/date-checks.ts';
 
 /**
- * Records what holds up the current plan, and since when. Unchanged reasons keep their date. If a person holds a rollout when
- * its last operation ends, its entry stays until another operation starts.
+ * Records which control planes and MachineDeployments have to wait, why, and since when. Unchanged reasons keep their date. The entry of a
+ * paused or unapproved rollout outlasts its operation, until another one starts.
  */
 export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number): ClusterState {
   const { holdUps: before = [], ...rest } = state;
@@ -19,7 +19,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
     return operation === undefined || !isOpen(operation);
   };
   const held = plan.waiting.filter(({ recheck, person }) => recheck === true || person === true);
-  // Operations of different owners may wait for the same thing. It is recorded once.
+  // Records only one wait for each control plane or MachineDeployment: the new plan's wait replaces the stored one.
   const isTold = (known: HoldUp): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
   const holdUps = [
     ...before.filter((known) => known.recheck !== true && isLeft(known) && !isTold(known)),

@@ -122,7 +122,10 @@ function finishNodes(state: ClusterState): readonly LanePlan[] {
   return [startAll(joined.map((machine) => ({ kind: bootstrapKind(state, machine), machine: machine.name, reasons })))];
 }
 
-/** Returns the kind of step that bootstrapped the Machine. One of another kind would not know the Machine's API server. */
+/**
+ * Returns the kind of step that bootstrapped the Machine. The wait for its Node reuses that kind, because a step of another kind would not
+ * know which API server to ask.
+ */
 function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   if (machine.role === 'worker') return 'JoinWorker';
   const own = state.steps.findLast(({ kind, machine: name }) => name === machine.name && controlPlaneBootstraps.includes(kind));

@@ -41,7 +41,7 @@ export function nameMissingMachines(request: {
   readonly existing: readonly Machine[];
   /** Control-plane Machines that will be replaced. They do not count when a failure domain is chosen for a new one. */
   readonly outdated?: Outdated;
-  /** Machines to create beyond the replicas. */
+  /** Surge Machines that rollouts create in addition to the replicas. */
   readonly surge?: readonly Pick<PlannedSurge, 'owner' | 'role' | 'count'>[];
   readonly newUid: () => string;
 }): readonly NamedMachine[] {
@@ -86,7 +86,7 @@ export function nameMissingMachines(request: {
   });
 }
 
-/** True if the owner may have more Machines now than it has in the state. */
+/** True if a control plane or MachineDeployment has fewer Machines than its replicas call for. */
 export function lacksMachines({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>, { role, name }: Owner): boolean {
   const wanted = findDesired(desired, { role, name });
   return (

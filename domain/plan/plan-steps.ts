@@ -54,7 +54,9 @@ function together(plans: readonly StepPlan[], state: ClusterState): StepPlan {
   };
 }
 
-/** Removes repeated waits, and waits of one operation for another, which are not waits of the cluster. */
+/**
+ * Returns what the cluster as a whole waits for: the waits of its operations, without duplicates and without their waits for each other.
+ */
 function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
   const once = new Map(
     waits.filter(({ operation }) => operation === undefined).map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait]),
@@ -178,8 +180,8 @@ function waitForAnother(
   state: ClusterState,
   { machine, owner, other }: { readonly machine: string; readonly owner: Owner; readonly other: Operation },
 ): readonly Wait[] {
-  // If the other operation is a restart that has done its work, this one waits for it to end and then takes over its Machines. If both
-  // ended together, neither would remove a surplus Machine.
+  // Waits until the other operation, a Machine restart whose work is done, has ended. If both ended together, neither would remove a
+  // surplus Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
     return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
   }

@@ -87,7 +87,7 @@ function lookAhead(
   return { state: known, plan: planSteps(known, seen) };
 }
 
-/** Returns why the plan does not reach its end. */
+/** Returns what stops a simulated plan before its end: its waits and, if it is stuck, the reasons. */
 function waitingOf({ identity }: ClusterState, { action, waiting, reasons }: StepPlan): ClusterPlan['waiting'] {
   return action === 'stuck' ? [...waiting, { subject: identity.name, reasons }] : waiting;
 }

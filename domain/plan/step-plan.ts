@@ -8,21 +8,22 @@ import { touchesOwner } from '../state/scope.ts';
 import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
 
 /**
- * Milliseconds between two looks at a condition that holds up a step. Cluster API waits 15 s (preflight.go), but most
- * conditions pass sooner.
+ * Milliseconds between two checks of a condition that holds up a step. Cluster API waits 15 s (preflight.go), but most conditions pass
+ * sooner.
  */
 export const recheckEveryMs = 5_000;
 
 /**
- * `finished` may still list waits: a held rollout that does not belong to the operation.
- * `observe`: the planner needs facts. The caller reads them and calls it again.
+ * The planner's decision about what an operation does next.
+ * `finished` may still list waits: a paused or unapproved rollout that does not belong to the operation.
+ * `observe`: the planner needs facts from the running cluster. The caller reads them and plans again.
  * `stuck`: no step can help, so a person has to decide.
- * `wait` with `recheckMs`: no event reports when the condition becomes true, so the workflow has to look again.
+ * `wait` with `recheckMs`: no event reports the end of the wait, so the workflow has to poll.
  */
 export type StepPlan = {
   readonly action: 'start' | 'wait' | 'observe' | 'stuck' | 'finished';
   readonly start: readonly PlannedStep[];
-  /** Machines to create in addition to the missing ones. */
+  /** Surge Machines that rollouts create in addition to the replicas. */
   readonly surge?: readonly PlannedSurge[];
   readonly waiting: readonly Wait[];
   readonly reasons: readonly string[];
@@ -30,8 +31,8 @@ export type StepPlan = {
 };
 
 /**
- * Returns the plan of the operation: its part of `wanted`, without steps that already run or whose Machine is being patched. `finished` if
- * nothing is left to start, to run or to wait for.
+ * Returns one operation's share of the steps and waits that were planned for the whole cluster, without steps that already run or whose
+ * Machine is being patched. Its action is `finished` if nothing is left to start, to run or to wait for.
  */
 export function toStepPlan(
   state: ClusterState,
@@ -78,8 +79,8 @@ export function finished(reason: string): StepPlan {
 const rollingOut: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
 
 /**
- * True if the operation waits only for rollouts that are not its own work, so it may finish: a person holds them, or another operation will
- * carry them out.
+ * True if the operation may finish although it has waits, because they are all for rollouts that are not its own work: rollouts that wait
+ * for a person, or that another operation will carry out.
  */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
@@ -105,7 +106,7 @@ function isRollingOut({ verb, scope }: Operation): boolean {
   return rollingOut.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);
 }
 
-/** Everything that the plan wants to do, for all owners together. */
+/** Planned steps and waits of the whole cluster, before they are divided among its operations. */
 type Wanted = { readonly start: readonly PlannedStep[]; readonly waiting: readonly Wait[]; readonly lanes: readonly LanePlan[] };
 
 /**

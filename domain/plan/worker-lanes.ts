@@ -60,7 +60,7 @@ function planRemovals(
   const isBack = state.recovery?.restored === true;
   if (excess <= 0 && (!isRolling || heldUp !== undefined) && !isBack) return { start, waiting };
   if (facts === undefined) return { start, waiting, needsFacts: true };
-  // Without the Nodes' health, a healthy Machine might be removed and the broken one kept.
+  // Removes no worker while the Nodes cannot be read, because a healthy Machine might be removed and a broken one kept.
   if (!facts.nodes.known) {
     return {
       start,

@@ -96,7 +96,8 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
     case 'cancelled': {
       const ended = bump({
         ...state,
-        // If the step has postponed its removal, the Machine returns to service meanwhile, because it may be the only one that works.
+        // If the step has postponed the Machine's removal, the Machine returns to service meanwhile, because it may be the only healthy
+        // one.
         machines:
           outcome.reasons === undefined ? forgetIfTooFar(machines, step, report) : takeBack(machines, { names: [step.machine], now }),
         steps: replaceStep(state.steps, { ...step, state: 'Cancelled', endedAt: now, ...factsOf(report), ...putOff(outcome.reasons) }),
@@ -148,7 +149,9 @@ function mattersToOperation(state: ClusterState, { verb, phase }: Operation, ste
   return step.kind === 'DeleteCluster' || (verb !== 'delete' && phase !== 'Undoing');
 }
 
-/** Records that the restored API server answers. The recovery is no longer pending from then on. */
+/**
+ * Marks a recovery as restored when its RestoreControlPlane step is done, which means that the API server answers with the backup's data.
+ */
 function recordServing(state: ClusterState, { kind }: Step): ClusterState {
   const { recovery } = state;
   return kind === 'RestoreControlPlane' && recovery !== undefined ? { ...state, recovery: { ...recovery, restored: true } } : state;

@@ -9,7 +9,7 @@ export function recordPatchEnd(state: ClusterState, step: Step, { outcome, phase
   if (outcome.kind === 'waiting') return state;
   const last = phases.at(-1);
   const isUncordoned = last?.name === 'uncordon' && last.gaveUp === undefined;
-  // A step without phases is one that `slipway plan` has only simulated.
+  // A PatchMachine step that is done but has no phases was only simulated by `slipway plan`.
   const isProjected = outcome.kind === 'done' && last === undefined;
   const ended = changeMachine(state, step.machine, (machine) => ({ ...machine, patchEndedAt: now }));
   const recorded = isUncordoned || isProjected ? recordUncordoned(ended, step.machine) : ended;

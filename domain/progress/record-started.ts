@@ -56,8 +56,8 @@ function servedBy(state: ClusterState, planned: PlannedStep): Operation | undefi
 }
 
 /**
- * True if the step prepared the planned join. Both run the same commands on the Machine, which refuses an older
- * generation.
+ * True if `step` is the PrepareControlPlane step for the planned join. The join needs a higher generation number than that step, because
+ * both run the same commands on the Machine, which refuses an older generation.
  */
 function isPreparationOf(step: Step, { kind, machine }: PlannedStep): boolean {
   return kind === 'JoinControlPlane' && step.kind === 'PrepareControlPlane' && step.machine === machine;

@@ -3,7 +3,9 @@ import type { Machine } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import type { Step, StepReport } from '../state/step.ts';
 
-/** Sets `upgrading` on the Machine when its UpgradeMachine step starts. If it is still set, an earlier step may have run kubeadm. */
+/**
+ * Marks the Machine as `upgrading` when its UpgradeMachine step starts. An existing mark means that an earlier step may have run kubeadm.
+ */
 export function recordUpgradeStarted(machines: readonly Machine[], { machine: name, upgrade }: PlannedStep): readonly Machine[] {
   if (upgrade === undefined) return machines;
   return machines.map((machine) =>

@@ -42,7 +42,7 @@ export function forgetIfTooFar(
   return machines.map((machine) => (machine.name === step.machine ? withoutReturn(machine) : machine));
 }
 
-/** Removes `returnsTo`, so that the removal can no longer be taken back. */
+/** Makes a Machine's removal final by dropping `returnsTo`, the phase that the Machine would return to after an abort. */
 export function withoutReturn({ returnsTo: _before, ...machine }: Machine): Machine {
   return machine;
 }
@@ -50,8 +50,8 @@ export function withoutReturn({ returnsTo: _before, ...machine }: Machine): Mach
 export type Removals = { readonly back: readonly Machine[]; readonly running: readonly Machine[]; readonly tooFar: readonly Machine[] };
 
 /**
- * Sorts the Machines in Deleting by what an abort does: take the removal back, wait for its running step, or let it
- * finish because it has gone too far.
+ * Groups the Machines in Deleting by what an abort does with their removal: it takes the removal back, waits for its running step, or lets
+ * it finish because it has gone too far.
  */
 export function sortRemovals(state: ClusterState, { scope }: Pick<Operation, 'scope'>): Removals {
   const leaving = state.machines.filter(({ phase, role, owner }) => phase === 'Deleting' && touchesOwner(scope, { role, name: owner }));
@@ -128,7 +128,9 @@ export function isBeingUncordoned(state: ClusterState, { kind, machine }: Planne
   return kind === 'RemoveMachine' && runningSteps(state).some((step) => step.kind === 'UncordonNode' && step.machine === machine);
 }
 
-/** Clears `takenBack` and `madeInVain`, which affect the order of removals only until the current operation ends. */
+/**
+ * Clears a Machine's marks `takenBack` and `madeInVain` when an operation ends. They affect which Machine is removed first only until then.
+ */
 export function settleAborted(machine: Machine): Machine {
   const { takenBack, madeInVain, ...rest } = machine;
   return takenBack === undefined && madeInVain === undefined ? machine : rest;

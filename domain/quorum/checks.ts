@@ -119,8 +119,8 @@ export function etcdAcceptsMember(
 }
 
 /**
- * Checks that at least one Machine other than `without` has all its components healthy. Joins and users need such a
- * Machine.
+ * Checks that a control-plane Machine other than `without` has all its components healthy, so that an API server stays available to users
+ * and joining Machines.
  */
 export function controlPlaneOperational(view: ControlPlaneView, without?: string): Condition {
   const others = view.machines.filter((machine) => machine.name !== without && hasJoined(machine));

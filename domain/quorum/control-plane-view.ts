@@ -22,7 +22,7 @@ export type ComponentCondition = (typeof componentConditions)[number];
 /** A control-plane Machine with the facts that were read about it. */
 export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | 'createdAt' | 'deletion' | 'takenBack' | 'madeInVain'> & {
   readonly failureDomain?: string;
-  /** True if the part of its join that does not change etcd's membership is done. */
+  /** True once the Machine's PrepareControlPlane step is done: the part of a join that does not change etcd's membership. */
   readonly prepared?: boolean;
   /** True if the Machine does not have the desired version or template. */
   readonly outdated?: boolean;
@@ -39,7 +39,7 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   readonly deleteFirst?: boolean;
   /** True if a health check says that the Machine needs a remediation, even if its components look healthy. */
   readonly sick?: boolean;
-  /** One condition for each type in componentConditions. */
+  /** Health of the Machine's control-plane components and Node: one condition for each type in `componentConditions`. */
   /** True if an upgrade in place has stopped after kubeadm started. */
   readonly halfUpgraded?: boolean;
   readonly conditions: readonly Condition[];

@@ -1,9 +1,6 @@
 import type { Condition } from '../state/conditions.ts';
 
-/**
- * Sets `since` of each check to the time at which it got its current status (epoch milliseconds). A check whose status
- * has not changed keeps its date.
- */
+/** Sets `since` of each preflight check to when it got its current status (epoch milliseconds). An unchanged status keeps its date. */
 export function dateChecks(
   checks: readonly Condition[],
   facts: { readonly before: readonly Condition[]; readonly now: number },

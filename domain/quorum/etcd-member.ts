@@ -21,7 +21,7 @@ export type EtcdMember = {
   readonly alarms?: readonly EtcdAlarm[];
 };
 
-/** Compares by name, or by address for a member that never started and so has no name. */
+/** True if the etcd member belongs to the Machine: by name, or by peer address for a member that never started and so has no name. */
 export function isMemberOf(member: EtcdMember, machine: Pick<Machine, 'name' | 'address'>): boolean {
   return member.name === machine.name || member.peerUrls.includes(`https://${machine.address}:2380`);
 }
@@ -36,7 +36,7 @@ export function isSound(member: EtcdMember): boolean {
   return member.healthy && (member.alarms ?? []).length === 0;
 }
 
-/** Describes why `isSound` is false for this member. */
+/** Describes the fault of an unhealthy etcd member: its alarms, or else that it is not healthy. */
 export function describeFault(member: EtcdMember): string {
   const alarms = member.alarms ?? [];
   return `${describeMember(member)} ${alarms.length > 0 ? `has the alarm ${alarms.join(', ')}` : 'is not healthy'}`;

@@ -32,7 +32,7 @@ export type PreflightRequest =
 
 export type PreflightResult = {
   readonly action: 'go' | 'wait';
-  /** All checks in the order in which they run, for `describe`. `dateChecks` adds their dates. */
+  /** Results of all preflight checks in the order in which they run, as `slipway describe` shows them. */
   readonly checks: readonly Condition[];
   readonly reasons: readonly string[];
 };
@@ -62,8 +62,8 @@ const checksFor: Readonly<Record<PreflightRequest['kind'], Checks>> = {
       certificatesAvailable(view),
       noMachineDeleting(view),
       oneChangeAtATime(view, machine?.name),
-      // If a Machine is missing, one operational control plane is enough. Waiting would not repair the components of
-      // the others (preflight.go, while a remediation is in progress).
+      // A replacement may join as long as one control plane is operational, because waiting would not repair the others. Cluster API does
+      // the same during a remediation (preflight.go).
       ...(isMissed ? [controlPlaneOperational(view, machine?.name)] : componentConditions.map((type) => componentHealthy(type, settled))),
       ...etcdChecks(view, (members) => [
         etcdMemberHealthy(view, joined),

@@ -2,7 +2,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 
-/** One specification with the secret references of two stores: `before` with the old ones, `now` with the new ones. */
+/** A cluster's specification before and after a move to another store. The two differ only in their references to secrets. */
 export type Referenced = { readonly before: DesiredCluster; readonly now: DesiredCluster };
 
 /**

@@ -42,7 +42,9 @@ function upgradeFailures(stored: ClusterState & { readonly troubles?: ClusterSta
   return { ...state, failures };
 }
 
-/** Removes 'missing nodes' entries that older versions of Slipway stored as drift. The watch reports missing Nodes in the new form. */
+/**
+ * Removes 'missing nodes' entries that older versions of Slipway stored as drift. The health watch reports missing Nodes in the new form.
+ */
 function upgradeHealth(state: ClusterState): ClusterState {
   const { health } = state;
   const drift: readonly { readonly part: string }[] = health?.drift ?? [];

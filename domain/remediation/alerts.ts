@@ -12,7 +12,7 @@ import { bump } from '../state/update-state.ts';
  */
 const lagMs = 60_000;
 
-/** Alerts about the readiness of a Node, which the watch can check itself. */
+/** Alerts about the readiness of a Node, which the health watch can check itself. */
 const sayNotReady: readonly Signal[] = ['alert/KubeNodeNotReady', 'alert/KubeNodeUnreachable'];
 
 /**
@@ -38,8 +38,8 @@ export function currentAlerts(
 }
 
 /**
- * True if an alert says that a Node is not Ready, but the watch does not see that. Slipway does nothing then, because
- * the alert may be outdated or about another Node.
+ * True if an alert says that a Node is not Ready, but the health watch does not see that. Slipway does nothing then, because the alert may
+ * be outdated or about another Node.
  */
 export function isUnconfirmed({ health }: Pick<ClusterState, 'health'>, { machine, signal }: MachineAlert): boolean {
   if (!sayNotReady.includes(signal)) return false;

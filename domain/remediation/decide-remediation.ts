@@ -22,8 +22,8 @@ export type RemediationDecision =
 /** How long a new remediation of a Machine waits after its last one, its upgrade or its patch, because older signals may still arrive. */
 const settleMs = 45_000;
 /**
- * How long a restarted Machine's Node must be unhealthy again before the Machine is replaced. The Node may still return, which the watch
- * needs two more checks to see, and a replacement cannot be undone.
+ * How long a restarted Machine's Node must be unhealthy again before the Machine is replaced. This leaves time for two more health checks,
+ * because the Node may still recover and a replacement cannot be undone.
  */
 const surelyMs = 60_000;
 /** If a Machine fails again within this time after a restart, it is replaced and not restarted again. */
@@ -78,16 +78,14 @@ export function decideRemediation(
 }
 
 /**
- * The action that a signal asks for, and the time from which it may start. `restart`: the earlier restart that
- * this remediation follows.
+ * The remediation action that a health signal asks for, and the time from which it may start. `restart`: an earlier restart of the Machine.
  */
 type Due = { readonly signal: SeenSignal; readonly rung: RemediationAction; readonly dueAt: number; readonly restart?: Restart };
 type Restart = Remediation['tried'][number];
 
 /**
- * After a recent restart, changes the action to a replacement. If the signal comes from the Node, the
- * replacement waits until the signal has lasted long enough. A server always gets the time to boot, because its owner may
- * have restarted it.
+ * Escalates the remediation of a recently restarted Machine to a replacement. If the health signal comes from the Node, the replacement
+ * waits until the signal has lasted long enough. An SSH host always gets the time to boot, because its owner may have rebooted it.
  */
 function afterRestart(due: Due, restart: Restart, { infrastructure }: Machine): Due {
   const mayReturn = restart.notHelped === undefined && isOfNode(due.signal.signal);

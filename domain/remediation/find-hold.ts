@@ -158,9 +158,8 @@ function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, no
 }
 
 /**
- * Holds replacements of workers while the watch cannot read Nodes. More of the pool may be unhealthy then than the limit
- * allows, and a new worker could not join anyway. Control planes are not held, because replacing one may bring the API
- * server back.
+ * Holds replacements of workers while the health watch cannot read Nodes. More of the pool may be unhealthy then than the limit allows, and
+ * a new worker could not join anyway. Control planes are not held, because replacing one may bring the API server back.
  */
 function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted): Hold | undefined {
   if (health?.unseen === undefined || machine.role === 'control-plane' || rung === 'restart' || isGone(signal)) return undefined;
@@ -172,8 +171,8 @@ function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted):
 }
 
 /**
- * Returns the number of Machines that is compared with the limit. A restart removes no Machine, so Machines that are
- * still joining do not count, unless the limit comes from a manifest.
+ * Returns the number of Machines that count against the limit on unhealthy Machines. For a restart, which removes no Machine, those that
+ * are joining or being removed do not count, unless the limit comes from a manifest.
  */
 function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, rung: RemediationAction): number {
   return rung === 'restart' && !isFromManifest ? sick : unhealthy;
@@ -196,7 +195,7 @@ function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'm
       unhealthy > allowed.max
         ? `at most ${allowed.max} of ${count} Machines of ${of} to be unhealthy`
         : `at least ${allowed.min} of ${count} Machines of ${of} to be unhealthy`,
-    // With a limit of 0 the unhealthy Machine itself exceeds it, so only a person can start the remediation.
+    // If no unhealthy Machine is allowed, this Machine alone exceeds the limit, so only a person can start its remediation.
     ...(allowed.max === 0 ? { person: true as const } : {}),
   };
 }

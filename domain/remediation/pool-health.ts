@@ -13,7 +13,7 @@ import { withoutEmpty } from '../../api/generate/without-empty.ts';
  */
 const usualShare = '40%';
 
-/** Machines that are counted together for one limit, and how many of them may be unhealthy while remediations start. */
+/** A limit on how many Machines of a group may be unhealthy for remediations to start, with the group's current counts. */
 export type UnhealthyLimit = {
   /** What the limit applies to: "machinedeployment/demo-md-0", or "MachineHealthCheck demo" if a manifest sets it. */
   readonly of: string;
@@ -21,7 +21,7 @@ export type UnhealthyLimit = {
   readonly count: number;
   /** Number of Machines with a health signal that a rule acts on, without those that are to be removed. */
   readonly sick: number;
-  /** Number of unhealthy Machines: `sick`, plus Machines that are being removed or do not have a Ready Node yet. */
+  /** Number of Machines that have a health signal, are being removed or do not have a Ready Node yet. */
   readonly unhealthy: number;
   /** Remediations start while the number of unhealthy Machines is in this range, including both ends. */
   readonly allowed: { readonly min: number; readonly max: number };
@@ -81,7 +81,7 @@ export function calmAt({ storms = [] }: Pick<ClusterState, 'storms'>, { role, na
   return until > now ? until : undefined;
 }
 
-/** Records the pools that had too many unhealthy Machines in the state `before` and no longer have in the new one. */
+/** Records when a MachineDeployment stops having too many unhealthy Machines, which starts a cool-down before its remediations resume. */
 export function recordStorms(before: ClusterState, { storms = [], ...state }: ClusterState, now: number): ClusterState {
   const passed = state.desired.machineDeployments
     .map(({ name }): Owner => ({ role: 'worker', name }))

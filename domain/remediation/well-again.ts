@@ -16,9 +16,9 @@ const ofReadiness: readonly Signal[] = [
 ];
 
 /**
- * Returns the remediation that is replacing this Machine, if the Machine's recovery would call it off. That is not so if a person asked for
- * it, if the removal is past the drain, or if the Node was deleted and has lost its labels and taints. Once the drain has begun, the
- * remediation must also be about readiness, because the drain itself may clear other signals.
+ * Returns the remediation that is replacing this Machine, if Slipway would cancel it once the Machine is healthy again. Slipway does not
+ * cancel it if a person asked for it, if the removal is past the drain, or if the Node was deleted and has lost its labels and taints. Once
+ * the drain has begun, the remediation must also be about readiness, because the drain itself may clear other signals.
  */
 export function revocableReplacement(state: ClusterState, name: string): Remediation | undefined {
   const remediation = remediationOf(state, name);
@@ -38,14 +38,14 @@ export function staysIfReady(state: ClusterState, name: string): boolean {
   return remediation !== undefined && isForReadiness(remediation);
 }
 
-/** True if a Machine no longer needs its replacement, because the watch has seen it healthy since that was decided. */
+/** True if a Machine no longer needs its replacement, because the health watch has seen it healthy since that was decided. */
 export function isWellAgain(state: ClusterState, name: string): boolean {
   const decidedAt = revocableReplacement(state, name)?.tried.at(-1)?.at;
   if (decidedAt === undefined || currentAlerts(state).some(({ machine }) => machine === name)) return false;
   return (state.health?.nodes ?? []).some(({ machine, signal, since }) => machine === name && signal === wellAgain && since >= decidedAt);
 }
 
-/** Records that a person wants a Machine to go that Slipway is replacing already. It then goes even if it recovers. */
+/** Records that a person has asked to replace a Machine that Slipway is already replacing. It is then removed even if it recovers. */
 export function confirmReplacement(state: ClusterState, name: string, actor: string): ClusterState {
   const remediation = actor === automatic ? undefined : revocableReplacement(state, name);
   return remediation === undefined ? state : replaceRemediation(state, remediation, { ...remediation, asked: true });

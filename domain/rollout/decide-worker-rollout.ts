@@ -17,8 +17,8 @@ export type PoolGoal = {
 };
 
 /**
- * `create`: number of Machines to create from the new template. `remove`: Machines to remove now. `reasons`: what the
- * rollout waits for.
+ * Next step of a MachineDeployment's rolling update. `create`: number of Machines to create from the new template. `remove`: Machines to
+ * remove now. `reasons`: what the rollout waits for.
  */
 export type PoolRollout = {
   readonly action: 'proceed' | 'wait' | 'done';

@@ -82,8 +82,8 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
 type InPlace = { readonly machines: readonly PoolMachine[]; readonly upgrades: readonly PlannedStep[]; readonly decision: PoolRollout };
 
 /**
- * Upgrades the Machines that a rollout without surge would remove now, so that the same limits apply. Surplus Machines
- * are still removed. An unhealthy Machine is left to remediation, unless its own upgrade has stopped halfway.
+ * Plans in-place upgrades of the workers that a rolling update without surge would remove now, so that maxUnavailable still applies.
+ * Surplus Machines are still removed. An unhealthy Machine is left to remediation, unless its own upgrade has stopped halfway.
  */
 function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, decision }: InPlace): ReturnType<typeof planPool> {
   const surplus = machines.length - pool.deployment.replicas;

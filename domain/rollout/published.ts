@@ -6,7 +6,7 @@ import type { MachineTemplate } from './machine-template.ts';
 import { remember } from './remember.ts';
 import type { Published } from '../state/published-hashes.ts';
 
-/** @param template template of the next control-plane Machines */
+/** Returns the hashes of the configuration and add-ons that the cluster should have for the next control-plane Machines' template. */
 export function wantedPublished(
   desired: DesiredCluster,
   { version, olderEtcd }: Pick<MachineTemplate, 'version' | 'olderEtcd'>,

@@ -1,6 +1,6 @@
 /**
- * Returns a function that caches the result of `compute` for each object and version. A plan asks for the same hashes
- * hundreds of times, and a specification never changes: a change creates a new object.
+ * Memoizes `compute` by specification object and Kubernetes version, because a plan asks for the same hashes hundreds of times. This is
+ * safe because a specification is never changed in place.
  */
 export function remember<Desired extends object, Value>(
   compute: (desired: Desired, version: string) => Value,

@@ -73,8 +73,8 @@ export function etcdReasons({ etcd }: Machine, { olderEtcd }: MachineTemplate): 
 export function turnReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   if (goesBesidePaused(state, deployment)) return [];
   const { version, olderEtcd } = wantedTemplates(state).controlPlane;
-  // Between two versions, or while the last old control plane is being removed, the control plane may look up to date.
-  // Workers replaced at that moment would get an intermediate version and would have to be replaced again.
+  // Workers also wait between two steps of the control plane's upgrade, and while its last old Machine is being removed, although no
+  // control-plane Machine looks outdated then. Otherwise they would get an intermediate version and be replaced twice.
   const isOnTheWay = olderEtcd === true || (oldestServing(state.machines) ?? version) !== version;
   return isOnTheWay || outdatedControlPlanes(state).size > 0 ? [controlPlaneFirst(state)] : [];
 }

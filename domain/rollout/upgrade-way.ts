@@ -23,7 +23,7 @@ export type UpgradeWay =
   | { readonly action: 'upgrade'; readonly to: MachineUpgrade; readonly reasons: readonly string[] }
   | { readonly action: 'replace'; readonly reasons: readonly string[] };
 
-/** Numbers of free hosts that Machines of an owner could get, by `describeOwner`. */
+/** Number of free hosts that each control plane or MachineDeployment could use, by a key such as "machinedeployment/demo-md-0". */
 export type FreeHosts = Readonly<Record<string, number>>;
 
 /** Returns how an outdated Machine reaches its next version. It is replaced if a host is free for that. */

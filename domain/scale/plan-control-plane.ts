@@ -52,8 +52,8 @@ function planQuorumStep(
   if (!view.etcd.known || known.status !== 'True') return wait([known]);
   const quorum = etcdHasQuorum(view.etcd.value);
   if (quorum.status !== 'True') return wait([quorum]);
-  // A replacement has joined, so an old Machine may go before the next replacement makes the member list longer. Not
-  // while a member is a learner: then no voter may be removed until the learner's join has ended.
+  // After a replacement has joined, an old Machine is removed before the next one joins, which keeps etcd's member list short. No voter is
+  // removed while a joining member is still a learner.
   const joined = view.machines.filter(hasJoined).length;
   const isLearning = sorted.joining.some((machine) => memberOf(view, machine)?.learner === true);
   return (

@@ -76,7 +76,7 @@ function remove(view: ControlPlaneView, { machine, reasons }: Leaver): QuorumSte
   };
 }
 
-/** Returns etcd's membership before and after the whole removal, whichever stage it starts with. */
+/** Returns etcd's membership before and after the removal of a control-plane Machine, whichever stage the removal starts with. */
 function changeOf(view: ControlPlaneView, { machine, stage }: { readonly machine: ControlPlaneMachine; readonly stage: RemovalStage }) {
   if (stage.stage === 'removeMember') return { before: stage.before, after: stage.after };
   const members = view.etcd.known ? view.etcd.value : [];

@@ -10,8 +10,8 @@ export type WorkerMachine = Pick<Machine, 'name' | 'uid' | 'phase' | 'createdAt'
   /** True if the Machine has an old template and outdated Machines should go first. */
   readonly outdated?: boolean;
   /**
-   * `False` includes Nodes that are missing or whose status in Kubernetes is Unknown. `Unknown`: the Nodes were not
-   * read, which gives the Machine no precedence.
+   * Health of the worker's Node. `False` includes a Node that is missing or has Ready=Unknown. `Unknown`: the Nodes were not read, which
+   * does not make the Machine a preferred candidate for removal.
    */
   readonly nodeHealthy: 'True' | 'False' | 'Unknown';
   /** True if the Machine fails a health check, even if its Node is Ready. */
@@ -37,7 +37,7 @@ const tiers: readonly Tier[] = [
   { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 
-/** Index of the first entry of `tiers` in which deletePolicy orders the Machines. */
+/** Index of the first group in `tiers` whose Machines are ordered for removal by the MachineDeployment's deletePolicy. */
 const policyTier = tiers.findIndex(({ reason }) => reason === 'it is outdated');
 
 /**

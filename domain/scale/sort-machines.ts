@@ -20,7 +20,7 @@ export type Sorted = {
   readonly staying: readonly ControlPlaneMachine[];
   /** Machines beyond the desired number, with the reason why each was selected. */
   readonly surplus: readonly VictimDecision<ControlPlaneMachine>[];
-  /** The Machines of `staying` that are ready to join. Those whose join has started come first. */
+  /** Control-plane Machines that count towards the replicas and are ready to join. Those whose join has started come first. */
   readonly joining: readonly ControlPlaneMachine[];
 };
 

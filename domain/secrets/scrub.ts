@@ -17,7 +17,7 @@ const SECRET_NAME = `(?:${[
   'passw(?:or)?d',
   'client-secret',
   'secret-?access-?key',
-  // Fields of a kubeconfig.
+  // Fields of a kubeconfig that hold keys and certificates.
   'client-key-data',
   'client-certificate-data',
   'certificate-authority-data',

@@ -95,9 +95,7 @@ function phaseAtStart({ phase }: ClusterState, verb: OperationVerb): ClusterStat
   return phase === 'Failed' ? 'Provisioning' : phase;
 }
 
-/**
- * Returns the manifest for a cluster that does not exist yet. Replicas that were left out have Cluster API's default.
- */
+/** Removes the marks for replicas that the manifest has left out. A new cluster needs none, because it gets Cluster API's default. */
 export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
   const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
   const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);

@@ -48,14 +48,14 @@ export type ClusterState = {
   /** Hashes of the configuration and add-ons that Slipway last wrote into the cluster. Undefined: unchanged since its creation. */
   readonly published?: Published;
   readonly recovery?: Recovery;
-  /** Problems of the control plane as the watch last reported them. Undefined: none. */
+  /** Problems of the control plane as the health watch last reported them. Undefined: none. */
   readonly health?: ControlPlaneHealth;
   /** Firing alerts about Machines, as received from Alertmanager. */
   readonly alerts?: readonly MachineAlert[];
   /** Remediations of unhealthy Machines, oldest first: all that are under way and the newest that have ended. */
   readonly remediations?: readonly Remediation[];
-  /** Pools that had too many unhealthy Machines at once within the last few minutes. */
-  readonly storms?: readonly { readonly owner: Owner; /** End time in epoch milliseconds. */ readonly endedAt: number }[];
+  /** Pools that recently had too many unhealthy Machines at once, and when that ended (epoch milliseconds). */
+  readonly storms?: readonly { readonly owner: Owner; readonly endedAt: number }[];
   /** Machines that were taken out of service unchanged. `machines` does not contain them. */
   readonly breakfix?: readonly BreakfixTicket[];
   /** Set if the newest good backup is too old, as of the last scheduled attempt. */
@@ -69,7 +69,7 @@ export type ClusterState = {
   readonly claimsUnsure?: true;
   /** Paused rollouts of single owners, and approvals of rollout gates. */
   readonly rollouts?: RolloutControl;
-  /** Actions of the newest plan that still have to wait, with the reasons. */
+  /** Control planes and MachineDeployments whose next change has to wait, with the reasons. */
   readonly holdUps?: readonly HoldUp[];
   /** Current notices to people, such as a lost etcd quorum, each with the state of its delivery. */
   readonly notices?: readonly ToldNotice[];

@@ -2,8 +2,8 @@ import type { Signal } from '../../api/remediation.ts';
 import type { CertificateEnd } from './expiring.ts';
 
 /**
- * A change made outside of Slipway that the watch found: to the endpoint, to labels and taints of Nodes, to the Pod
- * network, or to the configuration that kubeadm reads when a Machine joins.
+ * A change made outside of Slipway that the health watch found: to the endpoint, to labels and taints of Nodes, to the Pod network, or to
+ * the configuration that kubeadm reads when a Machine joins.
  */
 export type Drift = { readonly part: 'endpoint' | 'nodes' | 'network add-on' | 'kubeadm configuration'; readonly reason: string };
 
@@ -13,16 +13,16 @@ export type NodeSignal = { readonly machine: string; readonly signal: Signal; re
 /** Health signal of a joining Machine whose Node has registered. It stops nodeStartupTimeout and never causes a remediation. */
 export const nodeRegistered = 'NodeRegistered';
 
-/** Signal of a Machine that Slipway is replacing, and in which the watch finds no fault any more. */
+/** Signal of a Machine that Slipway is replacing, and in which the health watch finds no fault any more. */
 export const wellAgain = 'WellAgain';
 
 export type LostMachine = { readonly name: string; readonly state: 'stopped' | 'absent' };
 
-/** Everything that the watch finds wrong with a cluster. Each report is complete and replaces the one before. */
+/** Everything that the health watch finds wrong with a cluster. Each report is complete and replaces the one before. */
 export type HealthReport = {
   /** UID of the cluster that was examined, because a new cluster may have taken over the name. */
   readonly uid: string;
-  /** Epoch milliseconds when the watch began to look. Undefined: not known. */
+  /** When the health check behind this report began, in epoch milliseconds. Undefined: not known. */
   readonly lookedAt?: number;
   readonly lost: readonly LostMachine[];
   /** Why etcd has no majority. Undefined: it has one. */
@@ -31,14 +31,12 @@ export type HealthReport = {
   readonly expiring?: readonly CertificateEnd[];
   /** Changes made outside of Slipway. Undefined: none were found. */
   readonly drift?: readonly Drift[];
-  /** Health signals from the conditions of Nodes. Undefined: all Nodes are healthy, or the watch cannot read them. */
+  /** Health signals from the conditions of Nodes. Undefined: all Nodes are healthy, or the health watch cannot read them. */
   readonly nodes?: readonly NodeSignal[];
-  /**
-   * Why the watch cannot read whether Nodes are Ready, for example "the API server does not answer". Undefined: it can.
-   */
+  /** Why the health watch cannot read whether Nodes are Ready, for example "the API server does not answer". Undefined: it can. */
   readonly unseen?: string;
   /**
-   * Names of Machines whose kubelets have not reported since an outage of the API server. They have some time to do so.
+   * Names of Machines whose kubelets have not reported since an outage of the API server, and are still within their grace period.
    * Undefined: none.
    */
   readonly returning?: readonly string[];
@@ -80,10 +78,7 @@ export function isApiSilent({ unseen }: Pick<HealthReport, 'unseen'>): boolean {
   return unseen !== undefined && unseen !== kubeletsReport;
 }
 
-/**
- * True if the watch saw that the Machine's Node is not Ready or no longer exists. False if the watch could not read the
- * Node.
- */
+/** True if the health watch saw that the Machine's Node is not Ready or no longer exists. False if the watch could not read the Node. */
 export function isSeenNotReady(health: Pick<ControlPlaneHealth, 'nodes'> | undefined, name: string): boolean {
   return health?.nodes?.some(({ machine, signal }) => machine === name && saysNotReady(signal)) === true;
 }

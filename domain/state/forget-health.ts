@@ -9,8 +9,7 @@ export function withHealth({ health: _before, ...state }: ClusterState, health: 
 }
 
 /**
- * Removes the recorded drift, because an operation has corrected it or is about to. The watch reports whatever drifts
- * after that.
+ * Removes the recorded drift, because an operation has corrected it or is about to. The health watch reports whatever drifts after that.
  */
 export function forgetDrift(state: ClusterState): ClusterState {
   if (state.health?.drift === undefined) return state;

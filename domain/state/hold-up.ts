@@ -2,19 +2,17 @@ import type { Condition } from './conditions.ts';
 import type { MachineRole } from './machine.ts';
 import type { Owner } from './owner.ts';
 
-/**
- * The next action of an operation and what it waits for. Shown to people, who cannot see the facts behind the decision.
- */
+/** Why the next change of a control plane or MachineDeployment has to wait, in the form that is shown to users. */
 export type HoldUp = {
   /** Name of the KubeadmControlPlane or MachineDeployment that has to wait. */
   readonly subject: string;
   /** Role of `subject`. Undefined in records of older versions. */
   readonly role?: MachineRole;
-  /** Reasons, for example "EtcdMemberHealthy: demo-cp-x2f9k: its member does not answer". */
+  /** Why the change has to wait, for example "EtcdMemberHealthy: demo-cp-x2f9k: its member does not answer". */
   readonly reasons: readonly string[];
   /** True if the reasons come from a check of the running cluster, which the cluster workflow has to repeat. */
   readonly recheck?: true;
-  /** Epoch milliseconds (workflow time) since when exactly these reasons apply. */
+  /** Since when the change has been waiting for these same reasons (epoch milliseconds, workflow time). */
   readonly since: number;
   /** All checks of the preflight that has failed. `since` of each is when it began to give its current result. */
   readonly checks?: readonly Condition[];

@@ -103,7 +103,7 @@ export const nameAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
 const generatedSuffix = new RegExp(`^-[${nameAlphabet}]{5}$`);
 
-/** True if Slipway has named, and so made, the Machine. Machines of an adopted kubeadm cluster have their Nodes' names. */
+/** True if the Machine's name is one that Slipway generates. Machines of an adopted kubeadm cluster have their Nodes' names instead. */
 export function hasGeneratedName({ name, owner }: Pick<Machine, 'name' | 'owner'>): boolean {
   return name.startsWith(owner) && generatedSuffix.test(name.slice(owner.length));
 }

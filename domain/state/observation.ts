@@ -9,7 +9,7 @@ export type ObservedNode = {
   readonly reason: string;
   readonly message: string;
   readonly kubeletVersion: string;
-  /** Epoch milliseconds since when `ready` has its current value. */
+  /** When the Node's Ready condition last changed, in epoch milliseconds. */
   readonly readySince: number;
 };
 
@@ -29,14 +29,14 @@ export type ClusterObservation = {
     readonly {
       readonly name: string;
       readonly state: 'running' | 'stopped' | 'absent';
-      /** Why the state could not be observed. The machine then counts as running. */
+      /** Why the provider could not read the state of the machine, which then counts as running. */
       readonly unknown?: string;
     }[]
   >;
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
 };
 
-/** Returns an observation in which everything is unknown for the same reason. */
+/** Returns an observation of a cluster that could not be read: API server, Nodes, machines and backends are all unknown. */
 export function unknownObservation(reason: string, at: number): ClusterObservation {
   const unknown = { known: false, reason, at } as const;
   return { apiServer: unknown, nodes: unknown, machines: unknown, backends: unknown };

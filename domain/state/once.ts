@@ -1,7 +1,4 @@
-/**
- * Caches the result of `find` for each object, as long as the object exists. This is safe because a cluster state and
- * its lists are never changed in place.
- */
+/** Memoizes `find` by the identity of its argument. This is safe because a cluster state and its lists are never changed in place. */
 export function once<K extends object, V>(find: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, { readonly value: V }>();
   return (key) => {

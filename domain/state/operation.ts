@@ -57,10 +57,10 @@ export type OperationPhase =
   | 'Succeeded';
 
 /**
- * The part of an agreed plan that is still to do.
+ * The steps of a user-confirmed plan that are still to do.
  * `checked`: the plan was still correct when the operation began.
  * `scaled`: the cluster was scaled since, so the numbers of Machines and voters in the plan no longer apply.
- * `begun`: the last step taken from each lane, because another operation may have to retry it.
+ * `begun`: the last step started for each control plane or MachineDeployment, because another operation may have to retry it.
  */
 export type AgreedPlan = PlanOrder & {
   readonly checked?: true;
@@ -135,8 +135,8 @@ export function isOpen(operation: Operation): boolean {
 const finishedPhases: readonly OperationPhase[] = ['Succeeded', 'Superseded', 'Undone'];
 
 /**
- * True if the operation's goal is not reached yet. Includes cancelled and failed operations, because what they have
- * left undone remains wanted. A cancelled patch leaves nothing that is wanted.
+ * True if the operation's goal is not reached yet. Includes cancelled and failed operations, because the specification still asks for their
+ * changes. A cancelled host patch counts as finished.
  */
 export function isUnfinished({ verb, phase, supersededBy }: Operation): boolean {
   if (verb === 'patch') return openPhases.includes(phase);

@@ -22,7 +22,7 @@ export type PlannedStep = {
   readonly reasons: readonly string[];
 };
 
-/** Number of Machines to create beyond the replicas before old ones are removed. */
+/** Machines that a rollout creates beyond the replicas before it removes old ones. */
 export type PlannedSurge = {
   readonly owner: string;
   readonly role: MachineRole;
@@ -33,9 +33,9 @@ export type PlannedSurge = {
 };
 
 /**
- * Something that has to wait, and the reasons.
- * `role`: role of the subject, if it is an owner.
- * `recheck`: no event will report the end of the wait, so the workflow has to check again.
+ * A part of the cluster (`subject`) whose next step has to wait, and the reasons.
+ * `role`: role of the subject, if it is a control plane or MachineDeployment.
+ * `recheck`: no event will report the end of the wait, so the workflow has to poll.
  * `person`: a person has to approve.
  * `checks`: all checks of a preflight.
  * `operation`: ID of the operation that it waits for.

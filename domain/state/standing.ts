@@ -12,7 +12,7 @@ export type Standing = Pick<
 
 /**
  * The settings made by users' commands that a recovery into an empty store restores. Alerts and remediations are left out, because
- * Alertmanager and the watch report unhealthy Machines again.
+ * Alertmanager and the health watch report unhealthy Machines again.
  */
 export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 

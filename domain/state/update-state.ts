@@ -3,7 +3,7 @@ import type { Evidence } from './evidence.ts';
 import type { Machine } from './machine.ts';
 import type { Operation } from './operation.ts';
 
-/** Returns the state with a higher version. Every function that changes the state ends with it. */
+/** Returns the cluster state with its version number increased. Every function that changes the state calls this last. */
 
 export function bump(state: ClusterState): ClusterState {
   return { ...state, version: state.version + 1 };

@@ -126,15 +126,12 @@ function holdOf(state: ClusterState, machine: Machine, decision: RemediationDeci
   return replacement?.action === 'refuse' ? [{ why: replacement.reasons.map(withoutCommand) }] : [];
 }
 
-/** Removes the suggested command from a reason, because commands are listed separately. */
+/** Cuts a suggested `slipway` command off the end of a message, because the output lists suggested commands separately. */
 function withoutCommand(reason: string): string {
   return reason.replace(/[:;,] slipway [a-z].*$/s, '');
 }
 
-/**
- * Returns commands that help this Machine: only those that the cluster workflow would accept now and that change
- * something.
- */
+/** Returns CLI commands to suggest for an unhealthy Machine: only those that would be accepted now and change something. */
 function nextForMachine(state: ClusterState, machine: Machine, now: number): readonly string[] {
   const { name } = machine;
   if (state.paused !== undefined) return [`slipway resume cluster ${state.identity.name}   (ends the pause, so that remediations begin)`];

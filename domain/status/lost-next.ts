@@ -17,7 +17,7 @@ export type Seen = {
   readonly state: ClusterState;
   /** ID of the operation that the user follows. Undefined: the newest open one. */
   readonly operation?: string;
-  /** Current state of the Machines' infrastructure. Undefined: only the reports of the watch are known. */
+  /** Current state of the Machines' infrastructure. Undefined: only the reports of the health watch are known. */
   readonly infrastructure?: ClusterObservation['machines'];
   /** The condition BackupsHealthy. Undefined: the backup destination was not read. */
   readonly backups?: Condition;

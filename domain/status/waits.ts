@@ -180,7 +180,7 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
   const { state } = seen;
   const { subject, role, reasons, since } = holdUp;
   const isControlPlane = role !== 'worker' && subject === state.desired.controlPlane.name;
-  // The lost majority of etcd is reported by `quorumWaits` already.
+  // Leaves out the control plane's wait while etcd has lost its majority, because `quorumWaits` reports that.
   if (isControlPlane && isMajorityLost(seen)) return [];
   const owner: Owner = { role: isControlPlane ? 'control-plane' : 'worker', name: subject };
   const wait = { kind: 'HeldUp', subject: describeOwner(owner), what: `a change of ${describeOwner(owner)}`, since } as const;

@@ -54,7 +54,7 @@ export function nextForRemoval(cluster: string, machine: string, phase: string):
 }
 
 type Known = {
-  /** Removals that have begun, by what an abort does with them. */
+  /** Machine removals that have begun, grouped by whether an abort takes them back, waits for them or lets them finish. */
   readonly removals?: Removals;
   /** True if the cluster workflow would accept `--abort`. Undefined counts as true. */
   readonly mayAbort?: boolean;
@@ -112,9 +112,7 @@ export function nextForCancelled(state: ClusterState, operation: Operation): rea
   return [...(goOn.length > 0 ? goOn : [apply]), ...(isAbortAccepted(state, operation) ? [abort] : [])];
 }
 
-/**
- * Returns the commands that started the operation, to be run again. Empty: only an apply of the manifest resumes it.
- */
+/** Returns the CLI commands that started a stopped operation, because running them again resumes it. Empty: only `slipway apply` does. */
 function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): readonly string[] {
   const cluster = state.identity.name;
   switch (verb) {

@@ -14,8 +14,8 @@ export type EffectiveVersion = {
   /** True if the upgrade to the next Kubernetes version has to wait for something else, which `reasons` names. */
   readonly held: boolean;
   /**
-   * True if the Machine gets a newer patch release of the current etcd minor version, without regard to the manifest's
-   * image tag. The next etcd minor version follows after that.
+   * True if new Machines first get a newer patch release of the current etcd minor version, regardless of the manifest's image tag, so that
+   * the upgrade to the next etcd minor version is safe.
    */
   readonly olderEtcd?: true;
   /** True if no upgrade path leads to the desired Kubernetes version. The user has to change the manifest. */

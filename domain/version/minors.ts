@@ -1,6 +1,6 @@
 import { parseVersion, type KubernetesVersion } from '../../api/validation/versions.ts';
 
-/** Returns how many minor versions `to` is newer than `from`. Negative: older. Infinite between two major versions. */
+/** Returns by how many Kubernetes minor versions `to` is newer than `from`; negative if it is older, infinite across major versions. */
 export function minorsBetween(from: KubernetesVersion, to: KubernetesVersion): number {
   return from.major === to.major ? to.minor - from.minor : (to.major - from.major) * Infinity;
 }

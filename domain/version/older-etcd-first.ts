@@ -8,9 +8,10 @@ import { newestVersion } from './oldest-version.ts';
 export type EtcdMachine = Pick<Machine, 'name' | 'version'> & Partial<Pick<Machine, 'phase' | 'etcd'>>;
 
 /**
- * none    the next Machine may join without preparation
- * roll    all control planes are first replaced at the same Kubernetes version, to get a newer patch release of etcd
- * refuse  this would be needed, but no image that Slipway knows has such an etcd
+ * Whether etcd needs a newer patch release before its upgrade to the next minor version.
+ * none    the next Machine may join without one
+ * roll    all control planes are first replaced at the same Kubernetes version, to get that patch release
+ * refuse  the patch release is needed, but no image that Slipway knows has it
  */
 export type OlderEtcdFirst =
   | { readonly action: 'none' }

@@ -22,6 +22,6 @@ export function newestVersion(list: readonly Versioned[]): string | undefined {
 
 /** Returns the older of two versions, or the first if they are equal. */
 export function older(a: string, b: string): string {
-  // Compares the texts first, because most versions in a cluster are equal and a plan compares them often.
+  // Equal version strings are not parsed, which saves time: most versions in a cluster are equal, and a plan compares them often.
   return a === b || compareVersions(readVersion(a), readVersion(b)) <= 0 ? a : b;
 }

@@ -91,8 +91,8 @@ export function decideScaleDown(
 }
 
 /**
- * Returns as many unneeded Nodes as can be removed together. They were tested one after the other before; this places
- * the Pods of all of them at once, as the scheduler will.
+ * Returns as many unneeded Nodes as can be removed together. Each Node has passed a simulated removal on its own; this simulates moving the
+ * Pods of all of them at once, as the scheduler will have to.
  */
 function keepPlaceable(emptier: NodeEmptier, leaving: readonly Unneeded[]): readonly Unneeded[] {
   let going = leaving;

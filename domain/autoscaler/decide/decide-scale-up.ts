@@ -169,8 +169,8 @@ function sum(numbers: ReadonlyMap<unknown, number>): number {
 type Shared = { readonly shared: readonly Room[]; readonly estimate: Estimate };
 
 /**
- * Estimates a scale-up of several node groups again, with at most `most` new Nodes shared among them. If no Pod can be placed that way, for
- * example when Pods must be spread and only one Node is allowed, one group gets all the Nodes.
+ * Estimates a scale-up of several node groups again, with at most `most` new Nodes shared among them. If that places no Pod, for example
+ * because Pods must be spread and only one Node is allowed, one group gets all the Nodes.
  */
 function estimateWithin(
   snapshot: Snapshot,

@@ -4,8 +4,8 @@ import { isOfDaemonSet, type PodClass } from '../pod-class.ts';
 import type { DrainRule } from '../refusal.ts';
 
 /**
- * Whether a Pod of a Node that is removed needs a new place. `stays`: it ends with its Node. `block`: it prevents the
- * removal.
+ * What the removal of a Node means for one of its Pods. `move`: the Pod needs another Node. `stays`: it ends with its Node. `block`: it
+ * prevents the removal.
  */
 type DrainAnswer = { readonly action: 'move' | 'stays' } | { readonly action: 'block'; readonly rule: DrainRule };
 
@@ -25,7 +25,8 @@ export function askDrainRules([, index, , createdAt, deletionAt]: PodRow, input:
   if (deletionAt !== undefined && deletionAt + longTerminating < now) return stays;
   const { owner, namespace, safeToEvict, localVolumes = [], unreadable } = podClass;
   const replicas = owner && input.controllers?.[`${namespace}/${owner.kind}/${owner.name}`];
-  // The input lists only Kubernetes' own controllers, so only those count as deleted if they are not listed.
+  // A Pod's controller that is missing from `input.controllers` counts as deleted only if it is of a built-in kind, because custom
+  // controllers are never listed.
   if (owner !== undefined && owner.group === undefined && controllers.includes(owner.kind) && input.controllers !== undefined) {
     if (replicas === undefined) return block({ code: 'ControllerGone' });
     if (replicas < settings.minReplicaCount) return block({ code: 'TooFewReplicas', replicas, min: settings.minReplicaCount });

@@ -17,7 +17,7 @@ export type Candidate = {
 };
 
 type Settings = Pick<AutoscalerSettings, 'expander' | 'prices' | 'priorities'>;
-/** Scores an option; lower is better. Options without a score are dropped, unless none has one. */
+/** An expander's score for a scale-up option; lower is better. Options without a score are dropped, unless none has one. */
 type Score = (
   candidate: Candidate,
   context: { readonly settings: Settings; readonly clusterNodes: number; readonly unitPrice: number },
@@ -75,10 +75,7 @@ function draw(candidates: readonly Candidate[], seed: string): readonly Candidat
     .map(({ candidate }) => candidate);
 }
 
-/**
- * Mixes a hash with the last step of murmur3. Without it, hashes of names with the same end would often have the same
- * order.
- */
+/** Scrambles a hash with murmur3's finalizer, so that node groups whose names end alike are still drawn in random order. */
 function mix(value: number): number {
   const half = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   const mixed = Math.imul(half ^ (half >>> 13), 0xc2b2ae35);

@@ -30,7 +30,7 @@ export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): rea
   });
 }
 
-/** Returns the resources for which annotations announce another amount than the group's Nodes have. */
+/** Returns the resources whose amount in a node group's capacity annotations differs from that of its real Nodes. */
 export function findDifferences(views: readonly GroupView[]): readonly TemplateDifference[] {
   return views.flatMap(({ group, template }) => {
     if (group.capacity === undefined || template === undefined || template.from === 'Annotations') return [];

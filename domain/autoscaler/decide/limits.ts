@@ -28,7 +28,7 @@ export function totalsOf(
   );
 }
 
-/** Returns `left`, the amount that a cluster-wide limit still allows, or Infinity if the limit is 0, which means no limit. */
+/** Returns `left`, the room that remains under a cluster-wide autoscaling limit. A limit of 0 means no limit and gives Infinity. */
 function unlessNone(limit: number, left: number): number {
   return limit === 0 ? Number.POSITIVE_INFINITY : left;
 }

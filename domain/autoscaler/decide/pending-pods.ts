@@ -53,7 +53,7 @@ export function findPending({ classes, nodes, now, settings }: AutoscalerInput, 
   return { pending: inOrder(found, classes), waiting };
 }
 
-/** Sorts by priority, then by size: large Pods first, because small ones fit into the remaining room. */
+/** Sorts classes of pending Pods by priority, then by size: large Pods first, because small ones fit into the remaining room. */
 export function inOrder<Each extends Pick<PendingClass, 'index' | 'first'>>(
   found: readonly Each[],
   classes: AutoscalerInput['classes'],

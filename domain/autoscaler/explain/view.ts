@@ -52,7 +52,7 @@ export type NodeStatus = {
   readonly unneededSince?: number;
 };
 
-/** Largest number of names that are listed for equal Pods. */
+/** Largest number of Pod names that an autoscaler decision shows for one class of equal Pods. */
 const mostNames = 100;
 
 export function viewDecision(input: AutoscalerInput, decision: AutoscalerDecision, warnings: readonly string[]): AutoscalerView {

@@ -42,10 +42,7 @@ export class DomainCounter {
     this.add(domain, 0);
   }
 
-  /**
-   * Changes the number of Pods in a domain.
-   * @param pods negative to remove Pods
-   */
+  /** Adds `pods` to the Pod count of a topology domain, such as a zone. A negative number subtracts. */
   add(domain: number, pods: number): void {
     if (this.#knownBy[domain] === undefined) {
       this.#knownBy[domain] = 'Pod';

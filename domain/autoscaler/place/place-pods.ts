@@ -60,7 +60,7 @@ function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClas
   while (left > 0) {
     const { floor, missing } = levelOfNodes(snapshot, pools, shape);
     for (const [place, { slots }] of pools.entries()) starts[place] = skipFull(slots, shape, starts[place] ?? 0);
-    // Number of Nodes to add before existing Nodes are tried again, because only then can spread rules allow more Pods there.
+    // Limits how many new Nodes one pass adds, because each added Node can let spread constraints allow more Pods on existing Nodes.
     const atOnce = isSpread ? 1 : missing > 0 ? missing : Number.POSITIVE_INFINITY;
     const placed =
       placeOnce(snapshot, pools, { ...pod, floor, starts, newNodes: { left: 0 } }, left) ||
@@ -97,7 +97,9 @@ function placeOnce(
   return pods - left;
 }
 
-/** Returns the index of the first slot (set of identical Nodes) from `from` on that has resources for a Pod or is still unused. */
+/**
+ * Skips Nodes that are too full for a Pod, starting at `from`. Returns the index of the first slot (set of identical Nodes) that is not.
+ */
 function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: number): number {
   const isFull = ({ isUsed, free }: Slot): boolean =>
     isUsed && resources.some((resource, place) => (free[resource] ?? 0) < (amounts[place] ?? 0));
@@ -108,7 +110,7 @@ function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: n
 
 type PodOfClass = { readonly shape: Shape; readonly index: number };
 
-/** State while equal Pods are placed on a pool of Nodes. `floor`: number of such Pods on the emptiest Node (see `levelOfNodes`). */
+/** State of the simulated placement of equal Pods on a pool of Nodes. `floor`: number of such Pods on the emptiest Node. */
 type Filling = PodOfClass & { readonly pool: Pool; readonly from: number; readonly floor: number; readonly newNodes: NewNodes };
 
 function fill(
@@ -132,7 +134,7 @@ function fill(
     filled.isUsed = true;
     snapshot.place(pool, filled, index, each);
     left -= each * nodes;
-    // Stops without advancing `place`, because these Nodes may have room for more Pods in the next call.
+    // All Pods are placed. The next search starts at these same Nodes, because they may have room for more.
     if (left === 0) break;
   }
   return { placed: pods - left, next: place };

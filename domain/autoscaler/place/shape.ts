@@ -1,14 +1,17 @@
 import type { DomainCounter } from './domain-counter.ts';
 import type { PodClass } from '../pod-class.ts';
 
-/** A rule about the other Pods in the domain of a Node, for example in its zone. */
+/** An affinity, anti-affinity or spread rule of a Pod, which limits the topology domains (such as zones) that it may run in. */
 export type DomainRule =
   /**
    * Anti-affinity. `self`: the Pods of this class also exclude each other. `claim`: name of the ReadWriteOncePod volume, if one causes the
    * rule.
    */
   | { readonly kind: 'apart'; readonly counter: DomainCounter; readonly self: boolean; readonly claim?: string }
-  /** Pod affinity. `all` has the counters of all terms. While they count no Pod, a Pod that matches its own terms may be placed. */
+  /**
+   * Required Pod affinity. `all` counts the matching Pods of every term. While there are none, a Pod that matches its own terms may be
+   * placed.
+   */
   | { readonly kind: 'together'; readonly counter: DomainCounter; readonly self: boolean; readonly all: readonly DomainCounter[] }
   | {
       readonly kind: 'spread';

@@ -14,7 +14,9 @@ import { refuseVolumes } from './predicates/volumes.ts';
 import type { Refusal } from '../refusal.ts';
 import type { Shape } from './shape.ts';
 
-/** One or more Nodes in exactly the same state. Each existing Node has a slot of its own. */
+/**
+ * One or more Nodes in exactly the same state, which the scheduling simulation handles together. Each existing Node is a slot of its own.
+ */
 export type Slot = {
   readonly like: NodeLike;
   readonly kind: number;
@@ -37,7 +39,7 @@ export type Pool = { readonly domains: readonly number[]; readonly slots: Slot[]
 /** An entry of the undo log: Pods that were placed on a slot of identical Nodes. `nodes`: the slot's number of Nodes at that time. */
 type Placed = { readonly pool: Pool; readonly slot: Slot; readonly index: number; readonly pods: number; readonly nodes: number };
 
-/** Position in `pools` of the first Node that may have room for a class of Pods. */
+/** Where the scheduling simulation starts its search for a Node with room: the index of a pool of Nodes, and a position in that pool. */
 export type Start = { readonly pool: number; readonly place: number };
 const beginning: Start = { pool: 0, place: 0 };
 
@@ -160,8 +162,8 @@ export class Snapshot {
   }
 
   /**
-   * Returns the position of the first Node that may have room for a class of Pods. All Nodes before it have refused such a Pod, and they
-   * only get fuller until `undo`.
+   * Returns where the search for a Node with room for a class of Pods starts. Earlier Nodes are skipped, because they have refused such a
+   * Pod and only get fuller until `undo`.
    */
   startFor(index: number): Start {
     return this.#starts.get(index) ?? beginning;
@@ -270,7 +272,7 @@ export class Snapshot {
 }
 
 /**
- * Appends a copy of the Pod class to `classes` for Pods that are being deleted or whose Node is being removed, so that spread rules can
+ * Gives Pods that are being deleted, or whose Node is being removed, a copy of their Pod class in `classes`, so that spread constraints can
  * ignore them.
  * @returns the index of each copy by the index of its original
  */

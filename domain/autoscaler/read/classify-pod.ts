@@ -79,7 +79,7 @@ function foreignGroup({ kind, apiVersion }: { readonly kind: string; readonly ap
   return apiVersion === undefined || group === controllerGroups[kind] ? {} : { group };
 }
 
-/** Parses an annotation's value. Returns `[text, undefined]` if it is one of `words`, else `[undefined, text]`. */
+/** Parses a Pod annotation that must be one of `words`. A valid value is the first element of the result, an invalid one the second. */
 function readWord<Word extends string>(
   text: string | undefined,
   words: readonly Word[],
@@ -88,7 +88,7 @@ function readWord<Word extends string>(
   return [word, word === undefined ? text : undefined];
 }
 
-/** Returns undefined for an empty object or list, so that the field is left out. */
+/** Returns `value`, or undefined if it is an empty object or list, so that Pod classes have no empty fields. */
 function some<Value extends object>(value: Value | undefined): Value | undefined {
   return value === undefined || Object.keys(value).length === 0 ? undefined : value;
 }

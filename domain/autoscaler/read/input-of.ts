@@ -7,7 +7,7 @@ import { groupsOfCluster } from './groups-of-cluster.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import { settingsOf } from './settings-of.ts';
 
-/** The parts of the input that only the cluster's Kubernetes API provides. */
+/** The parts of the autoscaler's input that come from the cluster's Kubernetes API. */
 export type SeenObjects = Pick<
   AutoscalerInput,
   'nodes' | 'classes' | 'pods' | 'budgets' | 'daemonSets' | 'claims' | 'namespaces' | 'controllers'

@@ -46,7 +46,7 @@ export type KubernetesStorageClass = {
 /** Provisioner of StorageClasses whose volumes are created manually. */
 const byHand = 'kubernetes.io/no-provisioner';
 
-/** Returns for each claim where its volume is or can be created. By `NAMESPACE/NAME`. */
+/** Returns, by `NAMESPACE/NAME` of each PersistentVolumeClaim, on which Nodes its volume is available or can be created. */
 export function readClaims(
   claims: readonly KubernetesClaim[],
   volumes: readonly KubernetesVolume[],

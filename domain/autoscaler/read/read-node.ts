@@ -22,7 +22,7 @@ export type KubernetesNode = {
 };
 
 /**
- * Converts a Node of the Kubernetes API.
+ * Converts a Node of the Kubernetes API to the facts that the autoscaler uses.
  * @param known facts from other sources: the group of its Machine, and the volume limits of its CSINode
  */
 export function readNode(

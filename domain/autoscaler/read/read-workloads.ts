@@ -9,7 +9,8 @@ export function podsOf(workload: WorkloadManifest): ExtraPods {
   const { name, namespace = 'default' } = metadata;
   const template = templateOf(workload);
   const { labels = {}, annotations = {} } = template.metadata ?? {};
-  // The ReplicaSet of a Deployment will have another name, but only the existence of an owner matters.
+  // The simulated Pod's owner gets the workload's name. A real ReplicaSet has another name, but the autoscaler only needs an owner to
+  // exist.
   const ownerReferences = kind === 'Pod' ? [] : [{ kind: makers[kind] ?? kind, name, uid: '', controller: true }];
   const { containers, initContainers = [] } = template.spec;
   const spec = { ...template.spec, containers: containers.map(withLimits), initContainers: initContainers.map(withLimits) };

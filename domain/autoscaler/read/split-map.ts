@@ -9,16 +9,13 @@ export class SplitMap<Value> {
   readonly #parts: Map<string, Value>[] = [];
   #open = new Map<string, Value>();
 
-  /** Adds a value. The key must not exist yet. */
+  /** Adds an entry to the map. The key must not exist yet, because the other parts of the map are not searched for it. */
   add(key: string, value: Value): void {
     if (this.#parts.length === 0 || this.#open.size >= size) this.#open = this.#parts.find((part) => part.size < size) ?? this.#grow();
     this.#open.set(key, value);
   }
 
-  /**
-   * Removes a key.
-   * @returns its value; undefined if there was none
-   */
+  /** Removes an entry from the map and returns its value; undefined if the key does not exist. */
   take(key: string): Value | undefined {
     for (const part of this.#parts) {
       const value = part.get(key);

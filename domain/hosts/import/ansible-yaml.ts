@@ -8,7 +8,9 @@ import type { ListProblem } from './listed-host.ts';
 const deepest = 30;
 
 type Entry = { readonly key: string; readonly value: unknown; readonly line: number };
-/** `entriesOf` returns the entries of a map. If `isListed` is true, a list of names is accepted as well. */
+/**
+ * Reads the YAML values of an Ansible inventory. `entriesOf` returns the entries of a map; with `isListed`, also those of a list of names.
+ */
 type Reader = {
   readonly problems: ListProblem[];
   readonly entriesOf: (value: unknown, line: number, what: string, isListed?: boolean) => readonly Entry[];
@@ -132,7 +134,7 @@ function createReader(document: Document.Parsed, lines: LineCounter, problems: L
   };
 }
 
-/** Returns a value as it is written, because YAML would change 0022 to 22 and 1.10 to 1.1. */
+/** Returns a YAML scalar as the user wrote it, because parsing would change 0022 to 22 and 1.10 to 1.1. */
 function writtenText({ source, value }: Scalar): string {
   return value === null || value === undefined ? '' : (source ?? JSON.stringify(value));
 }

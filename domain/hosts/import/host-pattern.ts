@@ -1,4 +1,4 @@
-/** Largest number of names in a pattern, because a mistyped range could exhaust the memory. */
+/** Largest number of host names that an Ansible pattern may expand to, because a mistyped range could exhaust the memory. */
 const mostNames = 10_000;
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 

@@ -18,7 +18,7 @@ export function parseHostList(written: string): HostList {
   return problems.length === 0 ? list : { problems: withoutRepeated(problems) };
 }
 
-/** Returns a problem for text that is no list but could be read as one: encrypted text, or the fence of a Markdown page. */
+/** Returns a problem if a host list is encrypted or contains a Markdown code fence, because such lines could be misread as hosts. */
 function findForeign(text: string): ListProblem | undefined {
   const encrypted = findEncryption(text);
   if (encrypted !== undefined) return { line: 1, message: encrypted.message, expected: encrypted.expected };

@@ -8,8 +8,8 @@ import { partOf } from './endpoint.ts';
 const dayMs = 24 * 60 * 60 * 1000;
 
 /**
- * Converts a ClusterConfiguration to the settings of a KubeadmControlPlane (v1beta2). Leaves out defaults and what
- * other fields of the manifest contain. The checks of manifests decide later which of the settings are allowed.
+ * Converts kubeadm's ClusterConfiguration to the settings of a KubeadmControlPlane (v1beta2). Leaves out defaults and what other fields of
+ * the manifest contain. Manifest validation decides later which of the settings are allowed.
  */
 export function toManifestSettings(configuration: Fields, endpoint: HostAndPort): Fields {
   const {

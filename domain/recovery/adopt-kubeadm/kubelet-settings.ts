@@ -27,7 +27,7 @@ const usual = [
   'oomScoreAdj',
 ];
 
-/** Kubelet flags by the settings with the same meaning. A manifest can only contain the flags. */
+/** Maps fields of a KubeletConfiguration to the equivalent kubelet flags, because a manifest can only contain flags. */
 const flagNames: Readonly<Record<string, string>> = {
   containerLogMaxFiles: 'container-log-max-files',
   containerLogMaxSize: 'container-log-max-size',
@@ -56,7 +56,7 @@ const flagNames: Readonly<Record<string, string>> = {
 
 export type KubeletSettings = {
   readonly flags: Flags;
-  /** Settings without a flag that a manifest may contain, for example "featureGates: {…}". */
+  /** Kubelet settings that a manifest cannot express as flags, for example "featureGates: {…}". */
   readonly others: readonly string[];
 };
 

@@ -16,8 +16,8 @@ export type SettledManifest = {
 const leftOut = /^spec\.(?:template\.spec\.)?(kubeadmConfigSpec|joinConfiguration)\./;
 
 /**
- * Removes kubeadm settings that the checks of manifests refuse, and returns them in `unsaid`. `problems`: errors that
- * cannot be removed in this way.
+ * Makes the generated manifest of an adopted cluster valid by removing the kubeadm settings that validation refuses; `unsaid` lists them.
+ * Returns `problems` if other errors remain.
  */
 export function settleManifest(documents: readonly Fields[]): SettledManifest | { readonly problems: readonly ManifestProblem[] } {
   const unsaid: ManifestProblem[] = [];
@@ -43,7 +43,7 @@ function splitPath(path: string): readonly string[] {
   return path.split(/[.[\]]+/).filter((part) => part !== '');
 }
 
-/** Returns the fields without the value at the path. If the path leads into a list, the whole entry is removed. */
+/** Returns a copy of a manifest document without the value at a path. If the path leads into a list, the whole list entry is removed. */
 function take(fields: Fields, [first = '', ...rest]: readonly string[]): Fields {
   const { [first]: inner, ...others } = fields;
   if (Array.isArray(inner) && rest.length > 0) return { ...fields, [first]: inner.filter((_, index) => String(index) !== rest[0]) };
