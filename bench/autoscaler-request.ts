@@ -76,7 +76,7 @@ async function tell(client: Client, { identity, host, desired }: ClusterState, d
   });
 }
 
-/** Returns the start of each activity up to the first one for a new Machine, in milliseconds since `since`. */
+/** Returns the start of each of the cluster's activities up to the first one for a new Machine, in milliseconds since `since`. */
 async function findRequest(client: Client, since: number): Promise<readonly (readonly [what: string, ms: number])[]> {
   for (;;) {
     await delay(500);

@@ -19,7 +19,7 @@ import { median } from './statistics.ts';
 const { rounds } = readFlags({ rounds: 15 });
 
 type Cost = { readonly cpuMs: number; readonly wallMs: number };
-/** Runs work that a measurement needs but must not count. */
+/** Runs preparatory work inside a measurement without counting its time. */
 type Apart = <T>(work: () => T) => T;
 
 function measure(run: (apart: Apart) => unknown): { readonly first: Cost; readonly best: Cost; readonly median: Cost } {

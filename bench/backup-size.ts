@@ -12,10 +12,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 const flags = readFlags({ megabytes: 1000, port: 19_340, 'ui-port': 19_341 });
 
 const cluster = 'bench-backup-size';
-/** Permitted growth in MiB. Data that is streamed must not be held in memory. */
+/** Permitted growth of the worker's memory in MiB. A backup is streamed, so it must not be held in memory. */
 const aim = 150;
 
-/** Milliseconds between two samples, much shorter than any measured work. */
+/** Milliseconds between two samples of the worker's memory, much shorter than any measured work. */
 const everyMs = 50;
 const pki = '/etc/kubernetes/pki/etcd';
 const etcdctl = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;

@@ -11,7 +11,7 @@ export type HistoryCount = {
   readonly bytes: number;
 };
 
-/** Counts what Temporal has done for one cluster, from the histories of all its workflows. */
+/** Counts the workflows, events, tasks, activities and signals of one cluster in the histories of all its workflows. */
 export async function countHistories(client: Client, cluster: string): Promise<HistoryCount> {
   const entity = clusterWorkflowId(cluster);
   const total = { workflows: 0, events: 0, workflowTasks: 0, activities: 0, signals: 0, bytes: 0 };

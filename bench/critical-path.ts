@@ -2,7 +2,7 @@ import type { StepKind } from '../domain/state/step.ts';
 
 /** One run of an activity, with the times of Temporal's history in epoch milliseconds. */
 export type Span = {
-  /** Step of the activity; "cluster" for activities of the cluster's own workflow. */
+  /** Kind of the step to which the activity belongs; "cluster" for activities of the cluster's own workflow. */
   readonly step: StepKind | 'cluster';
   readonly machine?: string;
   /** Name of the step's phase, or of the activity if it has no phase. */
@@ -37,7 +37,7 @@ function latest(spans: readonly Span[]): Span | undefined {
   return spans.reduce<Span | undefined>((best, span) => (best === undefined || span.endedAt > best.endedAt ? span : best), undefined);
 }
 
-/** Phases after which other steps may continue. */
+/** Phases of a step after which the next step may already start. */
 const apiServerAnswers = 'API server';
 const memberVotes = 'kubeadm join: etcd member';
 
@@ -62,7 +62,7 @@ function isApiServer({ step, phase }: Span): boolean {
 }
 
 export type PathSummary = {
-  /** Milliseconds from the operation's start to the end of the path. */
+  /** Milliseconds from the operation's start to the end of its critical path. */
   readonly totalMs: number;
   /** Milliseconds of the critical path outside of any activity: waiting for Temporal, workflow code or a free worker. */
   readonly outsideMs: number;

@@ -20,7 +20,7 @@ export type FleetInstallation = AsyncDisposable & {
   readonly client: Client;
   /** Process IDs by role. */
   readonly processes: Readonly<Record<'temporal' | 'worker' | 'simulator' | 'client', number>>;
-  /** Runs a command to its end. */
+  /** Runs a `slipway` command to its end, and returns its result with its duration. */
   readonly slipway: (...args: readonly string[]) => Promise<Timed>;
 };
 

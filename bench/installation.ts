@@ -30,7 +30,7 @@ export async function startInstallation(
   const env = { ...process.env, SLIPWAY_HOME: root, NO_COLOR: '1' };
   const slipway = (...args: string[]): Promise<Timed> => runCommand(process.execPath, [bin, ...args], env);
   await slipway('up', '--port', String(ports.port), '--ui-port', String(ports['ui-port']));
-  // A page of the history of a hundred Machines exceeds gRPC's default limit of 4 MiB.
+  // Raises gRPC's limit of 4 MiB, because one page of the workflow history of a hundred Machines exceeds it.
   const channelArgs = { 'grpc.max_receive_message_length': 64 * 2 ** 20 };
   const connection = await Connection.connect({ address: `127.0.0.1:${ports.port}`, channelArgs });
   return {

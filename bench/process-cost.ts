@@ -12,7 +12,7 @@ export type ProcessCost = {
 /** Returns the cost of a process since its start. Works only on Linux. */
 export async function readProcessCost(pid: number): Promise<ProcessCost> {
   const [stat, status] = await Promise.all([readFile(`/proc/${pid}/stat`, 'utf8'), readFile(`/proc/${pid}/status`, 'utf8')]);
-  // The name in parentheses may contain any character. The fields after it are numbered from 3.
+  // In /proc/PID/stat, the process name in parentheses may contain any character. The fields after it are numbered from 3.
   const fields = stat
     .slice(stat.lastIndexOf(')') + 2)
     .split(' ')

@@ -23,7 +23,7 @@ type Activity = Omit<Span, 'step' | 'machine' | 'phase'> & { readonly id: string
 /** Returns every activity of a cluster's create with its phase, from the histories. */
 export async function readSpans(client: Client, state: ClusterState): Promise<readonly Span[]> {
   const own = await readActivities(client, `cluster/${state.identity.name}`);
-  // Activities of the cluster's own workflow have the ID of their step.
+  // A step that runs in the cluster's own workflow has no history of its own. Its activities there have the step's ID.
   const steps = await Promise.all(
     state.steps.map(async (step) =>
       spansOf(step, step.runsIn === 'cluster' ? own.filter(({ id }) => id === step.id) : await readActivities(client, step.id)),

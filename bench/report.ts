@@ -49,7 +49,7 @@ export function middleRound({ rounds }: SizeResults): Round | undefined {
   return rounds.toSorted((a, b) => a.slipway - b.slipway)[Math.floor(rounds.length / 2)];
 }
 
-/** Lists the phases of the median round with their durations. */
+/** Lists the phases on the critical path of the median round with their durations. */
 function renderPath(results: SizeResults): string {
   const middle = middleRound(results);
   if (middle === undefined) return '';

@@ -41,7 +41,7 @@ export type RolloutRow = { readonly what: string; readonly aim: string; readonly
 
 const plain = (what: string, value: string): RolloutRow => ({ what, aim: '', value, met: '' });
 
-/** Returns the medians, with their targets if they have one. */
+/** Returns the median durations of the rollouts, with their targets if they have one. */
 export function summarizeRollouts({ rounds, upgrade, simulated }: RolloutResults): readonly RolloutRow[] {
   const docker = (['controlPlane', 'workers'] as const).flatMap((owner) => {
     if (rounds.length === 0) return [];

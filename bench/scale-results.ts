@@ -14,7 +14,7 @@ export type ScaleRound = {
   readonly fiveToThree: number;
   readonly threeToOne: number;
   readonly workerJoin: number;
-  /** Longest time in seconds without an acknowledged write during 3 → 1. */
+  /** Longest time in seconds without an acknowledged write while the control plane scales from 3 to 1. */
   readonly writeGap: number;
   /** The host's load average at the start of the round. */
   readonly load: number;
@@ -29,7 +29,7 @@ export type Aim = { readonly what: string; readonly aim: string; readonly value:
 
 const seconds = (value: number): string => `${value.toFixed(1)} s`;
 
-/** Compares the medians with their targets. */
+/** Compares the median durations of scaling with their targets. */
 export function compareWithAims({ rounds, growth }: ScaleResults): readonly Aim[] {
   const limits: readonly (readonly [string, number, (round: ScaleRound) => number])[] = [
     ['control planes 1 → 3', 40, ({ oneToThree }) => oneToThree],

@@ -1,11 +1,11 @@
 import type { ExitKind } from './exit-codes.ts';
 
 export type ErrorFacts = {
-  /** What failed, as a sentence without a full stop. */
+  /** The error's headline: what failed, as a sentence without a full stop. */
   readonly what: string;
   /** Where it failed: host, file, workflow or Machine. */
   readonly where?: string;
-  /** What the failed command has not changed. */
+  /** What the failed command has left unchanged, as a sentence for the user. */
   readonly unchanged?: string;
   /** What to do next: commands or sentences, in the order in which to try them. */
   readonly next?: readonly string[];

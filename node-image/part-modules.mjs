@@ -26,8 +26,8 @@ export const etcdPackages = Object.freeze({
 });
 
 /**
- * Returns one set of modules for all programs. CoreDNS, etcd, containerd and flannel share most libraries with Kubernetes,
- * and Go only reuses compiled packages if their versions are the same.
+ * Returns one set of Go modules from which all programs of a Machine are built. CoreDNS, etcd, containerd and flannel share most libraries
+ * with Kubernetes, and Go only reuses compiled packages if their versions are the same.
  * @param {KubernetesRelease} release
  * @returns {ModuleSet}
  */
@@ -63,7 +63,7 @@ export function etcdModules(release) {
 }
 
 /**
- * Returns the modules for containerd. Its own libraries and the CRI have the versions with which it was released. It
+ * Returns the Go modules from which containerd is built. Its own libraries and the CRI have the versions with which it was released. It
  * shares all other libraries with Kubernetes.
  * @param {KubernetesRelease} release
  * @param {string} version of containerd

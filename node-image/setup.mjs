@@ -42,7 +42,7 @@ async function main(argv) {
     const lines = found.flatMap((one) =>
       one.lines.map(({ name, present, detail }) => `${present ? 'present' : 'missing'}  ${name.padEnd(20)} ${detail}\n`),
     );
-    // Removes duplicates, because all versions share the load balancer's image.
+    // Removes duplicate lines from the report, because all Kubernetes versions share the load balancer's image.
     process.stdout.write([...new Set(lines)].join(''));
     return found.every(isComplete) ? exitCodes.ok : exitCodes.incomplete;
   }

@@ -33,7 +33,7 @@ async function bundle({ program, to }, external) {
   await build({
     input: { main: program },
     platform: 'node',
-    // These packages have native modules, which cannot be bundled.
+    // ssh2 and dockerode have native modules, which cannot be bundled.
     external: ['ssh2', 'dockerode', ...external],
     plugins: [
       {
@@ -67,7 +67,7 @@ async function bundle({ program, to }, external) {
 const temporalMessages = join('@temporalio', 'proto', 'protos', 'json-module.js');
 
 /**
- * Leaves out Temporal's messages for workers and for its cloud, which the CLI never uses. The client builds a class for each
+ * Leaves out Temporal's Protobuf message types for workers and for its cloud, which the CLI never uses. The client builds a class for each
  * message, which takes a sixth of a short command's time.
  * @param {string} code which hands one large object to `addJSON`
  */

@@ -21,7 +21,7 @@ export const workflowsBundle = 'node_modules/.cache/slipway-workflows.json';
 export function readBundle(root, file) {
   const path = join(root, file);
   try {
-    // If node_modules is a link to another checkout, its bundle has the code of that checkout.
+    // Ignores the bundle if node_modules is a link to another checkout, because it then contains that checkout's code.
     if (realpathSync(path) !== join(realpathSync(root), file)) return undefined;
     /** @type {Bundle} */
     const bundle = JSON.parse(readFileSync(path, 'utf8'));
@@ -63,7 +63,7 @@ function hasChanged(path, { mtimeMs, hash }) {
 
 /** @param {string} path */
 function hashOf(path) {
-  // Loaded only here, because most starts need no hash and the module is large.
+  // node:crypto is loaded only here, because most starts need no hash and the module is large.
   const { createHash } = process.getBuiltinModule('node:crypto');
   return createHash('sha256').update(readFileSync(path)).digest('base64');
 }

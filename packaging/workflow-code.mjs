@@ -5,7 +5,7 @@ import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 const [workflowsPath = ''] = process.argv.slice(2);
 const { code } = await bundleWorkflowCode({
   workflowsPath,
-  // Loads the modules once for all workflows, which makes starting and caching them much cheaper. So these modules must
+  // Loads the bundled modules once for all workflows of a worker, which makes starting and caching them much cheaper. So these modules must
   // not keep mutable state.
   preloadModules: [workflowsPath],
   logger: new DefaultLogger('WARN'),

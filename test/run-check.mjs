@@ -12,7 +12,7 @@ import { readReport } from './vitest-report.mjs';
 /** `failures`: one line for each. @typedef {{name: string, passed: number, failed: number, ms: number, note: string, failures: readonly string[]}} Result */
 /** @typedef {import('./spawn-watched.mjs').Limits} Limits */
 
-/** Maximum number of failed files that are repeated. More failures have another cause than Docker. */
+/** Maximum number of failed test files that run a second time. If more fail, the cause is not a brief failure of Docker. */
 const repeatedAtMost = 3;
 
 /** Number of output lines shown for a failed program that is no test run. The first ones name the fault. */
@@ -98,6 +98,6 @@ function count({ ok, note, report }) {
   const sum = (key) => tallies.reduce((total, tally) => total + tally[key], 0);
   const [passed, failed, skipped] = [sum('passed'), sum('failed'), sum('skipped')];
   const notes = [note, skipped > 0 ? `${skipped} skipped` : ''].filter((part) => part !== '');
-  // An error outside of any test is missing from the counts of all files.
+  // A run that failed outside of any test counts as one failure, because the report has no failed test for it.
   return { passed, failed: failed === 0 && !ok ? 1 : failed, note: notes.join(', '), failures: report.failures };
 }

@@ -46,8 +46,7 @@ const light = 'in-memory|package|take-over';
 const behind = (row) => row.map((check) => ({ ...check, command: ['nice', '-n', '5', ...check.command] }));
 
 /**
- * Rows run side by side, and the checks of a row one after the other, because a cluster of machines spends a third of its
- * time waiting.
+ * Lists of checks. The lists run in parallel, because tests of real clusters wait a third of their time; the checks in a list run in order.
  * @type {readonly (readonly import('./run-check.mjs').Check[])[]}
  */
 const rows = [

@@ -16,7 +16,7 @@ const slowest = [
   'test/workflow/simulated',
   'test/workflow/rollout-words',
   'test/workflow/create',
-  // These files wait for processes while others compute, so together they use all cores.
+  // These test files mostly wait for other processes, so they run well beside files that use the CPU.
   'test/integration/ssh/command-runner',
   'test/integration/simulator/seams',
   'test/integration/hosts/restart',

@@ -22,7 +22,7 @@ export const otherNames: ReadonlyMap<string, string> = new Map([
   ['stop', 'slipway down'],
 ]);
 
-/** Returns the help that follows an invalid command line beginning with this word. */
+/** Returns the hint printed after an invalid command line. If its first word is another tool's command, names Slipway's equivalent. */
 export function helpAfter(word: string | undefined): string {
   const command = otherNames.get(word ?? '');
   return `${command === undefined ? '' : `Here that is: ${command}\n`}(slipway help shows the commands)`;

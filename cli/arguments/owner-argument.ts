@@ -15,7 +15,7 @@ const roles: Readonly<Record<string, Owner['role']>> = {
 export const ownerHelp = 'kubeadmcontrolplane/NAME (kcp/NAME) or machinedeployment/NAME (md/NAME)';
 
 /**
- * Parses an owner such as "md/demo-md-0".
+ * Parses a reference to a KubeadmControlPlane or MachineDeployment, such as "md/demo-md-0".
  * @throws UsageError, with `usage` as advice
  */
 export function parseOwner(argument: string, usage: readonly string[]): Owner {
@@ -25,7 +25,7 @@ export function parseOwner(argument: string, usage: readonly string[]): Owner {
   throw new UsageError({ what: `unknown resource "${argument}"`, unchanged: 'nothing was sent', next: usage });
 }
 
-/** Owner or cluster whose rollout a command is about. */
+/** The KubeadmControlPlane, MachineDeployment or whole cluster that a rollout command acts on. */
 export type RolloutTarget = { readonly owner: Owner } | { readonly cluster: string };
 
 /**

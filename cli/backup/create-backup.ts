@@ -100,7 +100,7 @@ async function timeOut(
   throw new TimeoutError({ what: `backup ${id} was not complete within ${formatDuration(ms)}`, unchanged: 'the backup continues', next });
 }
 
-/** Prints the name of each phase once when it begins. */
+/** Prints the name of each phase of a backup once, when it begins. */
 async function tellPhases(session: TemporalSession, workflowId: string, signal: AbortSignal): Promise<void> {
   const told = new Set<string>();
   try {
@@ -114,7 +114,7 @@ async function tellPhases(session: TemporalSession, workflowId: string, signal: 
       await delay(POLL_MS, undefined, { signal });
     }
   } catch {
-    // Errors are ignored here, because the function that waits for the result reports them.
+    // A failed query of the backup's progress is ignored, because the function that waits for the result reports errors.
   }
 }
 

@@ -38,7 +38,7 @@ export type ScheduleFlags = {
 
 const MINUTE_MS = 60_000;
 
-/** Change that the command line asks for. For `set`, settings that are not given stay as they are. */
+/** Change of a backup schedule that the command line asks for. `set` keeps the settings that are not given. */
 type ScheduleChange =
   | Exclude<ScheduleRequest, { readonly kind: 'set' }>
   | { readonly kind: 'set'; readonly given: Partial<BackupSchedule> }
@@ -74,7 +74,7 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
 
 /**
  * Sends a change of the backup schedule to the cluster workflow, which stores it.
- * @returns the remaining request for Temporal's schedule
+ * @returns the request that the caller must still send to the Temporal Schedule; "show" if only its state is left to fetch
  */
 async function keepWithCluster(session: TemporalSession, cluster: string, change: ScheduleChange): Promise<ScheduleQuestion> {
   if (change.kind === 'show' || change.kind === 'trigger') return change;
@@ -111,7 +111,7 @@ export function completeSchedule(
 }
 
 /**
- * Converts flags to a change.
+ * Converts the flags of `slipway backup schedule` to a change of the schedule.
  * @throws UsageError if flags contradict each other or a value is invalid
  */
 export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...flags }: ScheduleFlags): ScheduleChange {

@@ -9,7 +9,7 @@ import { askBackups, newestBackup, requireBackupId } from './request.ts';
 
 const TIMEOUT_MS = 12 * 3_600_000;
 
-/** Lets the worker verify a backup, because only the worker can read the destination. */
+/** Lets the worker verify a backup, because only the worker can read the storage that holds the backups. */
 export async function verifyBackup(
   { cluster, id }: { readonly cluster: string; readonly id: string | undefined },
   flags: { readonly restore?: true; readonly key?: string; readonly output: OutputFormat },

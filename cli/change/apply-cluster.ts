@@ -28,7 +28,7 @@ import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
 
 const ADMISSION_TIMEOUT_MS = 60_000;
 
-/** Fields of an apply: the revision and plan that the user saw, and whether it overwrites values that other commands have set. */
+/** Fields that guard an apply: the revision and plan that the user saw, and whether it may overwrite values set by other commands. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan'>;
 
 /** Answer of the cluster workflow; undefined if the user saw the plan and declined. */

@@ -29,7 +29,7 @@ export type ChangeFlags = FollowFlags & {
 export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>>(
   session: TemporalSession,
   change: SentCommand<Name> & {
-    /** Name of the change in messages about removing Machines, for example "scaling down". */
+    /** Name of the requested change in the confirmation about removing Machines, for example "scaling down". */
     readonly what: string;
     /** True if the operation must stop when its steps differ from the plan that the user saw. */
     readonly holdsToPlan?: true;
@@ -99,8 +99,7 @@ export async function replaceMachine(
     const state = await findMachineCluster(session, { machine, cluster: flags.cluster });
     const cluster = state.identity.name;
     const replacement = { cluster, command: 'replace', request: { machine, ...currentCaller() } } as const;
-    // The plan may contain more than this Machine, because it also continues what a cancelled operation left
-    // unfinished.
+    // The printed plan may contain more than this Machine's replacement, because it also finishes the work of a cancelled operation.
     writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));
     const question = `Delete Machine ${machine} of cluster ${cluster}? A new Machine replaces it.`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} moves what runs there` }))) {

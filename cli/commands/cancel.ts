@@ -24,7 +24,7 @@ export function register(command: Command): void {
     });
 }
 
-/** Waits for the end of a cancelled operation. Other commands treat that end as a failure; here it is a success. */
+/** Waits for a cancelled operation to end. Other commands fail if their operation is cancelled; for `slipway cancel` it is a success. */
 async function untilCancelled(followed: Promise<unknown>): Promise<void> {
   try {
     await followed;

@@ -53,7 +53,7 @@ export function register(command: Command): void {
         kind === 'kubeconfig' ? listFlags : kubeconfigFlags,
         kind === 'kubeconfig' ? 'does not apply to kubeconfig' : 'applies only to kubeconfig',
       );
-      // Refused before a certificate is made, because a program that expects JSON could not read the kubeconfig.
+      // An output format is refused before a certificate is issued, because a program that expects JSON could not read the kubeconfig.
       if (kind === 'kubeconfig' && flags.output !== 'table' && flags.output !== 'yaml') {
         throw new UsageError({
           what: `-o ${flags.output} does not apply to kubeconfig, which is always YAML`,

@@ -34,7 +34,7 @@ async function scale(owner: Owner, flags: ScaleFlags): Promise<void> {
   });
 }
 
-/** Accepts any whole number, because the cluster workflow decides which numbers a quorum allows. */
+/** Accepts any whole number of replicas, because the cluster workflow decides which ones etcd's quorum allows. */
 function replicasArgument(text: string): number {
   if (!/^-?\d{1,6}$/.test(text)) throw new InvalidArgumentError('use a whole number.');
   return Number(text);

@@ -80,7 +80,7 @@ export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
  * users expect it there.
  */
 function choosePorts(home: LocalHome, flags: UpFlags): { readonly port: number; readonly uiPort: number } {
-  // The record of a running server has its ports, even if an earlier version of Slipway started it.
+  // The process record of a running Temporal server has its ports, even if an earlier version of Slipway started it.
   const record = readRecord(home, 'temporal');
   const last = rememberedPorts(home);
   const port =

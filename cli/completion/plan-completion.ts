@@ -182,7 +182,7 @@ function flagCandidates(command: Command, program: Command): readonly Candidate[
   return [...found.values(), { value: '--help', description: 'show help' }];
 }
 
-/** Shortens a description, because shells have only half a line for it. */
+/** Shortens the description of a completion candidate, because shells have only half a line for it. */
 function inShort(description: string): string {
   return description.split(/;| \(/, 1)[0] ?? '';
 }

@@ -36,7 +36,7 @@ export async function proveNetwork(kubectl: Kubectl, workload: string): Promise<
     try {
       answered.add(await askOnce(kubectl, asker.pod));
     } catch (error) {
-      // Retries the request, because CoreDNS may still be starting.
+      // Retries the request to the demo Service, because CoreDNS may still be starting.
       lastError = error;
       await delay(500);
     }

@@ -16,8 +16,8 @@ export async function findWaits(session: TemporalSession, asked: Asked): Promise
 }
 
 /**
- * Returns the waits for Pods or volumes that the user can skip in running drains. Returns none if a Blocked operation can
- * itself be skipped, because the user then means that operation, unless `machine` names another Machine.
+ * Returns the waits for Pods or volumes in running drains that `slipway resume --skip` would end. Returns none if `--skip` applies to the
+ * failed step of a Blocked operation instead.
  * @throws ConflictError if `machine` has no wait that can be skipped
  */
 export function selectWaits(

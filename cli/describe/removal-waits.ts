@@ -13,14 +13,14 @@ const PODS_END_MS = 30_000;
 const BUDGET_MS = 10_000;
 
 /**
- * Returns removals, upgrades and patches that wait for Pods that cannot be evicted, or for volumes that stay attached. The user can decide to
- * stop waiting.
+ * Returns the removals, upgrades and patches of Machines whose drain waits for Pods that cannot be evicted, or for volumes that stay
+ * attached. The user can decide to stop waiting.
  */
 export function removalWaits(progress: Progress): readonly Waiting[] {
   const { state } = progress;
   const phase = currentOperation(state, progress.operation)?.phase;
   if (state.phase === 'Deleting' || (phase !== 'Running' && phase !== 'Blocked')) return [];
-  // Without quorum the removals wait for the API server, and skipping the wait for Pods would not help.
+  // While etcd has no quorum, drains wait for the API server, so suggesting to skip their wait for Pods would not help.
   if (state.health?.quorumLost !== undefined) return [];
   return state.steps.flatMap((step): readonly Waiting[] => {
     const wait = draining.includes(step.kind) && step.state === 'Running' ? lastingWait(step, progress) : undefined;
@@ -51,7 +51,7 @@ function lastingWait(
   { steps, at }: Progress,
 ): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
   const { phases } = steps[step] ?? { phases: [] };
-  // A new activity has no heartbeat yet that says what the drain waits for, so the reason in the cluster's state is the fallback.
+  // Takes what the drain waits for from its activity's heartbeat. If a new activity has sent none yet, takes it from the cluster's state.
   const [reason = longWait?.left[0]] = describeWaits(steps[step]);
   const phase = waitToCut({ phases });
   const since = phases.findLast(({ name }) => name === phase)?.startedAt;

@@ -13,7 +13,7 @@ const POLL_MS = 500;
  */
 const POLL_MS_PER_STEP = 150;
 const POLL_MAX_MS = 2_000;
-/** Longest time between the end of a delete and the end of the cluster's workflow. */
+/** Longest time that a cluster's workflow may take to close after its delete operation has ended. */
 const CLOSING_MAX_MS = 15_000;
 
 export type Followed =
@@ -81,7 +81,7 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
     }
     const running = last?.state.steps.filter((step) => step.state === 'Running').length ?? 0;
     const pause = Math.min(POLL_MAX_MS, Math.max(pollMs, running * POLL_MS_PER_STEP));
-    // Ctrl-C ends the delay early; the next iteration then throws.
+    // Ctrl-C ends the delay between polls early; the next iteration then throws.
     await delay(pause, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -134,7 +134,7 @@ type MachineFacts = {
   readonly progress: Progress;
   /** The planner's reasons why nothing happens to a Machine yet, by name. */
   readonly waits: ReadonlyMap<string, readonly string[]>;
-  /** The latest step of each Machine that has not succeeded. */
+  /** By Machine name: the Machine's latest step among those that have not succeeded. */
   readonly steps: ReadonlyMap<string | undefined, Step>;
 };
 
@@ -157,13 +157,13 @@ function machineRow(machine: Machine, { progress, waits, steps }: MachineFacts, 
   });
 }
 
-/** Returns the row of a Machine. Equal Machines can be combined into one row, except those that need the user's attention. */
+/** Returns a Machine's row in the progress tree. Rows with the same state and text may be merged into one, unless they are blocked. */
 function machineRowOf(state: RowState, facts: RowFacts): CountedRow {
   const ofMany = (count: number): TreeNode => row(state, { name: `${count} Machines`, took: '', text: facts.text });
   return { row: row(state, facts), ofMany, ...(state === 'blocked' ? {} : { equalBy: `${state} ${facts.text}` }) };
 }
 
-/** Returns a row. The duration comes before the text, because narrow terminals cut off the end. */
+/** Returns a row of the progress tree. The duration comes before the text, because narrow terminals cut off the end. */
 function row(state: RowState, facts: RowFacts): TreeNode {
   const { glyph, style } = looks[state];
   const textStyle = state === 'blocked' ? 'red' : state === 'running' ? 'plain' : 'dim';

@@ -21,7 +21,7 @@ const STEP_REST_MS = 1_400;
 /** Milliseconds between two checks of whether the cluster's provider host has a worker. */
 const HOST_REST_MS = 5_000;
 
-/** Details in the heartbeats of activities. */
+/** Payload of an activity's heartbeat: its current phase and what it waits for. */
 export type HeartbeatDetails = { readonly phase: string; readonly waitingFor?: string; readonly detail?: string };
 
 export type ActivityProgress = {
@@ -59,7 +59,7 @@ export type Progress = {
   readonly infrastructure?: ClusterObservation['machines'];
   /** Condition BackupsHealthy; undefined if it was not fetched. */
   readonly backups?: Condition;
-  /** Name of the host whose workers run the cluster's infrastructure activities; set only if none of them polls Temporal. */
+  /** Name of the cluster's provider host; set only if none of that host's workers polls Temporal, so that infrastructure work stalls. */
   readonly awayHost?: string;
 };
 
@@ -133,7 +133,7 @@ async function fetchStep(session: TemporalSession, step: Step, before: StepProgr
   return { phases, activities, askedAt: Date.now(), ...defined({ attempts }) };
 }
 
-/** Returns `fallback` if the request fails, as it does for a step whose workflow has ended or not started. The next poll asks again. */
+/** Returns `fallback` if a request for a step's progress fails, as it does before its workflow starts. The next poll asks again. */
 async function orElse<T>(answer: Promise<T>, fallback: T): Promise<T> {
   try {
     return await answer;

@@ -7,9 +7,9 @@ const SERVER_SILENT_MAX_MS = 90_000;
 /** Milliseconds after which output without a terminal repeats that Temporal or the workers do not answer. */
 const TELL_AGAIN_MS = 30_000;
 
-/** A period in which Temporal or the workers do not answer. */
+/** A period in which the CLI's requests get no answer from Temporal or from the workers. */
 export type Silence = {
-  /** What does not answer. The advice to the user depends on it. */
+  /** Whether Temporal is unreachable, no worker runs, or the workers are slow. The advice to the user depends on it. */
   readonly who: 'Temporal' | 'noWorker' | 'slowWorkers';
   readonly forMs: number;
   /** Path of the full disk that keeps Temporal or the worker from answering. Starting a worker then does not help. */

@@ -90,7 +90,7 @@ export async function followViews({ look, hasWorker: ask, screen, timeoutMs, pol
   }
 }
 
-/** Returns an empty list if the objects existed at the first poll and have been deleted since. */
+/** Returns an empty list if the watched objects existed at the first poll and have been deleted since. */
 async function orNothing(look: Watching['look'], isFirst: boolean): Promise<readonly View[]> {
   try {
     return await look();

@@ -13,7 +13,7 @@ import type { HistoryItem, HistoryOutcome } from './history.ts';
 export function assembleHistory(known: {
   readonly name: string;
   readonly journal: readonly JournalEntry[];
-  /** Progress of the same cluster; undefined if its workflow has ended. */
+  /** Current progress of the cluster, which provides the running steps; undefined if its workflow has ended. */
   readonly live?: Progress;
   readonly operation?: string;
 }): readonly HistoryItem[] {
@@ -38,16 +38,15 @@ function isCommand(entry: JournalEntry): boolean {
 }
 
 /**
- * Returns whether an entry records a decision about operations, such as a pause, an approval or the resume of a Blocked
- * operation: "demo-apply-3/word-2", "demo-apply-3/decision-1". Such an entry has no end.
+ * Returns whether a journal entry records a user's decision, such as a pause, an approval or the resume of a Blocked operation. Its ID is
+ * like "demo-apply-3/word-2" or "demo-apply-3/decision-1". Unlike a command, it has no second entry for its end.
  */
 function isWord(id: string): boolean {
   return /\/(word|decision)-\d+$/.test(id);
 }
 
 /**
- * Returns a command as one item. Uses the entry about its end if there is one, because it repeats everything from the
- * start.
+ * Returns the history item of a command. Uses the journal entry for its end if there is one, because that repeats the entry for its start.
  */
 function commandItem(operation: string, entries: readonly JournalEntry[], state: ClusterState | undefined): HistoryItem {
   const own = entries.filter((entry) => isCommand(entry) && entry.operation === operation);

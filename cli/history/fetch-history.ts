@@ -13,7 +13,7 @@ export type HistoryQuestion = {
   readonly name: string;
   readonly uid?: string;
   readonly operation?: string;
-  /** Largest number of journal entries; the newest are returned. */
+  /** Largest number of journal entries to fetch; the newest are returned. */
   readonly limit: number;
 };
 
@@ -54,7 +54,7 @@ async function fetchJournal(session: TemporalSession, question: HistoryQuestion)
   }
 }
 
-/** Returns the current progress; undefined if the cluster's workflow has ended. The journal still has its history then. */
+/** Returns a cluster's current progress; undefined if its workflow has ended. */
 async function fetchLive(session: TemporalSession, name: string): Promise<Progress | undefined> {
   try {
     return await fetchProgress(session, name);

@@ -48,6 +48,6 @@ export type ClusterHistory = {
   readonly earlier: number;
   /** Time of the query in epoch milliseconds. Durations of running items end here. */
   readonly at: number;
-  /** What currently waits; undefined if the cluster no longer exists. */
+  /** What the cluster's operations currently wait for, and why; undefined if the cluster no longer exists. */
   readonly waits?: readonly Waiting[];
 };

@@ -26,7 +26,7 @@ export type TimelineOperation = Span & {
   readonly critical: readonly Segment[];
   /** Idle period between the operation's last step and its end (or now), and the reason. */
   readonly waited?: Span & { readonly reason: 'waited for a person' | 'nothing under way' };
-  /** Commands and steps that contain the reason for a failure. */
+  /** The operation's commands and steps that have an error message, which the timeline page prints. */
   readonly failures: readonly HistoryItem[];
 };
 

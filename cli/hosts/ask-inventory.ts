@@ -17,7 +17,7 @@ const questions = {
   removeHost: { idPrefix: 'inventory/remove', unchanged: 'nothing was changed' },
 };
 
-/** Sends a request about the inventory to the worker, because only the worker can read it. */
+/** Sends a request about the host inventory to the worker, because only the worker can read it. */
 export async function askInventory<Type extends keyof typeof questions>(
   session: TemporalSession,
   type: Type,

@@ -14,7 +14,7 @@ import { readPrivateKey, type PrivateKey } from './private-key.ts';
 /** A host with the content of its private key file. `place`: where the host is described, for messages. */
 export type HostWithKey = { readonly described: DescribedHost; readonly key: string; readonly place: string };
 
-/** User, key and pool for hosts whose description does not name them. */
+/** Default SSH user, key and pool for hosts whose description does not name them. */
 export type HostDefaults = { readonly user?: string; readonly keyFile?: string; readonly pool?: string };
 
 /**

@@ -6,7 +6,7 @@ import { renderNext } from '../render/next.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 
 /**
- * Prints a line about a host that was added or changed. `whole`: also prints all findings of its check.
+ * Prints a line about a host that was added or changed. With `whole`, also prints all findings of the host's check.
  * @returns whether the host can become a Machine
  */
 export function tellAdded(

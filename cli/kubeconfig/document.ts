@@ -84,14 +84,14 @@ export function findEntry(kubeconfig: KubeconfigDocument, section: Section, name
   return listEntries(kubeconfig, section).find((entry) => nameOfEntry(entry) === name);
 }
 
-/** Returns the text at a path in an entry, for example ["cluster", "server"]. */
+/** Returns the text at a path in a kubeconfig's entry, for example ["cluster", "server"]. */
 export function entryText(entry: YAMLMap, path: readonly string[]): string | undefined {
   return textOf(entry.getIn(path));
 }
 
 /**
- * Sets fields of an entry, or appends the entry if it does not exist. `replace` also removes fields that are not in
- * `content`.
+ * Sets fields of a kubeconfig's cluster, user or context entry, or appends the entry if it does not exist. `replace` also removes fields
+ * that are not in `content`.
  */
 export function putEntry(
   kubeconfig: KubeconfigDocument,

@@ -32,7 +32,7 @@ export type GoneCluster = { readonly name: string; readonly uid: string; readonl
  */
 export async function removeClusterEntries(gone: GoneCluster, files: readonly string[], waitMs?: number): Promise<Removed> {
   const present = files.filter((path) => existsSync(path));
-  // Looks for entries first, because most deletions find none and then need no lock.
+  // Checks for the cluster's entries before locking the kubeconfig files, because most deletions find none and then need no lock.
   if (!present.map(readKubeconfig).some((document) => clusterEntry(document, gone) !== undefined)) return { kind: 'none' };
   return withLockedFiles(present, () => removeFrom(present.map(readKubeconfig), gone), waitMs);
 }

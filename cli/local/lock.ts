@@ -9,7 +9,7 @@ import { processIdentity } from './process-identity.ts';
 const WAIT_MS = 120_000;
 
 /**
- * Runs `work` while no other `up` or `down` can run; waits for a running one. Takes over the lock of a process that no
+ * Runs `work` while no other `slipway up` or `slipway down` can run; waits for a running one. Takes over the lock of a process that no
  * longer runs.
  * @throws ConflictError if the other process does not finish within two minutes
  */

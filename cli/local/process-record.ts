@@ -23,7 +23,7 @@ export type ProcessRecord = {
   /** Address of the Web UI, for example "http://127.0.0.1:8233". */
   readonly webUi?: string;
   readonly version: string;
-  /** Version number of the worker's workflow code (`workflowGeneration`). Workers before 6 do not record it. */
+  /** Version number of the worker's workflow code (`workflowGeneration`). Workers before generation 6 do not record it. */
   readonly generation?: number;
   /** Address of the worker's store, without a password. Workers before generation 11 do not record it. */
   readonly store?: string;
@@ -35,7 +35,7 @@ function recordPath(home: LocalHome, name: LocalProcessName): string {
   return join(home.run, `${name}.json`);
 }
 
-/** Returns the record of a process, even if the process has ended; undefined if there is no valid record. */
+/** Returns the record of a process that `slipway up` started, even if the process has ended; undefined if there is no valid record. */
 export function readRecord(home: LocalHome, name: LocalProcessName): ProcessRecord | undefined {
   try {
     const parsed: unknown = JSON.parse(readFileSync(recordPath(home, name), 'utf8'));

@@ -53,7 +53,7 @@ export async function startProcess(request: {
   const exited = new Promise<string>((resolve) => {
     child.once('exit', (code, signal) => resolve(signal === null ? `exit status ${code}` : `signal ${signal}`));
   });
-  // Lets the CLI end while the process continues, even after an error.
+  // Lets the CLI exit while the started process keeps running, even after an error.
   child.unref();
   const pid = child.pid ?? 0;
   return { pid, identity: processIdentity(pid) ?? '', exited };

@@ -99,8 +99,8 @@ async function workerStatus(home: LocalHome, session: Session): Promise<readonly
 }
 
 /**
- * Returns the row of `slipway status` for one of several provider hosts. A host without Docker clusters whose workers do not
- * answer gets no row, so that a retired host is not reported forever.
+ * Returns the row of `slipway status` for one of several provider hosts. Returns none for a host that has no Docker clusters and whose
+ * workers do not answer, so that a retired host is not reported forever.
  */
 async function hostStatus(
   session: Session,

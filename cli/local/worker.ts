@@ -58,7 +58,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
   }
   // A worker of another version or generation is replaced, because it could not run the current workflows.
   const isOther = running.version !== cliVersion() || running.generation !== workflowGeneration;
-  // In a checkout, code can change without a new version.
+  // The worker is also replaced if its code has changed, which happens in a checkout without a new version.
   const isReplaced = isOther || hasCodeChangedSince(productRoot, running.startedAt);
   // Without SLIPWAY_STORE the user has chosen no store, so a running worker may keep the one that it uses.
   if ((isReplaced || readVariable('SLIPWAY_STORE') !== undefined) && running.store !== undefined && running.store !== shownStore(home)) {

@@ -41,8 +41,8 @@ export async function recoverCluster(name: string, flags: RecoverFlags): Promise
 }
 
 /**
- * Returns the operation of a running recovery from the same backup, so that repeating the command after an interruption
- * follows it.
+ * Returns the operation of a running recovery from the same backup, so that a repeated `slipway recover` follows it instead of starting
+ * another.
  */
 function findUnderWay(state: ClusterState, { key, backup }: RecoverFlags): string | undefined {
   const { recovery } = state;

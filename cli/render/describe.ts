@@ -29,8 +29,8 @@ const alwaysShown: ReadonlySet<string> = new Set([
 const header = ['NAME', 'READY', 'STATUS', 'REASON', 'SINCE', 'MESSAGE'];
 
 /**
- * Returns a cluster with its owners and Machines as a tree, each with its summary condition, and further conditions on
- * request. With `grouping`, Machines of one owner with equal summaries share a line, as in clusterctl; a Machine whose
+ * Returns a cluster with its control plane, MachineDeployments and Machines as a tree, each with its summary condition, and further
+ * conditions on request. With `grouping`, Machines of one owner with equal summaries share a line, as in clusterctl; a Machine whose
  * conditions are requested keeps its own line.
  */
 export function renderDescription(described: {
@@ -86,7 +86,7 @@ function isSingle(alike: Alike): alike is readonly [MachineConditions] {
   return alike.length === 1;
 }
 
-/** Groups Machines with equal summaries. A group takes the place of its first Machine. */
+/** Groups Machines whose summary conditions are equal. A group takes the place of its first Machine in the tree. */
 function groupAlike(machines: readonly MachineConditions[], mayGroup: (machine: MachineConditions) => boolean): readonly Alike[] {
   const groups = new Map<string, [MachineConditions, ...MachineConditions[]]>();
   for (const machine of machines) {

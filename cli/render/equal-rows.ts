@@ -1,6 +1,6 @@
 import type { TreeNode } from './tree.ts';
 
-/** Largest number of equal rows that are shown one by one. */
+/** Largest number of identical table rows that are shown one by one instead of as a count. */
 const many = 10;
 
 /**
@@ -9,7 +9,7 @@ const many = 10;
  */
 export type CountedRow = { readonly row: TreeNode; readonly equalBy?: string; readonly ofMany: (count: number) => TreeNode };
 
-/** Replaces more than ten equal rows by one with their number, in the place of the first. */
+/** Replaces more than ten identical table rows by one row with their count, in the place of the first. */
 export function countEqualRows(rows: readonly CountedRow[]): readonly TreeNode[] {
   const counts = new Map<string, number>();
   for (const { equalBy } of rows) if (equalBy !== undefined) counts.set(equalBy, (counts.get(equalBy) ?? 0) + 1);

@@ -36,7 +36,10 @@ export function renderHistory(history: ClusterHistory, options: { readonly wide:
   });
 }
 
-/** Returns the extra columns of the wide history table: the reason (or else the command's changes), and the error or abandoned waits. */
+/**
+ * Returns the extra cells of `history -o wide`: the user's --reason (or else the command's changes), and the error (or else the waits that
+ * the step gave up).
+ */
 function wideCells({ reason, changes = [], evidence, phases }: HistoryItem): readonly Cell[] {
   const why = reason === '' ? changes.join('; ') : reason;
   const shown = evidence === undefined ? describeGaveUp(phases).join('; ') : firstLine(evidence);

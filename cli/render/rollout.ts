@@ -40,8 +40,8 @@ export function renderRollout({ cluster, owners, waitsFor }: ShownRollout, color
 }
 
 /**
- * Returns the status of a rollout as lines. Each line contains everything about one owner, so that a changed line can
- * be printed again.
+ * Returns the status of a rollout as lines. Each line is complete for one control plane or MachineDeployment, so that it can be printed
+ * alone when it changes.
  */
 export function describeRollout({ cluster, owners, waitsFor }: ShownRollout): readonly string[] {
   return [...owners.map(describeOwnerRollout), ...waitsFor.map((reason) => `cluster ${cluster} waits: ${printableLine(reason)}`)];

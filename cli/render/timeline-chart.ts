@@ -52,7 +52,7 @@ function renderSegment(segment: Segment, place: { readonly bar: StepBar; readonl
   return html`<span class="${classes}" style="left:${percent(left)};width:${percent(width)};top:${index * (lane + laneGap)}px"><em>${segment.name}</em></span>`;
 }
 
-/** Returns the CSS class of a phase. A successful step can contain a failed phase that was repeated. */
+/** Returns the CSS class that colours a phase in the timeline chart. A successful step can contain a failed phase that was retried. */
 function segmentOutcome({ step, failed, open, start }: Segment): string {
   const isLastFailure = step.phases.findLast((phase) => phase.failed === true)?.startedAt === start;
   if (failed) return step.outcome === 'blocked' && isLastFailure ? 'o-blocked' : 'o-retried';
@@ -61,7 +61,7 @@ function segmentOutcome({ step, failed, open, start }: Segment): string {
   return `o-${step.outcome}`;
 }
 
-/** Returns the line that marks the critical path. It runs below each segment and connects it to the next. */
+/** Returns the line that marks the critical path in the timeline chart. It runs below each phase on the path and on to the next. */
 function renderPath(drawn: {
   readonly operation: TimelineOperation;
   readonly critical: readonly Segment[];

@@ -45,7 +45,7 @@ function renderPhase(phase: HistoryItem['phases'][number], operation: TimelineOp
   return html`<tr><td>${phase.failed === true ? '✕ ' : ''}${phase.name}</td><td>+${formatDuration(phase.startedAt - operation.start)}</td><td>${took}</td></tr>`;
 }
 
-/** Returns the reasons for failures. They are always visible, so that they can be read without a pointer and on paper. */
+/** Returns the error messages of an operation as HTML. They are always visible, so that they can be read without a pointer and on paper. */
 export function renderFailures({ failures }: TimelineOperation): readonly Html[] {
   return failures.map(
     (item) =>

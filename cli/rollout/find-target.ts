@@ -4,7 +4,7 @@ import { findOwnerCluster } from '../temporal/clusters.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 /**
- * Returns the cluster that a command is about, and the owner; without an owner, the command is about the whole cluster.
+ * Returns the cluster that a rollout command acts on, and the KubeadmControlPlane or MachineDeployment if the command names one.
  * @throws NotFoundError
  * UsageError
  */

@@ -16,7 +16,7 @@ export type StatusView = { show(shown: ShownRollout): void; silent(silence: Sile
 
 export type StatusRequest = {
   readonly cluster: string;
-  /** Owner whose rollout is shown; undefined: all owners of the cluster. */
+  /** KubeadmControlPlane or MachineDeployment whose rollout is shown; undefined: all of the cluster. */
   readonly owner?: Owner;
   readonly look: () => Promise<ClusterState>;
   readonly observe: (state: ClusterState) => Promise<Observed<readonly ObservedNode[]>>;
@@ -64,7 +64,7 @@ export async function followStatus(request: StatusRequest): Promise<ShownRollout
 }
 
 function refuseStopped(state: ClusterState): void {
-  // A running operation may still complete the rollout, so only stopped ones are reported.
+  // Only a Blocked or cancelled operation is reported as an error, because a running one may still complete the rollout.
   const operation = unfinishedOperations(state).find(({ phase }) => phase !== 'Running');
   const cluster = state.identity.name;
   if (operation?.phase === 'Blocked') {

@@ -7,7 +7,7 @@ import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
 /**
- * Pauses or resumes the rollout of an owner.
+ * Pauses or resumes the rollout of a control plane or MachineDeployment.
  * @throws ConflictError if a rollout to resume is not paused
  */
 export async function sayPause(owner: Owner, changeRequest: { readonly paused: boolean; readonly cluster?: string }): Promise<void> {

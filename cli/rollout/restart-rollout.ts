@@ -7,8 +7,7 @@ import { withTemporal } from '../temporal/session.ts';
 export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<void> {
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
-    // The plan's hash is not checked, because it contains the time at which the plan was made, and the restart has a
-    // later one.
+    // The restart is not tied to the hash of the plan that the user saw, because that hash covers the restart's time, which differs.
     return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...currentCaller() }, what: 'a restart' }, flags);
   });
 }

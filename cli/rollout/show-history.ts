@@ -12,8 +12,8 @@ import type { RevisionSummary } from '../../domain/commands/revision-history.ts'
 type HistoryFlags = { readonly revision?: number; readonly cluster?: string; readonly output: 'table' | 'json' | 'yaml' };
 
 /**
- * Prints the revisions of a cluster or owner.
- * @throws NotFoundError if the requested revision does not exist or did not change the owner
+ * Prints the revisions of a cluster, control plane or MachineDeployment.
+ * @throws NotFoundError if the requested revision does not exist or did not change that object
  */
 export async function showRevisions(target: RolloutTarget, { revision, cluster: within, output }: HistoryFlags): Promise<void> {
   const { cluster, owner, answer } = await withTemporal(async (session) => {

@@ -9,7 +9,7 @@ import { fetchRevisions } from './fetch-revisions.ts';
 import { findTarget } from './find-target.ts';
 
 /**
- * Returns a cluster or owner to an earlier revision.
+ * Returns a cluster, control plane or MachineDeployment to an earlier revision.
  * @throws NotFoundError if there is no such revision
  */
 export async function undoRollout(target: RolloutTarget, flags: ChangeFlags & { readonly toRevision?: number }): Promise<void> {

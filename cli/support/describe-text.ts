@@ -15,7 +15,7 @@ import type { Bundle } from './bundle.ts';
 
 const plain = pc.createColors(false);
 
-/** Adds the output of `describe` and `history`, for readers who do not have Slipway. */
+/** Adds the output of `describe` and `history` to a support bundle, for readers who do not have Slipway. */
 export async function collectDescriptions(
   bundle: Bundle,
   session: TemporalSession,

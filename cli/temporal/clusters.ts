@@ -22,7 +22,7 @@ export async function fetchCluster(session: TemporalSession, name: string): Prom
   } catch (error) {
     const translated = translateFailure(error, { session, notFound });
     if (!(translated instanceof CliError)) throw unreadable(name, translated);
-    // The query also times out while workers run, if every task of the cluster's workflow fails.
+    // A query times out not only without a worker, but also if every task of the cluster's workflow fails.
     if (translated instanceof NoWorkerError && (await isStuck(session, name))) throw stuckCluster(name, error);
     throw translated;
   }
@@ -77,9 +77,8 @@ export async function listClusters(session: TemporalSession): Promise<readonly C
 }
 
 /**
- * Returns the clusters for which `matches` is true. Temporal's list contains the summaries of clusters without running
- * work; only the others are queried. A cluster that cannot be read causes a message, and an error only if no other was
- * found.
+ * Returns the clusters for which `matches` is true. Temporal's workflow list contains the summaries of clusters without running work; only
+ * the others are queried. A cluster that cannot be read causes a message, and an error only if no other was found.
  */
 export async function findClusters(
   session: TemporalSession,
@@ -146,7 +145,7 @@ export function clusterOfOperation(operationId: string): string {
 }
 
 /**
- * Returns the name of the cluster that has an owner.
+ * Returns the name of the cluster that has this KubeadmControlPlane or MachineDeployment.
  * @throws NotFoundError; UsageError if several clusters have such an owner
  */
 export async function findOwnerCluster(session: TemporalSession, owner: Owner, cluster: string | undefined): Promise<string> {

@@ -99,14 +99,13 @@ export async function deliverToCluster(
 }
 
 /**
- * Milliseconds to wait for Temporal's list. Its own database is updated within milliseconds, Elasticsearch within two
- * seconds.
+ * Milliseconds to wait for Temporal's workflow list to show a change. SQL visibility takes milliseconds, Elasticsearch up to two seconds.
  */
 const patienceMs = 3_000;
 
 /**
- * Waits until Temporal's list contains the current state of a cluster. The list is updated late, and the user should
- * not see the old state after a command. Gives up after a while without an error.
+ * Waits until Temporal's workflow list contains the current state of a cluster. The list is updated late, and the user should not see the
+ * old state after a command. Gives up after a while without an error.
  */
 async function untilListed({ client, ...session }: TemporalSession, cluster: string): Promise<void> {
   const workflowId = clusterWorkflowId(cluster);

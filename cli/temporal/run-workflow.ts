@@ -90,7 +90,7 @@ export async function runWorkflow<Type extends WorkflowType>(
         failWithoutWorker(session, attempt, abort.signal),
       ]);
     } catch (error) {
-      // Ends the workflow, because nothing waits for its result any more.
+      // Terminates the request's workflow, because the CLI no longer waits for its result.
       await withDeadline(session, () => handle.terminate('the caller has gone'), 2_000).catch(() => undefined);
       throw error;
     }
@@ -144,8 +144,8 @@ export async function hasWorker(session: TemporalSession, pid?: number, queue = 
 type Metadata = { readonly staticSummary: string; readonly typedSearchAttributes?: SearchAttributePair[] };
 
 /**
- * Returns the summary and search attributes that the Web UI shows for a workflow: what was requested, for which
- * cluster, and by whom. The ID of the workflow, such as "cluster/demo/kubeconfig", contains the first two.
+ * Returns the summary and search attributes that the Web UI shows for a workflow: what was requested, for which cluster, and by whom. The
+ * request and the cluster are read from the workflow's ID, such as "cluster/demo/kubeconfig".
  */
 export function requestMetadata(workflowId: string): Metadata {
   const [kind, cluster, ...what] = workflowId.split('/');

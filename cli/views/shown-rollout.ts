@@ -3,7 +3,7 @@ import type { Observed, ObservedNode } from '../../domain/state/observation.ts';
 import { kindOf, type Owner } from '../../domain/state/owner.ts';
 import { rolloutStatus, type OwnerRollout } from '../../domain/rollout/rollout-status.ts';
 
-/** Rollout status of one owner or of a whole cluster. */
+/** Rollout status of a control plane, a MachineDeployment or a whole cluster. */
 export type ShownRollout = {
   readonly cluster: string;
   readonly owners: readonly OwnerRollout[];
@@ -12,8 +12,8 @@ export type ShownRollout = {
 };
 
 /**
- * Returns the rollout status of a control plane or MachineDeployment, or of the whole cluster. The former ignores the progress
- * of the others, but includes what currently stops the whole cluster.
+ * Returns the rollout status of the whole cluster, or of one control plane or MachineDeployment. The status of one also includes problems
+ * that stop the whole cluster.
  */
 export function selectShown(state: ClusterState, nodes: Observed<readonly ObservedNode[]>, owner: Owner | undefined): ShownRollout {
   const status = rolloutStatus(state, nodes);

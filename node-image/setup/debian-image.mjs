@@ -93,7 +93,7 @@ async function bootstrap({ reference, content, packages, log, detail }) {
       // Skips syncing to disk, because the result is packed again anyway.
       '--dpkgopt=force-unsafe-io',
       `--include=${packages.join(',')}`,
-      // Removes this host's proxy settings, which do not apply inside a Machine.
+      // Removes this host's apt proxy settings from the image, because they do not apply inside a Machine.
       '--customize-hook=rm -f "$1/etc/apt/apt.conf.d/99mmdebstrap" "$1/etc/dpkg/dpkg.cfg.d/99mmdebstrap"',
       // Deletes manual pages at the end, because filtering them with dpkg would take a fifth of the installation's time.
       `--customize-hook=cd "$1" && ${removeManuals}`,

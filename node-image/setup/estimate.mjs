@@ -61,7 +61,7 @@ export function estimateSeconds(steps, cores) {
  */
 
 /**
- * Returns the lines that the user sees before the first step.
+ * Returns the lines that tell the user how long set-up will take and why. They are printed before the first step.
  * @param {number} estimate in seconds
  * @param {Circumstances} here
  */

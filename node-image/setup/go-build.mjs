@@ -106,7 +106,7 @@ export async function buildFromSource({ part, from, go, work, log }) {
 export function renderGoMod({ part, build, libraries = [] }) {
   const { modules, pins = {}, behavesAs } = build.set;
   const versioned = Object.entries({ ...modules, ...pins, ...Object.fromEntries(libraries.map(({ path, version }) => [path, version])) });
-  // Requires the libraries from Kubernetes' own repository explicitly. Otherwise Go includes some only for programs that use them, and
+  // Lists the libraries of Kubernetes' own repository explicitly in go.mod. Otherwise Go includes some only for programs that use them, and
   // programs would no longer be built from the same modules.
   const required = [...Object.keys(modules), ...libraries.filter(({ beside }) => beside).map(({ path }) => path)];
   const tools = build.main === undefined ? Object.values(build.packages) : [];
@@ -201,7 +201,8 @@ async function changeVendored({ build: { leaveOut = [], changes = [] }, vendor }
 }
 
 /**
- * Renames the programs. `go build -o folder/` names them after their packages, without the module's major version.
+ * Gives the built binaries the names that Slipway expects. `go build -o folder/` names them after their packages, without the module's
+ * major version.
  * @param {{build: ModuleBuild, bin: string}} built
  */
 async function renamePrograms({ build, bin }) {

@@ -22,7 +22,9 @@ export async function findGo(minimum) {
   return { go: (args, options) => runCommand('go', args, options), found };
 }
 
-/** Gives files that root created in the container back to this user, so that they can be moved and deleted. */
+/**
+ * Runs go in the container, then gives files that root created in the container back to this user, so that they can be moved and deleted.
+ */
 const goAndGiveBack = 'go "$@"; status=$?; chown -R --reference=/work /work; exit $status';
 
 /**

@@ -18,7 +18,7 @@ import { programPath } from './part-sources.mjs';
 const sources = fileURLToPath(new URL('..', import.meta.url));
 
 /**
- * Returns the programs for a Machine's /usr/bin, by part.
+ * Returns the programs for a Machine's /usr/bin, by the component that provides them, such as Kubernetes or etcd.
  * @param {KubernetesRelease} release
  */
 const machinePrograms = ({ containerd }) => ({
@@ -91,7 +91,7 @@ export async function makeMachineImage({ release, arch, parts, log, detail }) {
 }
 
 /**
- * Prepares the folder that install-machine.sh expects.
+ * Fills a staging folder with the programs and files that install-machine.sh installs into the Machine image.
  * @param {{folder: string, release: KubernetesRelease, arch: string, parts: readonly Part[]}} task
  */
 async function stage({ folder, release, arch, parts }) {

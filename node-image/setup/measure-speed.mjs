@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 /** Milliseconds that one run of the test workload took on the reference host with all cores busy. */
 const turnMs = 20;
 const turns = 20;
-/** Number of first measurements that are ignored, because the code is still being compiled. */
+/** Number of initial runs of the speed test that are ignored, because V8 is still compiling its code. */
 const warmUp = 4;
 
 /**

@@ -17,7 +17,7 @@ import { registryProblem, stepProblem } from './problems.mjs';
 export function isInstalled(locked, installed) {
   return Object.entries(locked.packages ?? {}).every(([path, wanted]) => {
     const found = installed.packages?.[path];
-    // Optional packages for other systems are locked but not installed.
+    // package-lock.json also lists optional packages for other systems, which npm does not install.
     if (path === '' || (found === undefined && wanted.optional === true)) return true;
     return found?.version === wanted.version && found?.integrity === wanted.integrity;
   });
@@ -31,7 +31,7 @@ export async function packagesPresent(checkout) {
   if (!isCheckout) return true;
   const installed = join(checkout, 'node_modules', '.package-lock.json');
   if (!existsSync(installed)) return false;
-  // An optional package provides Node 24 if this host's version is older.
+  // If this host's Node is older than 24, the optional npm package that provides Node 24 must be installed too.
   if (Number.parseInt(process.versions.node, 10) < 24 && !existsSync(join(checkout, 'node_modules', '.bin', 'node'))) return false;
   const [locked, found] = await Promise.all(
     [join(checkout, 'package-lock.json'), installed].map(async (path) => JSON.parse(await readFile(path, 'utf8'))),

@@ -17,7 +17,7 @@ import { tryCommand } from './run-command.mjs';
 const sources = fileURLToPath(new URL('..', import.meta.url));
 
 /**
- * True if all programs of the part are in the cache.
+ * True if all programs of a component, such as etcd, are in the cache.
  * @param {Part} part
  */
 export async function isPresent(part) {
@@ -63,8 +63,7 @@ export async function obtainPart({ part, source, go, log, detail }) {
       await chmod(join(complete, 'bin', program), 0o755);
     }
     await writeFile(join(complete, 'source'), `${from}\n`);
-    // Deletes the program's folder in the cache. It can only exist, incomplete, if a user changed it, because finished builds are renamed
-    // into place.
+    // Clears the destination folder in the cache. It exists only if a user has deleted some of its programs.
     await rm(final, { recursive: true, force: true });
     await mkdir(dirname(final), { recursive: true });
     await rename(complete, final);
@@ -115,8 +114,8 @@ async function downloadAll({ part, into, detail }) {
 }
 
 /**
- * Returns the path of a program with exactly this version, in another part or on PATH. The caller copies it into the
- * cache, because the original may change.
+ * Returns the path of a program with exactly this version, among another component's programs in the cache or on PATH. The caller copies it
+ * into the cache, because the original may change.
  * @param {Part} part
  */
 async function findOnHost(part) {

@@ -21,7 +21,7 @@ export async function chooseSources(missing) {
 }
 
 /**
- * True if the part's program is included in another part that will be built.
+ * True if the build of another missing component also produces this component's program.
  * @param {Part} part
  * @param {readonly Part[]} others
  */
@@ -35,7 +35,8 @@ export function comesWithPip({ pythonPackage, platform }) {
 }
 
 /**
- * Plans a step for each part. All run in parallel, but those that are built use the compiler one after the other.
+ * Plans a set-up step for each missing component, such as etcd. All run in parallel, but those that are built use the compiler one after
+ * the other.
  * @param {{sources: Sources, go: () => Promise<Go>}} wanted
  */
 export function planParts({ sources, go }) {

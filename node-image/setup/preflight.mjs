@@ -10,11 +10,11 @@ import { diskProblem, exitCodes, SetupProblem } from './problems.mjs';
 const systems = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'];
 const oldestNode = 20;
 
-/** Disk space in bytes for builds with their modules and Go's caches, and for images. */
+/** Disk space in bytes that set-up needs if it compiles programs: for Go's modules and caches, and for images. */
 export const buildBytes = 15e9;
-/** Disk space in bytes for downloads and images without builds. */
+/** Disk space in bytes that set-up needs if it downloads programs and makes images, but compiles nothing. */
 export const imageBytes = 6e9;
-/** Disk space in bytes for downloaded tools only. */
+/** Disk space in bytes that set-up needs if it only downloads tools. */
 export const toolBytes = 1e9;
 
 /**

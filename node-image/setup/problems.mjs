@@ -48,7 +48,7 @@ export class SetupProblem extends Error {
 /** Command that starts set-up again. */
 export const again = isCheckout ? 'npm run setup' : 'slipway setup';
 
-/** The same command, in a form to which users can append flags. */
+/** The command that starts set-up again, in a form to which users can append flags. */
 export const withFlags = isCheckout ? `${again} --` : again;
 
 /**

@@ -67,7 +67,7 @@ export class Progress {
       end('done in');
       return result;
     } catch (error) {
-      // After the first failure all other steps of set-up are stopped.
+      // Only the first step that fails is reported as failed. Later ones are reported as stopped, because set-up has ended them.
       end(this.#failed ? 'stopped after' : 'failed after');
       this.#failed = true;
       throw error;

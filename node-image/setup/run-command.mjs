@@ -60,7 +60,7 @@ export async function runCommand(command, args, { cwd, env, log, timeoutMs = 45 
         ...(cwd === undefined ? {} : { cwd }),
         env: { ...process.env, ...env },
         stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-        // A process group of its own, so that the program's children end with it.
+        // The program gets a process group of its own, so that its children can be ended with it.
         detached: true,
       });
       running.add(child);

@@ -15,7 +15,7 @@ import { CommandError } from './run-command.mjs';
  */
 
 /**
- * Creates a step with its own log. Errors are turned into problems that name the log.
+ * Creates a set-up step with its own log file. Its errors become SetupProblems that name this file.
  * @param {{name: string, after?: readonly string[], title: string, cost?: string,
  *   run: (log: string, detail: (text: string) => void) => Promise<unknown>}} wanted
  * @returns {Step}

@@ -103,7 +103,7 @@ function describeParts(parts) {
   return Promise.all(parts.map(async (part) => ({ part, present: await isPresent(part) })));
 }
 
-/** Returns the digests of the source of this repository's own programs, which serve as their versions. */
+/** Returns digests of the sources of probe and pause, the two Go programs in this repository. The digests serve as their versions. */
 async function ownParts() {
   const base = fileURLToPath(new URL('..', import.meta.url));
   const [probe, pause] = await Promise.all(['probe', 'pause'].map((folder) => contentHash({ base, paths: [folder], values: 1 })));

@@ -46,7 +46,10 @@ export async function withRegistry(
   }
 }
 
-/** Builds and pushes each image of the suite that has a stage in the Dockerfile. The others belong to other tests. */
+/**
+ * Builds and pushes a substitute for each image of the conformance suite that has a stage in ./Dockerfile. The tests that run here need no
+ * others.
+ */
 async function pushStandIns(suite: string, registry: string): Promise<void> {
   const dockerfile = await readFile(new URL('Dockerfile', import.meta.url), 'utf8');
   await writeFile(join(suite, 'Dockerfile'), dockerfile);
@@ -55,7 +58,7 @@ async function pushStandIns(suite: string, registry: string): Promise<void> {
   for (const [, path = '', stage = ''] of images.matchAll(/^[^/\s]+\/((?:\S+\/)?([^/\s]+):\S+)$/gm)) {
     if (!dockerfile.includes(` AS ${stage}\n`)) continue;
     const [kept, pushed] = [`slipway/conformance:${stage}`, `${registry}/${path}`];
-    // The label makes two tags of one stage different images, as tests of updates expect.
+    // The label gives two tags of one Dockerfile stage different digests, as the suite's tests of image updates expect.
     const names = [`--tag=${kept}`, `--tag=${pushed}`, `--label=stands-for=${path}`];
     await docker(['build', '--network=none', `--build-arg=DEBIAN=${debian}`, `--target=${stage}`, ...names, suite], { log });
     await docker(['push', pushed], { log });

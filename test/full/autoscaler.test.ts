@@ -142,7 +142,7 @@ test('MachineDeployments grow for Pods without a Node, and shrink when their Nod
   expect(status).toMatch(/huge-\S+: no group can take it\n(.*\n)*.*too little cpu/);
   const [decision] = JSON.parse(await ask('history', '-o', 'json')).items;
   expect(await ask('simulate', '--replay', decision.id, '--set', 'expander=least-nodes')).toMatch(/-broken +1 +1 +least-nodes 1/);
-  // The autoscaler's replicas cause no conflict, and the apply keeps them.
+  // Applying the manifest again does not conflict with the replicas that the autoscaler has set, and keeps them.
   await apply();
   expect(await ready('web')).toBe('3');
 

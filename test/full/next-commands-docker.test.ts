@@ -80,7 +80,7 @@ test('the commands suggested after a create work, and so do those for control pl
   await paste(installation, await installation.run(merge), /rm -f '.*'/);
   await installation.succeed(merge);
 
-  // The pause keeps Slipway from starting the machines itself.
+  // The cluster is paused, so that Slipway does not restart the killed machines itself.
   await installation.succeed(['pause', 'cluster', cluster]);
   const [last = '', ...others] = (await getMachines(installation, cluster)).map(({ name }) => name);
   const describe = () => installation.run(['describe', 'cluster', cluster]);
@@ -103,7 +103,8 @@ test('on a host without Temporal, kubectl and images, the suggested set-up provi
   const installation = await createInstallation('next-setup');
   const { root } = installation.home;
   const env = { SLIPWAY_CACHE: join(root, 'cache'), DOCKER_HOST: `unix://${root}/docker.sock` };
-  // A second engine, because other tests need the images. Its own network namespace protects the first one's bridge.
+  // Starts a second, empty Docker engine, because other tests need the first one's images. A separate network namespace protects the first
+  // one's bridge.
   const flags = `--data-root ${root}/docker --exec-root ${root}/exec --pidfile ${root}/docker.pid --containerd-namespace next-setup`;
   const engine = spawn('unshare', ['--net', 'dockerd', '-H', env.DOCKER_HOST, ...flags.split(' ')], { stdio: 'ignore' });
   const stopped = once(engine, 'exit');

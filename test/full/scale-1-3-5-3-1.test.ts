@@ -45,7 +45,10 @@ const removalPhases: readonly Phase[] = [
   'deleteNode',
 ].map((type) => ({ type, inWorkflow: '/remove' }));
 
-/** Returns a kill of the worker for each activity, rotating through before, during and after it. `turn` shifts the rotation. */
+/**
+ * Returns a kill of the worker for each activity. The kills come before, during and after their activity in rotation. `turn` shifts the
+ * rotation.
+ */
 function killsOf(phases: readonly Phase[], turn: number): readonly Interruption[] {
   return phases.map((phase, index) => {
     const place = places[(index + turn + seed) % places.length] ?? 'during';
@@ -66,7 +69,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write of a c
   const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`));
   onTestFinished(() => writer.abort());
 
-  // The command reports missing workers after a while, which is correct while they are killed one after the other.
+  // Scales with --detach and polls, because a waiting `slipway scale` would report missing workers while the test keeps killing them.
   const scaleTo = async (replicas: number): Promise<void> => {
     await installation.succeed(['scale', owner, '--replicas', String(replicas), '--yes', '--detach']);
     const isDone = async (): Promise<boolean> =>
@@ -90,7 +93,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write of a c
     return reached;
   };
   const shrinkTo = async (replicas: number): Promise<void> => {
-    // A Machine whose static Pods have just started would be removed first, so this waits until all are healthy.
+    // Waits until all control planes are healthy, because a scale-down would prefer a Machine whose static Pods are still starting.
     const plan = await until(
       'all components to be healthy',
       async () => {

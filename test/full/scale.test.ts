@@ -43,7 +43,7 @@ test("1 → 3 → 1 while a client writes and the etcd leader's machine is repla
   cluster = installation.clusterName('sc');
   const manifest = await writeManifest(installation, {
     cluster,
-    // The last test waits until Kubernetes considers a Node unreachable, so this time is shortened.
+    // Shortens node-monitor-grace-period, because the last test waits until Kubernetes considers a Node unreachable.
     spec: {
       KubeadmControlPlane: { 'kubeadmConfigSpec.clusterConfiguration.controllerManager.extraArgs': { 'node-monitor-grace-period': '25s' } },
     },

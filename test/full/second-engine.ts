@@ -53,7 +53,7 @@ export async function startSecondEngine(wanted: {
   const ended = once(holder, 'exit');
   const second = new Docker({ socketPath });
   const remove = async (): Promise<void> => {
-    // The engine removes the control groups of containers, which would outlive its processes.
+    // Removes the containers through the engine first, because their cgroups would remain after the engine is killed.
     for (const { Id } of await second.listContainers({ all: true }).catch(() => [])) await second.getContainer(Id).remove({ force: true });
     holder.kill('SIGKILL');
     await ended;

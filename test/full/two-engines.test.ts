@@ -136,7 +136,7 @@ test('a cluster over SSH continues on another host when the host that admitted i
   expect(await onA(`apply -f ${file} --yes --detach`)).toEqual(succeeds);
   await killProcess(requireProcess(first.home, 'worker'));
 
-  // This time the worker runs in the first host's network, because the lent machine is there.
+  // Restarts host b's worker outside of its own network namespace, because the SSH host is reachable only from the first host's network.
   expect(await onB('up', {}, [])).toEqual(succeeds);
   expect(await onA(`watch cluster ${cluster}`)).toEqual(succeeds);
   expect((await getNodes(await kubectlFor(first, cluster))).map(isReady)).toEqual([true]);

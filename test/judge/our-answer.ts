@@ -11,7 +11,7 @@ import { DEFAULT_SETTINGS } from '../../domain/autoscaler/settings.ts';
 import { Snapshot } from '../../domain/autoscaler/place/snapshot.ts';
 import type { Question } from './questions.ts';
 
-/** The autoscaler's reason against the Pod on each Node, and whether it placed the Pod. */
+/** The autoscaler's answer for one Pod: why it does not fit on each Node, and whether it fits anywhere. */
 type OurAnswer = { readonly refusals: ReadonlyMap<string, Refusal | undefined>; readonly isPlaced: boolean };
 
 /** Decides with the autoscaler's code on which Nodes the Pod fits, for comparison with the real scheduler. */

@@ -47,8 +47,8 @@ export const anyMadeByHand = fc.constantFrom([], [on('n-0')], [on('n-1'), on('n-
 export type Mount = { readonly namespace: string; readonly pod: string; readonly kind: string };
 
 /**
- * Returns the name of a Pod's claim. Each Pod has its own, except that the first running Pod may use the exclusive
- * claim of the Pod in question.
+ * Returns the name of a Pod's claim. Each Pod has its own, except that the first running Pod may use the single-Pod claim of the Pod being
+ * scheduled.
  */
 const claimOf = ({ pod, kind }: Mount) => `${kind}-${kind === 'for-one-pod' && pod === 'p-0' ? 'asked' : pod}`;
 

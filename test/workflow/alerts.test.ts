@@ -14,7 +14,7 @@ const repaired =
 test("a confirmed alert restarts its Machine, and the repair continues when Slipway's own cordon resolves the alert", async () => {
   const name = 'sim-alerts';
   await using world = await startSimulation(50);
-  // Only alerts begin repairs in this cluster. The worker's own health checks confirm them.
+  // Remediation rules that ignore the worker's own health checks, so that only alerts begin repairs. The checks still confirm the alerts.
   const rules = ['MachineStopped', 'Ready=Unknown', 'Ready=False'].map((signal): RemediationRule => ({
     signal,
     rung: 'ignore',

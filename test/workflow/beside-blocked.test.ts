@@ -21,7 +21,7 @@ test('while a canary is Blocked, lost Machines of other owners are replaced, and
   const { operationId } = await world.apply(withChangedPools(twoPools(name, 3, 2), ['one']));
   const blocked = await until(name, isBlocked);
   const canary = of(blocked, 'one').find(({ phase }) => phase !== 'Running')?.name ?? '';
-  // From here on, only the canary fails.
+  // From here on, the kubelet fails to start only on the rollout's first new Machine (the canary).
   await world.fail(uid, 'kubeadm/kubelet', 'its kubelet does not start', canary);
   await world.call('deleteMachine', { cluster: uid, machine: lost.name, uid: lost.uid });
 
@@ -75,7 +75,7 @@ test('a lost control plane is replaced although a join has stopped and left its 
   if (lost === undefined) throw new Error('a cluster has Machines');
   await world.call('deleteMachine', { cluster: uid, machine: lost.name, uid: lost.uid });
   await send(name, 'replace', { machine: lost.name, reason: 'it is gone' });
-  // The replace is the newer operation on the Blocked pool, so it also finishes that pool's rollout.
+  // Replacing the Machine is the newest operation on the Blocked MachineDeployment, so it also finishes that rollout.
   const state = await untilEnded(name);
   expect(operationOf(state)).toMatchObject({ verb: 'replace', phase: 'Succeeded' });
   expect(state.machines).toHaveLength(5);

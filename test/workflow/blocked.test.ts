@@ -192,7 +192,7 @@ describe('evidence of a Blocked operation', () => {
     world.hanging.clear();
     const state = await untilEnded(name);
     expect(operationOf(state)).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
-    // Each new Machine came before an old one was removed, as with a spare host.
+    // Each new Machine was created before an old one was removed, so the rollout never went on without a spare host.
     expect(operationOf(state).withoutSpareHost).toBeUndefined();
     expect(state.machines.filter(({ name: kept }) => machines.some((old) => old.name === kept))).toEqual([]);
   });

@@ -94,7 +94,7 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
     const name = `member${suffix}`;
     world.failing.set('runKubeadm', (call) => (call.stage === 'serve' ? kubeadmFailure() : undefined));
     await apply(desiredCluster(name, 3, 0), { continueAsNewEveryPass });
-    // Two API servers start side by side. The second must have failed too, or it would block the resumed operation.
+    // Waits until no step runs: two control planes join in parallel, and if the second failed later it would block the resumed operation.
     const blocked = await until(name, (state) => isBlocked(state) && state.steps.every((step) => step.state !== 'Running'));
     expect(operationOf(blocked).evidence?.at).toContain('/join: kubeadm join: API server (attempt 3 of 3)');
     world.failing.clear();

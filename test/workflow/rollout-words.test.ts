@@ -55,7 +55,7 @@ test('a pool is restarted, paused and resumed, and the journal records each comm
   expect(operationOf(after)).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
   expect(workersOf(after)).toHaveLength(2);
   expect(workersOf(after).filter((worker) => workersOf(before).includes(worker))).toEqual([]);
-  // The manifest does not mention the restart, and applying it does not undo it.
+  // Applying the unchanged manifest does not undo `rollout restart`, although the manifest does not mention it.
   expect((await world.apply(simulatedDesired(name, 1, 2))).result).toBe('unchanged');
 
   await expect
@@ -131,7 +131,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
   expect(planned).toMatchObject({ action: 'change', revision: after.revision });
   const undone = await send(name, 'undo', { ...changeRequest, reason: 'it was worse', seenRevision: after.revision });
   expect(undone).toMatchObject({ result: 'started', revision: 3 });
-  // The undo is another change, so it needs an approval as well.
+  // `rollout undo` is a change like any other, so it needs an approval as well.
   await until(name, isHeldFor('waits for approval'));
   await approve('after-canary');
   const back = await untilEnded(name, undone.operationId);
@@ -140,7 +140,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
     before.machines.filter(({ role }) => role === 'worker').map(({ template }) => template),
   );
   expect((await send(name, 'undo', { ...changeRequest })).result).toBe('unchanged');
-  // Applying the undone change again is refused, so that a manifest cannot bring it back unnoticed.
+  // Applying the manifest with the undone change is refused, so that it cannot bring the change back unnoticed.
   await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides that'));
   expect((await ask('readRevisions', { name })).revisions.at(-1)).toMatchObject({ revision: 3, actor, reason: 'it was worse' });
   expect((await journal(name)).filter(({ action }) => action === 'approve after-canary')).toHaveLength(2);

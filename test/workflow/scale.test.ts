@@ -191,7 +191,7 @@ describe('while a change would be unsafe', () => {
     expect(held.holdUps).toMatchObject([{ reasons: expect.arrayContaining([expect.stringContaining('APIServerPodHealthy')]) }]);
     const putOff = held.steps.find(({ kind }) => kind === 'RemoveMachine');
     expect(putOff).toMatchObject({ state: 'Cancelled', evidence: expect.stringContaining('put off: ') });
-    // The Machine may be the only one that works, so it stays in service until its removal begins.
+    // The Machine whose removal was put off may be the only working control plane, so it stays in service meanwhile.
     expect(held.machines.find((machine) => machine.name === putOff?.machine)?.phase).toBe('Running');
     await expect
       .poll(() => world.calls.some(({ activity, machine }) => activity === 'uncordonNode' && machine === putOff?.machine))
@@ -220,7 +220,7 @@ describe('while a change would be unsafe', () => {
     const held = await until(name, ({ holdUps = [] }) => holdUps.length > 0);
     expect(held.holdUps).toMatchObject([{ reasons: [expect.stringContaining('etcd has lost its majority')] }]);
     expect(countCalls(world, 'removeEtcdMember')).toBe(0);
-    // The planner's single observation may be wrong, so only the periodic health checks send notices.
+    // No notice is sent, because the planner's single observation may be wrong. Only the periodic health checks send notices.
     expect(held.notices).toBeUndefined();
     delete world.facts;
     expect(namesOf(await until(name, isAtRest('scale')), 'control-plane')).toHaveLength(1);
@@ -257,7 +257,7 @@ test('running drains can be skipped, all at once or a single one', async () => {
 test('a drain that does not end causes a notice, and ends by --skip or by a time limit that is applied meanwhile', async () => {
   const name = 'budget';
   const budget = 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now';
-  // A drain reaches its time limit at once. Without a limit it hangs.
+  // The fake drain reaches its time limit at once, or hangs if it has none.
   const drainNode = async ({ drainTimeoutMs }: { readonly drainTimeoutMs: number }) => {
     if (drainTimeoutMs > 0) return { outcome: 'timeout', left: [budget] };
     for (;;) {

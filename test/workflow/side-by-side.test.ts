@@ -111,7 +111,7 @@ test('cancelling one of two operations does not affect the other', async () => {
   await using world = await startSimulation(50);
   await world.apply(twoPools(name));
   const { uid: cluster } = (await untilEnded(name)).identity;
-  // Neither operation may end before one of them is cancelled.
+  // Neither of the two concurrent operations may end before one of them is cancelled.
   await world.hang(cluster, 'waitForNode');
   const scale = (pool: string) => send(name, 'scale', { owner: { role: 'worker', name: pool }, replicas: 2 });
   const [first, second] = [await scale('one'), await scale('other')];

@@ -70,8 +70,8 @@ const simulatedCluster = z.looseObject({
 });
 
 /**
- * Starts a simulator with a store and the worker's own activities. `beside` gives it an empty store, but
- * the simulator and backups of another world.
+ * Starts a simulator with a store and the worker's own activities. With `beside`, it has an empty store of its own but shares the simulator
+ * and backups of that other fixture.
  */
 export async function createSimulatedWorld(
   env: TestWorkflowEnvironment,
@@ -107,7 +107,7 @@ export async function createSimulatedWorld(
     lookUntil: (name, done) =>
       untilState(env, name, done, async () => {
         await activities.watch.look(AbortSignal.timeout(60_000));
-        // The pause lets the simulator finish an election between two checks, which would otherwise look like a failure.
+        // The delay lets the simulator finish an election between two checks, which would otherwise look like a failure.
         await delay(200);
       }),
     takeAlerts: activities.takeAlerts,
@@ -168,7 +168,7 @@ export function withChangedPools(desired: DesiredCluster, names = desired.machin
   return { ...desired, machineDeployments };
 }
 
-/** A simulated cluster with the pools "one" of one worker, and "other". */
+/** A simulated cluster with two MachineDeployments: "one" with one worker, and "other" with `others` workers. */
 export function twoPools(name: string, controlPlanes = 1, others = 1): DesiredCluster {
   const desired = simulatedDesired(name, controlPlanes, 1);
   const machineDeployments = desired.machineDeployments.flatMap((pool) => [

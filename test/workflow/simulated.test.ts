@@ -43,7 +43,7 @@ test('a create without a network add-on waits and says why, and continues when t
 test("a learner that never catches up blocks the create with kubeadm's error, and the first member still works", async () => {
   await using world = await startSimulation(1000);
   await world.apply(simulatedDesired('sim-slow', 3, 0));
-  // The pause prevents any join before the fault is in place.
+  // The cluster is paused, so that no Machine joins before the fault is injected.
   await send('sim-slow', 'pause', { paused: true });
   const { uid } = (await until('sim-slow', ({ allocation }) => allocation !== undefined)).identity;
   await world.hang(uid, 'kubeadm/etcd-promote');

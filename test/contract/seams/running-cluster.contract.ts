@@ -42,7 +42,7 @@ const configMap = (name: string): DeliveredObject => ({
   data: { a: 'b' },
 });
 
-/** containerd's error, as the kubelet reports it. */
+/** containerd's error on a Node without a network add-on, as the kubelet reports it. */
 const withoutNetwork =
   'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized';
 
@@ -321,7 +321,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         world.bootstrapper.hasBegun(world.target(worker), { stage: 'join', generation }, world.signal);
       expect(await hasBegun(14_001)).toBe(false);
       await join(worker, 'join-worker', ['join'], 14_001);
-      // The join has succeeded, so neither it nor the writing of its files is repeated.
+      // The join has succeeded, so a retry runs neither kubeadm join again nor the writing of its files.
       expect([await hasBegun(14_002), await hasBegun(15_001)]).toEqual([true, true]);
       await world.workload.waitForNodeReady(world.access, worker.name, { signal: world.signal, onProgress: quiet });
       await world.workload.apply(
@@ -407,7 +407,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         await delay(10);
         yield bytes.subarray(1000);
       };
-      // The second delivery finds the snapshot on the Machine, and does not read its content again.
+      // The second upload of the etcd snapshot finds it on the Machine, and does not read its content again.
       for (let time = 0; time < 2; time += 1) {
         await world.snapshots.deliver(world.target(third), { id, bytes: etcd.bytes, sha256: etcd.sha256, content }, world.signal);
       }

@@ -230,7 +230,7 @@ function describeCluster(name: string, inMemory: boolean): DesiredCluster {
 }
 
 function etcdImageTag(kubernetesVersion: string): string | undefined {
-  // Simulated clusters and clusters with a customImage may have a version without known companions.
+  // Simulated clusters and clusters with a customImage may have a version for which no etcd version is known.
   if (!supportedMinors().some((minor) => kubernetesVersion.startsWith(`${minor}.`))) return undefined;
   const release = releaseOf(kubernetesVersion);
   return release.etcdImageTagIsDefault ? undefined : release.etcdImageTag;

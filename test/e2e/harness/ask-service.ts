@@ -52,7 +52,7 @@ export function askService(service: {
   const asking = repeat(stopped.signal, pauseMs, async () => {
     const serving = backends.filter(({ serves }) => serves);
     const backend = serving[requests % Math.max(serving.length, 1)];
-    // Requests begin once a worker has been found. After the first answer, having no worker to ask counts as a failure.
+    // Counting begins once a healthy worker Node has been found. After the first answer, having no healthy Node counts as a failure.
     if (backend === undefined && lastAnswerAt === undefined) return;
     requests += 1;
     const error = backend === undefined ? 'no worker serves' : await get(backend.address, port, path, timeoutMs);
@@ -84,7 +84,7 @@ async function repeat(signal: AbortSignal, everyMs: number, once: () => Promise<
   }
 }
 
-/** `doubts` counts consecutive checks that contradict the current state (`serves`). */
+/** A worker Node behind the simulated load balancer. `doubts` counts consecutive health checks that contradict `serves`. */
 type Backend = { readonly name: string; readonly address: string; readonly serves: boolean; readonly doubts: number };
 
 const nodesSchema = z.object({

@@ -33,7 +33,7 @@ export async function createUnderKills(installation: Installation, size: Size, k
   const { machines } = await expectSound(installation, cluster);
   expect(machines).toHaveLength(size.controlPlanes + size.workers);
   const starts = await Promise.all(machines.map(({ name }) => countUnitStarts(name, 'slipway-kubeadm-')));
-  // A control plane joins in three commands, and the first one is initialized in one.
+  // Expected number of kubeadm runs on each Machine: three for a joining control plane, one for the first control plane or a worker.
   const commands = machines.map(({ role }, index) => (role === 'control-plane' && index > 0 ? 3 : 1));
   expect(starts.toSorted((a, b) => a - b)).toEqual(commands.toSorted((a, b) => a - b));
   // One port for the SSH server of each Machine, one for the API, and one subnet.

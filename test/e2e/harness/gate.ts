@@ -14,7 +14,7 @@ export const gateCommands = {
   waits: [`until test -e ${openFile}; do sleep 0.2; done`],
 } as const;
 
-/** Path of the field in the manifest. */
+/** Path of preKubeadmCommands in the manifest, below `spec`. */
 export const gateField = 'kubeadmConfigSpec.preKubeadmCommands';
 
 export async function openGate(machine: string): Promise<void> {

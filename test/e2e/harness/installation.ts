@@ -41,7 +41,7 @@ export type Installation = {
 
 export async function createInstallation(name: string): Promise<Installation> {
   const root = await mkdtemp(join(tmpdir(), `${homePrefix}${name}-`));
-  // If the owner's process is gone, a later run removes this home (sweep-abandoned.ts).
+  // Records which test process owns this directory, so that a later run can remove it once that process is gone (sweep-abandoned.ts).
   await writeFile(join(root, 'owner.json'), describeOwner());
   await mkdir(join(root, 'tmp'));
   const env = cleanEnvironment(root);

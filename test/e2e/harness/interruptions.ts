@@ -39,7 +39,7 @@ export function parseInterruption(text: string): Interruption {
   return schema.parse(JSON.parse(text));
 }
 
-/** Kills the worker while kubeadm runs, because kubeadm takes longest and must not run twice. For `always` of chooseKills. */
+/** Kills the worker while kubeadm runs, because kubeadm takes longest and must not run twice. Pass it to chooseKills as `always`. */
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**
@@ -55,8 +55,7 @@ export function chooseKills(request: {
   const random = seededRandom(seed);
   const others = types.filter((type) => always[type] === undefined);
   const first = Math.floor(random() * places.length);
-  // A type in `always` that the create does not contain stays in the list, so that the test fails because it was never
-  // interrupted.
+  // An activity type in `always` is kept even if the create never runs it, so that the test fails instead of skipping that kill.
   const wanted = [...Object.keys(always), ...others];
   return wanted.map((type, index) => ({
     type,

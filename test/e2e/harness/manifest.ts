@@ -9,9 +9,9 @@ export type ManifestRequest = {
   readonly cluster: string;
   readonly controlPlanes?: number;
   readonly workers?: number;
-  /** Fields to set, by kind and by path below `spec`. */
+  /** Fields to set in the manifest, by kind and by path below `spec`. */
   readonly spec?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-  /** Annotations by kind. */
+  /** Annotations to set in the manifest, by kind of object. */
   readonly annotations?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 };
 

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Kubectl } from './kubectl.ts';
 
-/** Objects of several kinds, because each kind has a prefix of its own in etcd. */
+/** Objects by which a test checks a recovery. They are of several kinds, because each kind has a prefix of its own in etcd. */
 const kinds = [
   ['configmap', 'sentinel', '--from-literal=word=here'],
   ['secret', 'generic', 'sentinel', '--from-literal=word=here'],

@@ -5,8 +5,8 @@ import { note } from './note.ts';
 import { startWorkerUnderTest, type Reached } from './start-worker-under-test.ts';
 
 /**
- * Runs `work` with one worker after the other, each of which is killed at the first of `kills` that is still left. The
- * installation has a running worker at the end.
+ * Runs `work` while workers are killed and restarted. Each worker is killed at the first point in `kills` that has not been reached yet.
+ * The installation has a running worker at the end.
  * @returns where each worker was killed, in order
  */
 export async function walkKills(
@@ -19,7 +19,7 @@ export async function walkKills(
   const reached: Reached[] = [];
   let worker = await startWorkerUnderTest(installation, kills);
   const done = work().then(() => 'done' as const);
-  // The promise is awaited below, after the end of each worker.
+  // The promise of `work` is awaited below, after the end of each worker.
   done.catch(() => undefined);
   for (;;) {
     const how = await Promise.race([done, worker.ended]);

@@ -18,7 +18,9 @@ import { webUi } from '../../workflow/browser/web-ui.ts';
 import { cloneInto, composeFile, makeStandIns, removeStandIns, type Shell } from './compose.ts';
 import { temporalModules } from './programs.ts';
 
-/** Starts the real docker-compose.yml in a fresh clone, as its head says. The tests build on each other. */
+/**
+ * Starts the real docker-compose.yml in a fresh clone, following the instructions at the top of that file. The tests build on each other.
+ */
 
 const page = useBrowser();
 const [temporal, ui, postgres, metrics, secondMetrics, temporalMetrics, codec] = await findFreePorts(7);

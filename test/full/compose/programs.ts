@@ -10,7 +10,7 @@ import { runCommand, tryCommand } from '../../../node-image/setup/run-command.mj
 import { cacheDir, partDir, platformOf } from '../../../node-image/tool-paths.mjs';
 import { note } from '../../e2e/harness/note.ts';
 
-/** Installs the programs of a shared installation at their first use, with set-up's own steps and into its cache. */
+/** Installs the programs that docker-compose.yml runs, such as Temporal's server, into set-up's cache at their first use. */
 
 /** The Go modules of the images in docker-compose.yml. */
 export const temporalModules = {
@@ -29,13 +29,13 @@ const go: Go = (args, options) => runCommand('go', args, { ...options, timeoutMs
 export async function buildTemporal(name: Name): Promise<string> {
   const { module, version, programs } = temporalModules[name];
   const packages = Object.fromEntries(Object.entries(programs).map(([program, path]) => [program, `${module}/${path}`]));
-  // The server's module sets the versions of shared libraries, so that they are compiled only once.
+  // Every build includes the Go module of Temporal's server. That pins shared libraries to one version, so they are compiled only once.
   const server = temporalModules['temporal-server'];
   const build = { set: { modules: { [server.module]: server.version, [module]: version } }, packages, linkerFlags: ['-s', '-w'] };
   const part: Part = { name, version, platform: platformOf(), programs: Object.keys(programs), released: [], build };
   const bin = join(partDir({ part: name, version }), 'bin');
   if (existsSync(bin)) return bin;
-  // Not obtainPart, because a set-up that runs meanwhile would delete its work folder.
+  // Builds in a folder of its own instead of calling obtainPart, whose work folder a concurrent set-up would delete.
   const work = `${bin}-${process.pid}`;
   try {
     await rename(await buildFromModules({ part, build, sources: '', go, work, ...reporting(name) }), bin);

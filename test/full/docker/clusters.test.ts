@@ -65,7 +65,7 @@ test('a worker that continues after the cluster was deleted leaves nothing', asy
   const { docker, store, provider, signal, wantMachine, cluster, allocation } = testCluster;
   const request = await wantMachine('a');
   await provider.deleteCluster(cluster, signal);
-  // Simulates a cluster that is marked as deleted after the provider's first check of that mark.
+  // Simulates a cluster that is deleted during a provider call: `isDeleted` is false at the first check and true afterwards.
   let looks = 0;
   const late = createDockerInfrastructure({ docker, store, host: 'local', isDeleted: async () => (looks += 1) > 1 });
   const scope = { cluster, allocation };

@@ -39,7 +39,7 @@ export async function createTestCluster(): Promise<TestCluster> {
   let deleted = false;
   const provider = createDockerInfrastructure({ docker, store, host: 'local', isDeleted: async () => deleted });
   onTestFinished(async () => {
-    // With this flag set, activities that a failed test has left running remove the Docker objects that they create.
+    // Marks the cluster as deleted, so that activities which a failed test has left running remove the Docker objects that they create.
     deleted = true;
     await provider.deleteCluster(cluster, AbortSignal.timeout(600_000));
     await rm(folder, { recursive: true });

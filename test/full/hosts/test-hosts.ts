@@ -52,7 +52,7 @@ export async function startTestHosts({ count, label }: { readonly count: number;
         Mounts: [{ Type: 'volume', Source: '', Target: '/var' }, ...kernelModulesMount(limits)],
         Tmpfs: { '/run': '', '/tmp': '' },
         NetworkMode: id,
-        // Lets a host start again after a reboot.
+        // Docker restarts the container when the simulated host reboots.
         RestartPolicy: { Name: 'always' },
       },
     });

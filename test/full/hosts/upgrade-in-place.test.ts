@@ -57,7 +57,7 @@ test('a lone control plane and its worker are upgraded in place: an abort before
   };
   const endBefore = await certificateEnd();
 
-  // A Pod that its PodDisruptionBudget keeps on the control plane holds the drain, and so the upgrade.
+  // A PodDisruptionBudget keeps a Pod on the control plane, which blocks the drain and so the upgrade.
   await applyWorkload(installation, kubectl);
   const pinned = {
     nodeSelector: { 'kubernetes.io/hostname': controlPlane },
@@ -107,7 +107,8 @@ test('a lone control plane and its worker are upgraded in place: an abort before
   const undone = await installation.run(['rollout', 'undo', `cluster/${cluster}`, '--yes']);
   expect(undone.stderr).toContain('the point of no return was the start of kubeadm upgrade');
 
-  // After the point of no return, the backup from before the upgrade becomes a new cluster on the same hosts.
+  // The upgraded cluster cannot be rolled back, so the test deletes it and restores its pre-upgrade backup as a new cluster on the same
+  // hosts.
   const { stderr: refusal } = await installation.run(['recover', `cluster/${cluster}`, '--yes']);
   const [, backup = ''] = /recover cluster\/NEW --from (\S+)/.exec(refusal) ?? [];
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);

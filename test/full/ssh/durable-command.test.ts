@@ -72,7 +72,7 @@ describe('a durable command', () => {
     expect(await executions()).toBe(1);
     await expect(attempt({ script, generation: 2001 })).resolves.toMatchObject({ exitCode: 0 });
     expect(await executions()).toBe(2);
-    // The undo has already run, so a repeated request only returns its result.
+    // Repeating the reset only returns its stored result, so it does not let the original command run a third time.
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation], generation: 1002 });
     await attempt({ script, generation: 3001 });
     expect(await executions()).toBe(2);

@@ -38,7 +38,7 @@ describe('data of a terminated attempt to create a cluster from a backup', () =>
     expect(await records.isDeleted('uid-1')).toBe(true);
     await expect(secrets.internSecret('uid-1', 'late')).rejects.toMatchObject({ name: 'ClusterDeletedError' });
     await clear(nobody);
-    // The cluster's name is free again.
+    // The cluster's name is no longer reserved, so it gets a new UID.
     expect(await records.reserveUid('demo')).not.toBe('uid-1');
   });
 

@@ -15,7 +15,7 @@ import { scratchOfTest } from '../../scratch.ts';
 import { etcdSnapshot, sampleId, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
 
 const mine = createBackupKey(1);
-/** A key that opens other backups. It is newer, so new backups would use it if it were stored. */
+/** The key of another installation's backups. It is newer than this test's key, so new backups would use it if it were stored. */
 const anothers = createBackupKey(2);
 let folder: string;
 

@@ -15,7 +15,7 @@ export type BalancerHost = {
   reaches: boolean;
   /** Output for a virtual address that another device already uses; empty if it is free. */
   neighbour: string;
-  /** Remains that the removal of the load balancer reports, such as "the address 10.0.0.100"; empty: none. */
+  /** What the removal of the load balancer reports as left behind, such as "the address 10.0.0.100"; empty: nothing. */
   left: string;
   config: string;
   readonly slots: Map<string, Slot>;

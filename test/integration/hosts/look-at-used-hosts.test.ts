@@ -28,7 +28,7 @@ test('a load balancer host that does not work is reported, and switched on if it
   };
   expect(await look()).toEqual([{ state: 'in use' }, { state: 'in use' }]);
   hosts.get('lb-2').isOff = true;
-  // Shortly after its setup a silent host is not reported, because its load balancer may still be starting.
+  // An unreachable load balancer host is not reported shortly after its setup, because it may still be starting.
   expect(await look(Date.now)).toEqual([{ state: 'in use' }, { state: 'in use' }]);
   expect(await look()).toEqual([{ state: 'in use' }, { state: 'in use', reason: 'it does not answer by SSH' }]);
   expect(await readFile(log, 'utf8')).toBe('on\non\n');

@@ -9,7 +9,7 @@ const texts = (...kinds: readonly string[]): string =>
 const objectsOf = (...kinds: readonly string[]) => readObjects(texts(...kinds)) ?? [];
 const refusal = (code: number) => Object.assign(new Error('HTTP-Code: the canary stands in here'), { code, body: 'canary' });
 
-/** An API that answers for each kind with this error; undefined means that the object is created. */
+/** A fake Kubernetes API that refuses objects of the listed kinds with the given error, and creates all others. */
 function apiThat(answers: Readonly<Record<string, Error>>) {
   const calls: string[] = [];
   const send: ObjectApi['send'] = async ({ kind }, how) => {

@@ -79,13 +79,13 @@ test('reports all objects, then each change, and deletions during an interruptio
   watcher?.write(`${rest}${event('DELETED', pod('a', '9'))}${event('BOOKMARK', { metadata: { resourceVersion: '12' } })}`);
   await vi.waitFor(() => expect([...pods]).toEqual(['b', 'c', 'd']), patient);
 
-  // The server ends a watch from time to time, and the next one continues at the same revision.
+  // The API server ends a watch from time to time, and the next one continues at the same resourceVersion.
   const before = watcher;
   watcher?.end();
   await vi.waitFor(() => expect(watcher).not.toBe(before), patient);
   expect(asked.at(-1)).toContain('resourceVersion=12');
 
-  // If the server no longer has that revision, all objects are listed again.
+  // If the API server no longer has the watch's resourceVersion, all objects are listed again.
   listed = ['c', 'd'];
   watcher?.end(event('ERROR', { code: 410, metadata: {} }));
   await vi.waitFor(() => expect([...pods]).toEqual(['c', 'd']), patient);

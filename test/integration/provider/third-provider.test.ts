@@ -15,7 +15,7 @@ const systemctl = '#!/bin/sh\nif [ "$1" = is-system-running ]; then echo running
 /** A script that replaces sudo, which some test machines lack. */
 const sudo = '#!/bin/sh\nshift\nexec "$@"\n';
 
-/** The product does not know this provider. The test adds a row to the table of providers, and creates its Machines. */
+/** Adds a provider that the product does not know to the table of providers, and creates Machines with it. */
 describe('a provider that is not part of the product', () => {
   let folder = '';
   beforeAll(async () => {

@@ -129,7 +129,7 @@ test('readers never see an incomplete value', async () => {
     }
     await writing;
   }
-  // The reads found values of several rounds, so they did overlap with writes.
+  // The reader saw several different values, which proves that its reads overlapped with the writes.
   expect(seen.size).toBeGreaterThan(5);
 });
 

@@ -3,7 +3,7 @@ import type { JournalEntry } from '../../../domain/journal/journal.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
 import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
 
-/** The smallest valid values, for tests of how records are stored. */
+/** The smallest valid parts of a cluster's specification, for tests of how the store keeps cluster records. */
 const noBootstrap: BootstrapSpec = { files: [], users: [], preKubeadmCommands: [], postKubeadmCommands: [] };
 const noMetadata = { labels: {}, annotations: {} };
 const component = { extraArgs: {}, extraVolumes: [] };

@@ -22,7 +22,7 @@ test('every generated key can be parsed, for any bytes and comments', () => {
     if (!parsedPublic.verify('x', parsed.sign('x'))) throw new Error(`the halves of key ${index} do not match`);
   }
   expect(seen.size).toBe(3000);
-  // About twelve keys have leading zeros, which an encoder could omit by mistake.
+  // About twelve of the generated keys should begin with a zero byte, which an encoder could omit by mistake.
   expect(leadingZeros.length).toBeGreaterThan(0);
 });
 

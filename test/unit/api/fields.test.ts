@@ -57,7 +57,8 @@ describe('fields of a manifest', () => {
       expect(places.filter((place) => places.some((other) => place.startsWith(`${other}.`)))).toEqual([]);
     });
 
-    // Sets all refused fields in one manifest; an error names the faulty one. Docker and SSH kinds cannot be mixed, so each is tried alone.
+    // Sets all unsupported fields in one manifest; a failure names the faulty one. Docker and SSH kinds cannot be mixed, so each is tried
+    // alone.
     test.for(['Docker', 'SSH'].flatMap((other) => [null, '', 0, false, [], {}].map((value) => [value, other] as const)))(
       'accepts %j in all refused fields, without the kinds of %s',
       ([value, other]) => {

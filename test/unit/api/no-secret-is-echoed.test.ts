@@ -61,7 +61,7 @@ const anyMutation = oneof(
   aboutLines((lines, index) => void (lines[index] = (lines[index] ?? '').replace(/(\w)(\w)/, '$2$1'))),
   aboutLines((lines, index) => void (lines[index] = `${lines[index]}: {`)),
   aboutLines((lines, index) => void (lines[index] = (lines[index] ?? '').replace(/: .*(?<!canary.*)$/i, ': [1, *x]'))),
-  // Lines with secrets are not exchanged, because a secret in another field is an ordinary value that may be shown.
+  // Swaps two lines unless one has a secret, because a secret moved to another field is an ordinary value that messages may show.
   aboutLines((lines, index, more) => {
     const [one = '', other = ''] = [lines[index], lines[more]];
     if (!isSecretLine(one) && !isSecretLine(other)) [lines[index], lines[more]] = [other, one];

@@ -15,7 +15,7 @@ function suggestions(): readonly string[] {
   const found = lines.flatMap((line) => [
     ...line.replaceAll(/\$\{[^}]*\}/g, 'X').matchAll(/(?<=[`'"]|[:;,|] )slipway ([a-z][^`'",;:()|\\]*)/g),
   ]);
-  // Skips `setup`, which passes its flags on to a script, and texts that end with " 1", which are labels for key derivation.
+  // Skips `slipway setup`, whose flags a script parses, and key derivation labels, which also begin with "slipway" but end with " 1".
   return [...new Set(found.map(([, words = '']) => words.trim()))].filter((words) => !/^(setup |[a-z ]+ 1$)/.test(words));
 }
 

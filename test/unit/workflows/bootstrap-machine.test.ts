@@ -27,7 +27,7 @@ const failed = (message: string): ActivityFailure =>
     ApplicationFailure.create({ type: 'KubeadmFailedError', message }),
   );
 
-/** A step in which each attempt of kubeadm fails with the next message. Returns the activities it called, in order. */
+/** Runs a bootstrap step in which each kubeadm attempt fails with the next of `failures`. Returns the activities it called, in order. */
 function stepThat(failures: readonly string[], reset: unknown) {
   const done: string[] = [];
   const answers: Readonly<Record<string, () => unknown>> = {

@@ -5,7 +5,7 @@ import { rowOf, type ScenarioName } from './rows.ts';
 /** Durations in milliseconds of the activities in one operation without faults, by activity or kubeadm stage. */
 export type OperationRuns = ReadonlyMap<string, readonly number[]>;
 
-/** Number of runs of a scenario ("lives") after which every activity has had every kind of fault. */
+/** Number of runs of a scenario after which every activity has had every kind of fault. */
 export const livesOfAll = faultKinds.length;
 
 /**

@@ -94,7 +94,7 @@ export function driveCluster(life: Life): {
       if (state.phase !== 'Deleting') await check(state, 'Done');
       if (!aborted) break;
     }
-    // Removes the permanent faults that were triggered but did not block the operation.
+    // Removes injected permanent faults that were triggered without blocking the operation, so that they do not affect the next one.
     for (const subject of lastingFailures(world)) await worker.lift(subject);
     // The worker process may not have reported its last activities on standard output yet.
     await delay(200);
@@ -104,7 +104,7 @@ export function driveCluster(life: Life): {
 
   const look = async () => ({ state: await handle.query(clusterQuery), held: await readHeld(simulator, uid) });
 
-  /** Sends a command again only if its Machine still exists. An abort may have come too late to keep it. */
+  /** Sends a command about a Machine only if that Machine still exists. An abort may have come too late to prevent its removal. */
   const ifThere = async (machine: string, send: () => Promise<CommandAccepted>): Promise<CommandAccepted | undefined> =>
     (await look()).state.machines.some(({ name }) => name === machine) ? send() : undefined;
 
@@ -181,7 +181,7 @@ export function driveCluster(life: Life): {
       await operation(size, () => handle.executeUpdate(commandUpdate('patch'), { args: [{ machines, actor: 'tester' }] }));
     },
     retire: async () => {
-      // No Machine is set aside for repair if an abort has returned it to service.
+      // The list of Machines set aside for repair is empty if an abort has returned the Machine to service.
       const machine = (await look()).state.breakfix?.[0]?.machine.name;
       await operation(size, async () =>
         machine === undefined

@@ -51,7 +51,7 @@ export async function followOperation(
     const operation = state?.operations.find(({ id }) => id === current);
     if (state !== undefined && operation?.phase === 'Blocked') {
       const lasting = lastingFailures(world);
-      // The operation may be Blocked by a step that failed before the test removed the injected fault.
+      // Also checks the error's text, because the operation may be Blocked by an injected fault that the test has removed since.
       const isStruck = lasting.length > 0 || isInjectedText(operation.evidence?.message ?? '');
       if (!isStruck && blocks === 0) {
         throw new Error(`${current} is Blocked, and no fault was to stop it: ${JSON.stringify(operation.evidence)}`);
@@ -114,7 +114,7 @@ async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, s
       await handle.executeUpdate(commandUpdate('pauseRollout'), { args: [{ owner, paused: false, actor, reason: 'go on' }] });
     }
   } catch (error) {
-    // The rollout may have continued or its run may have ended since the last check; the caller checks again.
+    // Ignores a refused update: the rollout may have continued, or the workflow's run ended, since the last check. The caller checks again.
     if (!(error instanceof WorkflowUpdateFailedError || error instanceof ServiceError)) throw error;
   }
 }

@@ -97,7 +97,7 @@ test('a cluster that Temporal and the store have lost is recovered from its back
 
     const state = await untilEnded('sim-lost', operationId);
     expect(operationOf(state)).toMatchObject({ phase: 'Succeeded', verb: 'recover' });
-    // The recovery ran during the pause, which still applies to later operations.
+    // The cluster was recovered while it was paused, and it is still paused.
     expect(state.paused).toMatchObject({ actor: 'tester', reason: 'the audit' });
     expect(await ask('changeBackupSchedule', settled)).toMatchObject({
       ...schedule,
@@ -164,7 +164,7 @@ async function openRecords({ folder }: SimulatedWorld) {
   return createClusterRecords(await openFileStore(join(folder, 'store')));
 }
 
-/** Leaves two interrupted attempts in the store: one whose workflow was terminated, and one that may continue. */
+/** Leaves the secrets of two interrupted recoveries in the store: one whose workflow was terminated, and one that may continue. */
 async function leaveSeeds(world: SimulatedWorld): Promise<readonly [string, string]> {
   const [seeds, secrets] = [createClusterSeeds(await openFileStore(join(world.folder, 'store'))), await openSecrets(world)];
   const leave = async (attempt: { readonly workflowId: string; readonly runId: string }): Promise<string> => {

@@ -14,7 +14,7 @@ test('a cancel after the start of kubeadm lets that Machine finish, and leaves t
   const name = 'sim-cancel';
   const before = ofVersion(simulatedDesired(name, 1, 1), releaseBefore);
   const { uid } = (await createWithoutSpare(world, before)).identity;
-  // Holds the upgrade between kubeadm and the uncordon, where it calls ensureMachine.
+  // Makes ensureMachine hang, which stops the in-place upgrade after kubeadm has run and before the Node is uncordoned.
   await world.hang(uid, 'ensureMachine');
   const { operationId } = await world.apply(ofVersion(before, newestRelease));
   await untilTrue('the new kubelet', async () => (await nodesOf(world, uid)).includes(`${newestRelease} cordoned`));

@@ -86,6 +86,6 @@ test('etcd members that are too old for the next version are first replaced by a
   expect(uploads.map(({ state: ended }) => ended)).toEqual(['Done']);
   const { etcd } = await world.read(uid);
   expect(etcd.members).toHaveLength(1);
-  // Each temporary member is gone with its Machine: three Machines have been the control plane, one after the other.
+  // etcd has had three members in all, because three Machines have been the only control plane, one after the other.
   expect(etcd.membersEver).toBe(3);
 });

@@ -46,6 +46,6 @@ export const listFields = (word: 'honoured' | 'agrees' | 'warned' | 'refused'): 
 export const readPath = (text: string): readonly (string | number)[] =>
   [...text.matchAll(/[^.[\]]+/g)].map(([part]) => (/^\d+$/.test(part) ? Number(part) : part));
 
-/** True if v1beta2 and the Dev kinds have the field too, under any name. */
+/** True if an example field of v1beta1 also exists in v1beta2 and in the Dev kinds, under any name. */
 export const isEverywhere = ({ kind, path }: FieldExample): boolean =>
   !REMOVED_FIELDS.some(({ kinds, v1beta1 }) => kinds.some((one) => one === kind) && `${formatPath(path)}.`.startsWith(`${v1beta1}.`));

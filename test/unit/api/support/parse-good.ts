@@ -35,7 +35,7 @@ export const parseGoodFields = (documents: readonly Fields[]): Good => takeGood(
 
 const bareClusters = new Map<string, DesiredCluster>();
 
-/** Returns the parsed minimal manifest that has this kind without optional fields. It is cached, because many tests compare with it. */
+/** Returns the cluster parsed from the smallest manifest that contains this kind. It is cached, because many tests compare with it. */
 export const bareCluster = (kind: string): DesiredCluster => {
   const cluster = bareClusters.get(kind) ?? parseGoodFields(makeManifest(bare(kind))).cluster;
   bareClusters.set(kind, cluster);

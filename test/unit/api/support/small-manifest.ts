@@ -59,7 +59,7 @@ const makeSpecs = ([cluster, machine]: typeof DOCKER | typeof SSH): Readonly<Rec
 /** Kinds that a cluster does not need. The manifest has them only if a setting names them. */
 const OPTIONAL: ReadonlySet<string> = new Set(['MachineHealthCheck', 'RemediationPolicy']);
 
-/** A setting that changes nothing, but adds an optional kind to the manifest. */
+/** Returns a field setting that only makes the test manifest include an object of this optional kind. */
 export const bare = (kind: string): Setting => ({ kind, path: ['kind'], value: kind });
 
 export type Setting = {

@@ -186,7 +186,7 @@ describe('a host that belongs to a cluster already', () => {
   });
 });
 
-/** Another host of the inventory; with `facts` it has just been checked. */
+/** Returns another host of the inventory. If `facts` is given, the host has just been checked with that result. */
 function other(name: string, change: Partial<Host> = {}, facts?: Partial<HostFacts>): SeenHost {
   const entry = { host: { ...host, name, hostKey: `ssh-ed25519 KEY-${name}`, ...change } };
   return facts === undefined

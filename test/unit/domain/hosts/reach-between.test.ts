@@ -29,7 +29,7 @@ test('leaves out hosts without facts and hosts that share an address', () => {
   expect(planReach([see('a'), unseen, ...twins], clusterPorts).map(({ host }) => host.name)).toEqual(['a']);
 });
 
-/** Returns the findings if every host reaches every other one, except for the `closed` ways, such as "a b UDP 8472". */
+/** Returns the findings if every host reaches every other one, except for the `closed` connections, such as "a b UDP 8472". */
 function judge(hosts: readonly SeenHost[], closed: readonly string[], change: Partial<ReachTrial> = {}): readonly string[] {
   const sites = planReach(hosts, clusterPorts);
   const open = sites

@@ -302,8 +302,8 @@ describe('the join of a control plane, in stages', () => {
     expect(at('etcd-join')).toBeLessThan(at('control-plane-prepare/control-plane'));
     expect(at('control-plane-join/etcd')).toBe(at('etcd-join'));
     expect(at('kubelet-start')).toBeLessThan(at('etcd-join'));
-    // kubelet-wait-bootstrap runs in a later stage than the static Pod manifests, or it would wait for the API server before
-    // Slipway's check.
+    // The phase kubelet-wait-bootstrap must come after the static Pod manifests, or it would wait for the API server before Slipway's check
+    // does.
     expect(at('kubelet-wait-bootstrap')).toBeGreaterThan(at('control-plane-prepare/control-plane'));
   });
 

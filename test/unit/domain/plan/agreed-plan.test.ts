@@ -227,7 +227,7 @@ describe('the order of a plan', () => {
     test('a replaced Machine counts as an agreed removal if the plan would have removed it anyway', () => {
       const lane = 'machinedeployment/demo-md-0';
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
-      // A worker replaced before the control plane's upgrade gets the old version again, so the plan still has both removals left.
+      // A worker replaced before the control plane is upgraded gets the old version again, so the plan still has to replace both workers.
       expect(left(followed(replacing, removalOf('w-1')), lane)).toBe(2);
       const behind = {
         ...replacing,

@@ -79,7 +79,7 @@ describe("whether a worker's report can wait for the next pass", () => {
     expect(
       isForLater(begun, { ...report, outcome: { kind: 'blocked', evidence: { at: 'w-1', error: 'Error', message: 'no', attempts: 1 } } }),
     ).toBe(false);
-    // Once the steps of all workers have begun, the workflow handles a step's success at once instead of deferring it.
+    // Once no worker is waiting to begin, the workflow handles a step's success report at once instead of deferring it.
     const few = { ...begun, machines: begun.machines.slice(0, 1 + workersAtOnce) };
     const done = { ...report, outcome: { kind: 'done' } } as const;
     expect(isForLater(applyReport(few, done, now), done)).toBe(false);

@@ -8,7 +8,7 @@ import { clusterWith, machine, now, step } from '../support/clusters.ts';
 
 const join = step('JoinWorker', { machine: 'w-1' });
 const stop = step('StopControlPlane', { startedAt: now + 2 });
-/** A recovery that was accepted after the join had begun, and before the stop of the old control plane. */
+/** A recovery that was accepted after the sample join step had begun, and before the sample step that stops the old control plane. */
 const recovery = { backup: { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4' }, acceptedAt: now + 1, lost: ['cp-1'] };
 const steps = [join, stop, step('JoinWorker', { machine: 'w-2', state: 'Done' })];
 

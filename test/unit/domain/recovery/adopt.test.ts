@@ -102,7 +102,8 @@ describe('adopt', () => {
     const generations = lives.map(({ steps }) => steps[0]?.generation ?? 0);
     expect(generations).toEqual(generations.toSorted((a, b) => a - b));
     expect(new Set(generations).size).toBe(3);
-    // New steps need a generation above the stored state's version, because no step of the lost workflow can have had a higher one.
+    // New steps need a generation (fencing number) above the stored state's version, because no step of the lost workflow can have had a
+    // higher one.
     expect(generations[0]).toBeGreaterThan(57);
   });
 });

@@ -56,7 +56,7 @@ const checked = (maxUnhealthy: Amount, ...owners: readonly Owner[]): DesiredReme
   healthChecks: [{ name: 'check', owners, nodeConditions, maxUnhealthy }],
 });
 
-/** Settings of remediations, each with the number of the five workers that must be healthy when another one is removed. */
+/** Remediation limits to test, each with how many of the five workers must be healthy when remediation removes another one. */
 const settings = [
   ['the built-in limit', {}, 3],
   ['maxUnhealthy: 1', checked(1, poolOwner), 4],
@@ -110,7 +110,7 @@ const whileAlone = (least: number): Check => ({
 /** Fails if Slipway removes a Machine that serves, or one that may recover while fewer than `least` of its pool are healthy. */
 function keepServing({ state, faults }: FailingWorld, machine: Machine, least: number): void {
   const staying = state.machines.filter((each) => each.owner === machine.owner && isStaying(each));
-  // The Machine that this new one would have replaced has recovered, so the pool has one too many.
+  // Removing a surplus worker is allowed: it was made as a replacement for a Machine that has recovered since.
   if (isStaying(machine) && staying.length > 5) return;
   const isWell = ({ name, phase }: Machine): boolean => phase === 'Running' && !faults.has(name);
   expect(isWell(machine) && machine.role === 'worker' ? `${machine.name} serves` : '').toBe('');

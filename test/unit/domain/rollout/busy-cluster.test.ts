@@ -30,7 +30,7 @@ function changeOf(field: FieldExample): Change {
   };
 }
 
-/** Operations that are running when the manifest is applied. */
+/** Other operations, one of which is still running when the test applies its changed manifest. */
 const others: Readonly<Record<string, Happening>> = {
   'a control plane is replaced': { kind: 'replace', pick: 0 },
   'a worker is replaced': { kind: 'replace', pick: 3 },
@@ -85,7 +85,7 @@ function keepReplicas<T extends { readonly name: string; readonly replicas: numb
   return deployment.name === 'demo-other' && now !== undefined ? { ...deployment, replicas: now.replicas } : deployment;
 }
 
-/** Steps of the other operation that have ended before the apply. */
+/** Numbers of steps that the running operation completes before the test applies its changed manifest. */
 const stepsBefore = isFull ? [0, 1, 2, 3, 4, 5, 6] : [2];
 const plain = listFields('honoured').slice(0, 1).map(changeOf);
 const detector = plain.map(({ before }) => ({ before, after: { ...before, remediation: { problemDetector: { monitors: [] } } } }));

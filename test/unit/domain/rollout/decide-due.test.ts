@@ -42,7 +42,7 @@ describe('rollouts that begin at a set time', () => {
     const paused = { ...state, paused: { actor: 'ada', at: now } };
     for (const held of [open, paused]) {
       expect(beginDue(held, now + day)).toBe(held);
-      // No due time in the past is returned, because it would fire the workflow's timer again and again.
+      // nextDue returns no time in the past, because that would fire the workflow's timer again and again.
       expect([nextDue(held, now + day - 1)?.at, nextDue(held, now + day)]).toEqual([now + day, undefined]);
     }
   });

@@ -87,7 +87,7 @@ describe.each(Object.entries(tables))('%s', (_name, rows) => {
     const decision = decideWorkerRollout(pool(machines), wanted);
     expect({ create: decision.create, remove: decision.remove.map(({ machine }) => machine) }).toEqual({ create, remove });
     expect(decision.action).toBe(create > 0 || remove.length > 0 ? 'proceed' : 'wait');
-    // Reasons are given exactly when the rollout has to wait.
+    // The decision has reasons if and only if its action is "wait".
     expect(decision.reasons.length > 0).toBe(decision.action === 'wait');
   });
 });

@@ -5,7 +5,7 @@ import { happen, settle, rest } from './support/happenings.ts';
 import { controlPlane, newer, older, pool, upgraded, wanted } from './support/desired-changes.ts';
 import { worldOf, type World } from './support/world.ts';
 
-/** An upgrade with a paused control plane, whose operation was superseded and has ended. */
+/** A cluster whose upgrade is unfinished: the control plane's rollout is paused, and the upgrade's operation was superseded. */
 function leftBehind(): World {
   const world = worldOf(wanted(1, [{ replicas: 1 }, { replicas: 1 }]));
   const paused = happen(world, { kind: 'pause', owner: controlPlane });

@@ -19,7 +19,9 @@ import {
 /** Writes whole rollouts as readable logs, and compares them with golden files. The seed decides the order in which steps end. */
 
 const want = (what: string, desired: (before: DesiredCluster) => DesiredCluster): Happening => ({ kind: 'want', what, desired });
-/** `oldest` is four minor versions below the newest, one more than a kubelet may be behind; `later` is the next one. */
+/**
+ * `oldest` is four minor versions below the newest Kubernetes release, one more than a kubelet may lag; `later` is the release after it.
+ */
 const [oldest = '', later = ''] = knownReleases.slice(-5);
 const upgrade = want(`version ${newer}`, upgraded);
 const newImage = want('image b of the pool', withPools(image('b'), pool));

@@ -35,9 +35,9 @@ type Shape = {
   readonly controlPlanes?: number;
   readonly workers?: number;
   readonly version?: string;
-  /** True: the only control plane's address is the endpoint. */
+  /** If true, the cluster has no load balancer: its endpoint is the address of its only control plane. */
   readonly lone?: true;
-  /** True: the Machines keep names that Slipway has not generated. */
+  /** If true, the Machines have names that Slipway has not generated, as after an adoption. */
   readonly adopted?: true;
   readonly pool?: Partial<DesiredMachineDeployment>;
   readonly controlPlane?: Partial<DesiredControlPlane>;

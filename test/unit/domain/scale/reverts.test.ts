@@ -3,7 +3,7 @@ import { isFull } from '../../../how-many.ts';
 import { isDone, ticks, untilDone, worldOf } from './support/happenings.ts';
 import { hasMajority, votersOf, type World } from './support/world.ts';
 
-/** Changes the replicas again at each moment of a control plane's scale, while its running step continues or is given up. */
+/** Changes the replicas a second time at each moment of scaling a control plane, while its running step continues or is given up. */
 describe.each([
   [1, 3, 1],
   [3, 1, 3],

@@ -88,7 +88,10 @@ const memberSilent = {
   since: now,
 };
 
-/** Every state in which a cluster waits: its name, the state, what waits, why, and the result of the first suggested command. */
+/**
+ * Test cases for each way in which a cluster can wait: title, cluster state, expected subject and reason, and the result of the first
+ * suggested command.
+ */
 const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp, why: RegExp, first: string])[] = [
   [
     'a paused cluster',

@@ -226,7 +226,7 @@ function endStep(world: World, { kind, pick }: { readonly kind: 'step' | 'blocke
   return { ...world, state, nodes };
 }
 
-/** Returns workers whose Nodes have been Ready before, and whose readiness differs from `ready` now. */
+/** Returns the running workers whose Node's readiness an event can switch to `ready`. */
 function turnable({ state, nodes }: World, ready: boolean): readonly Machine[] {
   return state.machines.filter(({ name, role, phase }) => role === 'worker' && phase === 'Running' && nodes[name]?.ready !== ready);
 }

@@ -101,7 +101,7 @@ export function worldOf(replicas: number, facts: Partial<World> = {}): World {
   return ticks({ ...emptyWorld, replicas, ...facts }, { count: 10 * replicas });
 }
 
-/** Generates the control planes at rest with which the property tests begin. */
+/** Generates the healthy control planes of 1, 3, 5 or 7 Machines with which the property tests begin. */
 export const worlds: fc.Arbitrary<World> = fc.constantFrom(
   ...[1, 3, 5, 7].flatMap((replicas) => [worldOf(replicas), worldOf(replicas, { listsAlone: true })]),
 );

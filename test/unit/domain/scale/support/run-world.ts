@@ -122,7 +122,7 @@ function advance(world: World, { step, luck }: { readonly step: RunningStep; rea
   }
 }
 
-/** Continues a removal. It checks before each action; if a check fails, the step ends and is planned again. */
+/** Continues the removal of a control-plane Machine. It checks the quorum before each action; if that fails, the step is planned again. */
 function removeOn(world: World, { machine, luck }: { readonly machine: WorldMachine; readonly luck: number }): World {
   const seen = observe(world);
   const subject = seen.machines.find(({ name }) => name === machine.name);
