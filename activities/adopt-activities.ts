@@ -38,8 +38,8 @@ export function createAdoptActivities(deps: {
         ...defined({ allocation }),
         machines: record.machines,
         ...defined({ standing: record.standing }),
-        // If the API server does not answer, the load balancer may be stopped too. The workflow then checks the infrastructure and
-        // creates what is missing.
+        // If the API server does not answer, the load balancer may be stopped too. The adopted cluster's workflow then checks its network
+        // and load balancer, and creates or starts them as needed.
         infrastructurePresent: answers,
         provisioned: machines.filter((machine) => machine.state === 'running').map((machine) => machine.machine),
         nodes: nodes.map((node) => node.name),

@@ -28,7 +28,10 @@ export function createAutoscalerActivities({
   };
 
   return {
-    /** Decides from the stored snapshot, so a retry gives the same answer, and records the decision in the ledger. */
+    /**
+     * Returns the node group changes of an autoscaler decision and records them in the ledger. Unless the decision is passed in, computes
+     * it from the stored facts, so that a retry gives the same answer.
+     */
     async decideAutoscaling({
       cluster,
       decision: id,

@@ -106,8 +106,7 @@ export function createBackupActivities(deps: {
           phase: `backup to ${destination.location}: ${megabytes(bytes)} of at most ${megabytes(task.taken.etcd.bytes)} written`,
         });
       const [put] = await Promise.allSettled([watched(destination.put(key, packed.body, { signal, onProgress })), watched(packed.done)]);
-      // If the backup already exists, put() may return without reading the stream. Packing then fails, which does not
-      // matter.
+      // If the backup already exists, the upload may return without reading the stream. Packing the backup then fails, which is harmless.
       if (put.status === 'rejected') throw first instanceof Error ? first : put.reason;
       return findListed(key, signal);
     },

@@ -13,12 +13,12 @@ import { findManaged } from './find-managed.ts';
 
 const pollMs = 200;
 /**
- * Milliseconds to wait until Temporal has the cluster's backup schedule. Shorter if updating the schedule has failed, because a user is
- * waiting at a terminal.
+ * Milliseconds to wait until the cluster workflow has written its backup schedule to Temporal. The shorter limit applies once an attempt to
+ * write it has failed, because a user is waiting at a terminal.
  */
 const patienceMs = { failing: 10_000, slow: 50_000 } as const;
 
-/** Temporal's schedule differs from the one that the cluster workflow keeps. */
+/** The backup schedule in Temporal does not match the one in the cluster workflow's state yet. */
 class ScheduleNotSettledError extends Error {
   override readonly name = 'ScheduleNotSettledError';
 
@@ -89,8 +89,7 @@ export function createBackupScheduleActivities(deps: {
         case 'show':
           break;
         case 'remove':
-          // Only removes a schedule that the cluster workflow does not keep: one from an earlier Slipway version, or a
-          // leftover.
+          // Only removes a backup schedule that the cluster workflow's state lacks, such as one that an earlier Slipway version created.
           there(wantedSchedule(state) === undefined && (await schedules.find(cluster)) !== undefined);
           await schedules.remove(cluster);
           break;

@@ -22,7 +22,7 @@ type KubeadmRun = MachineTask & {
   readonly stage: KubeadmStage;
   readonly generation: number;
   readonly options: KubeadmOptions;
-  /** Data for the command's input files. A retry does not rewrite the files if an earlier attempt has started the command. */
+  /** What kubeadm's input files are generated from. A retry does not rewrite them if an earlier attempt has started kubeadm. */
   readonly data?: Pick<BootstrapData, 'role' | 'desired'>;
   readonly backup?: string;
 };
@@ -60,7 +60,7 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
         await writeBootstrapData({ ...task, ...data });
       }
       reportProgress({ phase: command });
-      // The output also contains that of the manifest's own commands, which may print secrets.
+      // Filters secrets from the output, because the manifest's own commands run together with kubeadm and may print them.
       const withoutSecrets = createKnownSecretFilter(await secrets.listInterned(task.cluster.uid));
       let said = '';
       const tell = (line: string): void => reportProgress({ phase: command, waitingFor: withoutSecrets(line).slice(0, 300) });

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readUpTo } from '../api/read/read-up-to.ts';
 
-/** Maximum length in bytes. Servers accept no header of this length. */
+/** Maximum bytes of a bearer token. HTTP servers accept no header this long. */
 const longestToken = 64 * 1024;
 
 /**

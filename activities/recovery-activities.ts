@@ -37,7 +37,7 @@ class ControlPlaneRunsOnError extends Error {
   }
 }
 
-/** True if the command may have run on the Machine. */
+/** True if the failed attempt to stop a control plane may have reached its Machine. */
 function wasReached(error: unknown): boolean {
   return error instanceof ControlPlaneRunsOnError || (error instanceof SshError && error.outcome !== 'unchanged');
 }

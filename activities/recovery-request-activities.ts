@@ -75,7 +75,7 @@ export function createRecoveryRequestActivities(deps: BackupCheckDeps) {
       if (request.id !== undefined) return checked;
       const { backups, unreadable } = await deps.catalog.list({ name: request.cluster, uid: checked.cluster.uid }, cancellationSignal());
       const damaged = backups.filter((backup) => backup.damaged !== undefined).map(({ id }) => id);
-      // IDs begin with the backup's time, so comparing them compares the times.
+      // Finds damaged or unreadable backups that are newer than the chosen one. Backup IDs begin with their time, so they compare by age.
       const passedOver = [...damaged, ...unreadable.map(({ key }) => backupIdOf(key))].filter((id) => isBackupId(id) && id > checked.id);
       return { ...checked, ...(passedOver.length === 0 ? {} : { passedOver }) };
     },

@@ -47,8 +47,8 @@ export function createSeedActivities(deps: {
 
   return {
     /**
-     * Stores what the backup holds: secrets first, then the record that refers to them. Keeps what the store already
-     * has, so that an interrupted run can be repeated.
+     * Writes a lost cluster's secrets from its backup to the store, then the record that refers to them. Keeps what the store already has,
+     * so that an interrupted run can be repeated.
      * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError
      */
     async seedCluster(request: SeedRequest): Promise<LostCluster> {
@@ -107,7 +107,7 @@ export async function readSeed(
   });
 }
 
-/** Builds the record from the backup. `host` is this worker's host; addresses and ports stay those of the backup. */
+/** Builds a cluster's record from its backup. `host` is this worker's provider host; addresses and ports stay those of the backup. */
 function recordOf(
   { manifest, revisions }: ReadBackup,
   { host, refer }: { readonly host: string; readonly refer: (desired: DesiredCluster) => DesiredCluster },

@@ -66,7 +66,7 @@ function isOurs(): boolean {
 function end(): void {
   clearInterval(watch);
   const isHome = isOurs();
-  // Saves nothing if the access file is gone, because its folder was probably deleted on purpose.
+  // Saves the simulator's state only if its access file is still there. Otherwise the folder was probably deleted on purpose.
   if (isHome && stateFile !== undefined) writePrivately(stateFile, JSON.stringify(simulator.save()));
   if (isHome) rmSync(path, { force: true });
   server.close();

@@ -34,7 +34,7 @@ import type { Operation, RequestOf } from './protocol.ts';
 
 type Handler<O extends Operation> = (cluster: SimulatedCluster, request: RequestOf<O>) => Outcome<unknown>;
 
-/** Operations on a single cluster. The others concern the whole process, and server.ts handles them. */
+/** The simulator's operations on a single cluster. The others concern the whole process, and server.ts handles them. */
 export type ClusterOperation = Exclude<Operation, 'ping' | 'deleteCluster' | 'control/list' | 'control/advance'>;
 
 /** The handler of each operation: a pure function that applies it to a simulated cluster at that cluster's current time. */

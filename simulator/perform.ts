@@ -8,7 +8,7 @@ import type { FaultEffect, SimulatedCluster } from './rules/state.ts';
 export type Performed = {
   readonly cluster: SimulatedCluster;
   readonly answer: { readonly value: unknown } | { readonly refused: Refusal };
-  /** When the caller gets the answer. Only injected faults delay it, by simulated milliseconds, or withhold it. */
+  /** When the simulator answers the call: now, or, with an injected fault, after some simulated milliseconds or never. */
   readonly delivery: { readonly kind: 'now' } | { readonly kind: 'never' } | { readonly kind: 'late'; readonly milliseconds: number };
 };
 

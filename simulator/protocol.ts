@@ -34,7 +34,7 @@ export const workloadObject = z.discriminatedUnion('kind', [
     minAvailable: z.number().int().min(0).exactOptional(),
     maxUnavailable: z.number().int().min(0).exactOptional(),
   }),
-  /** Objects of all other kinds are only recorded. */
+  /** Kubernetes objects of all other kinds have no effect in the simulator, which only records their names. */
   z.object({ kind: z.literal('Other'), namespace: z.string(), name, of: name }),
 ]);
 

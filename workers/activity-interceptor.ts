@@ -52,7 +52,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
   }
 
   async execute(input: ActivityExecuteInput, next: Next<ActivityInboundCallsInterceptor, 'execute'>): Promise<unknown> {
-    // The first heartbeat comes after an interval, because most activities end before that.
+    // Sends no heartbeat at the activity's start, because most activities end before the first interval.
     const timer = setInterval(() => this.#context.heartbeat(latestProgress(this.#context)), heartbeatMs);
     try {
       await this.#tellRetry();

@@ -100,7 +100,7 @@ export async function composeBackups(deps: {
 
 async function createDestination(config: DestinationConfig): Promise<BackupDestination> {
   if (config.kind !== 's3') return createDirectoryDestination(config);
-  // Loaded only for a bucket, because the AWS SDK takes much memory.
+  // Imports the S3 destination only if backups go to a bucket, because the AWS SDK takes much memory.
   const { createS3Destination } = await import('../activities/backup/s3-destination.ts');
   return createS3Destination(config);
 }

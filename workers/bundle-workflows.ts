@@ -24,7 +24,7 @@ export async function findWorkflows(logger: Logger): Promise<WorkflowBundleOptio
 export async function bundleWorkflows(logger: Logger): Promise<string> {
   const kept = readBundle(root, workflowsBundle)?.code;
   if (kept !== undefined) return kept;
-  // In a process of its own, because the worker would never get the bundler's memory back.
+  // Runs the workflow bundler in a child process, because the worker would never get the bundler's memory back.
   const bundler = join(root, 'packaging', 'workflow-code.mjs');
   const { stdout: code } = await promisify(execFile)(process.execPath, [bundler, workflowsPath], { maxBuffer: Infinity });
   try {

@@ -30,7 +30,7 @@ export async function claimNamespace(request: {
    * database was lost.
    */
   readonly clusterHosts: readonly string[];
-  /** True if the store records its provider hosts, and so decides itself which may join. */
+  /** True if the store keeps its own list of provider hosts, so that the namespace need not restrict workers to the first host. */
   readonly admitsHosts?: boolean;
 }): Promise<void> {
   const { connection, namespace, host, clusterHosts, payloadKeys } = request;

@@ -51,7 +51,7 @@ const schema = z.object({
 export type WorkerConfig = {
   readonly store: StoreAddress;
   readonly storeKey: KeySource;
-  /** Undefined means that Temporal's payloads are not encrypted. */
+  /** Keys that encrypt Temporal's payloads. Undefined means that they are not encrypted. */
   readonly payloadKeys?: PayloadKeys;
   /** Name of this provider host. It is a part of the task queue's name. */
   readonly host: string;

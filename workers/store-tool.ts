@@ -5,7 +5,7 @@ import type { StoreAddress } from '../api/store-address.ts';
 import type { StoreToolAnswer, StoreToolRequest } from '../api/store-tool.ts';
 import { openValues } from './open-store.ts';
 
-// Does the work of `slipway store`, which must run while no worker does. Answers one request of its parent, and ends.
+// Child process of the CLI's `slipway store`, for use while no worker runs. It answers one request and exits.
 process.once('disconnect', () => process.exit());
 process.once('message', (request: StoreToolRequest) => {
   void answer(request).then((message) => process.send?.(message, () => process.exit()));

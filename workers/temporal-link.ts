@@ -6,7 +6,7 @@ import { loadTemporalConfig } from '../node-image/temporal-config.mjs';
 
 /** How often the worker reads its token and certificates again. */
 const RENEW_EVERY_MS = 5_000;
-/** How long a replaced connection stays open for its calls. A long poll takes 60 s. */
+/** How long a Temporal connection stays open for running calls after a certificate renewal has replaced it. A long poll takes 60 s. */
 const LINGER_MS = 90_000;
 
 type Options = ReturnType<typeof loadTemporalConfig>['connectionOptions'];
@@ -19,7 +19,7 @@ export type TemporalLink = {
   readonly connection: Connection;
   /** Connection for Temporal's workers. */
   readonly native: NativeConnection;
-  /** Gives the connections each new token and certificate of the configuration, until the signal aborts. */
+  /** Periodically passes renewed tokens and certificates on to the Temporal connections, until the signal aborts. */
   readonly keepRenewing: (workers: readonly Worker[], signal: AbortSignal) => Promise<void>;
   readonly close: () => Promise<void>;
 };
@@ -39,7 +39,7 @@ export async function connectTemporal(): Promise<TemporalLink> {
       logger.info('the worker uses a new token for Temporal');
     }
     if (tls === undefined || isDeepStrictEqual(tls, current.options.tls)) return;
-    // A connection keeps its certificates, and could not reconnect after they have expired.
+    // Opens new connections with the renewed certificates, because a connection keeps its old ones and fails to reconnect once they expire.
     const before = current;
     current = await connectPair({ ...before.options, tls });
     for (const worker of workers) worker.connection = current.native;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Number of consecutive checks that must miss the file, because a network file system may be unavailable for a moment. */
+/** Number of consecutive checks that must miss a file before it counts as removed. A network file system may be away for a moment. */
 const looks = 3;
 
 /** Resolves with true once the file has been removed, or with false if the signal aborts first. */

@@ -82,7 +82,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     namespace,
     identity: config.identity,
     dataConverter,
-    // Long enough for activities to stop. Commands on Machines continue without the worker.
+    // Gives activities enough time to stop at a shutdown. Commands on Machines continue without the worker.
     shutdownGraceTime: '5 seconds',
     // Cancellations arrive with heartbeats. The default throttle would delay them by up to eight seconds.
     maxHeartbeatThrottleInterval: '1 second',

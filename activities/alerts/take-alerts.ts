@@ -14,7 +14,7 @@ const longestMessage = 300;
 const clusterName = /^[a-z0-9][a-z0-9-]{0,62}$/;
 /** The worker logs an ignored alert once per alert name, and remembers at most this many names. */
 const mostNames = 1000;
-/** Milliseconds after which a repeated alert is passed on again, because the cluster's workflow lets alerts expire. */
+/** Milliseconds after which an alert that still fires is sent to its cluster's workflow again, which would otherwise let it expire. */
 const renewMs = 30 * 60_000;
 
 /**
@@ -31,11 +31,11 @@ type Change = { readonly alert: MachineAlert; readonly status: SentAlert['status
  */
 export function createAlertTaker(deps: {
   readonly records: Pick<ClusterRecords, 'list' | 'listAlerted' | 'findByName' | 'load'>;
-  /** Sends the report to the cluster's workflow. Returns 'absent' if that does not run. */
+  /** Sends a report of started and ended alerts to a cluster's workflow. Returns 'absent' if that workflow does not run. */
   readonly tell: (cluster: string, report: AlertReport) => Promise<'told' | 'absent'>;
   readonly log: (message: string, facts: Readonly<Record<string, string>>) => void;
 }): AlertTaker {
-  /** Last change that was reported to a cluster's workflow, by cluster, Machine and alert. */
+  /** The last start or end of each alert that was reported to a cluster's workflow, by cluster, Machine and alert. */
   const told = new Map<string, Change & { readonly at: number }>();
   const logged = new Set<string>();
 

@@ -50,10 +50,7 @@ export type Look = {
 };
 
 export type Autoscaler = {
-  /**
-   * Called with the record of every cluster that is watched. Starts scaling a cluster that has node groups, and stops
-   * when it has none.
-   */
+  /** Receives each cluster's record from the periodic health check. Autoscales the cluster as long as it has node groups. */
   readonly meet: (record: ClusterRecord) => void;
   /**
    * Collects the facts for a decision at this moment. @throws if the cluster cannot be scaled or its API does not list

@@ -96,7 +96,7 @@ export class ClusterObjects implements ObjectsSeen {
     replicas: new KeptObjects((controller: Controller) => readController(kind, controller)),
   }));
   readonly #missing = new Set<string>();
-  /** API paths whose watch failed. They are also in #missing. */
+  /** API paths of the kinds whose Kubernetes watch has failed and that have not been listed again since. */
   readonly #lost = new Set<string>();
   readonly #ended: Promise<unknown>;
 
@@ -142,7 +142,7 @@ export class ClusterObjects implements ObjectsSeen {
     ]);
   }
 
-  /** API paths whose objects are not completely known. No decision is possible until this is empty. */
+  /** API paths of the kinds whose cached objects are incomplete or outdated. The autoscaler decides nothing until this is empty. */
   get missing(): readonly string[] {
     return [...this.#missing];
   }

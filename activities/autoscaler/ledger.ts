@@ -15,7 +15,7 @@ const kept = 100;
 
 /** Stores the autoscaler's decisions with the facts behind them, so that users can inspect and repeat them. */
 export type AutoscalerLedger = {
-  /** Stores the facts of a new decision. @returns its ID */
+  /** Stores the facts on which a new autoscaler decision is based, and returns the decision's ID. */
   readonly add: (uid: string, input: AutoscalerInput) => Promise<string>;
   readonly conclude: (uid: string, entry: LedgerEntry) => Promise<void>;
   readonly load: (uid: string, id: string) => Promise<AutoscalerInput | undefined>;

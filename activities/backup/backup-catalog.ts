@@ -53,7 +53,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     signal: AbortSignal,
   ): Promise<ListedBackup | undefined> => {
     const beginning = await destination.readBeginning(key, HEADER_LIMIT_BYTES, signal);
-    // Undefined means that the backup was deleted after it was listed.
+    // The backup was deleted from the destination after it was listed.
     if (beginning === undefined) return undefined;
     const { header } = decodeHeader(beginning, key);
     // A user copied or renamed this object. It must not be listed as the backup that its name claims, because retention
@@ -70,11 +70,10 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
   };
 
   const find: BackupCatalog['find'] = async (cluster, id, signal) => {
-    // Refuses anything but a valid ID before it becomes part of a key.
+    // Looks up only valid backup IDs, because the ID becomes part of an object's key.
     const objects = isBackupId(id) ? await listObjects({ name: cluster }, signal) : [];
     let problem: unknown;
-    // A user may have copied the backup to another folder. The copy is refused, and the search continues with the
-    // original.
+    // Tries each object with this backup ID, because a user may have copied the backup to another folder, where it is refused.
     for (const object of objects.filter(({ key }) => key.endsWith(`/${id}${EXTENSION}`))) {
       try {
         const backup = await readHeader(object, signal);
@@ -143,7 +142,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
   };
 }
 
-/** True for errors that concern a single object, so that the others can still be read. */
+/** True for errors that concern a single backup, so that the other backups at the destination can still be read. */
 function isOfOneObject(error: unknown): error is Error {
   return [BackupDamagedError, BackupTruncatedError, BackupVersionError, ForeignBackupError, BackupCredentialsError].some(
     (known) => error instanceof known,

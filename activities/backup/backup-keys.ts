@@ -12,7 +12,7 @@ export type BackupKeys = {
   ensureCurrent(): Promise<BackupKey>;
   /** Lists all keys, newest first. Old backups need the key that was current when they were taken. */
   list(): Promise<readonly BackupKey[]>;
-  /** Creates a new current key. The older ones stay. */
+  /** Creates a new key pair, with which later backups are encrypted. The older ones stay. */
   rotate(): Promise<BackupKey>;
   /**
    * Imports keys of an exported file, so that their backups can be read. New backups use an imported key only if the
@@ -21,7 +21,7 @@ export type BackupKeys = {
   import(keys: readonly BackupKey[], actor: string): Promise<void>;
   /** Returns all keys, for the file that the user keeps outside of Slipway. */
   export(): Promise<ExportedBackupKeys>;
-  /** Records that these keys were exported. Must only be called after the file was written. */
+  /** Records that these backup keys were exported. Must only be called after the export file was written. */
   markExported(keyIds: readonly string[], actor: string): Promise<void>;
   view(): Promise<readonly BackupKeyView[]>;
 };

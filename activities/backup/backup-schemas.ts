@@ -35,7 +35,7 @@ const common = {
   etcd: snapshot,
 };
 
-/** Reads only the format version, because a later version may have different fields. */
+/** Schema of only the format version in a backup's header, because later versions may change the other fields. */
 export const headerVersionSchema = z.looseObject({ formatVersion: z.number().int() });
 
 export const headerSchema: z.ZodType<BackupHeader> = z.object({

@@ -14,7 +14,10 @@ type HeldSecrets = Pick<ClusterSecrets, 'loadPki' | 'loadSshKey' | 'listReferenc
 
 export type BackupContents = { readonly manifest: BackupManifest; readonly revisions: Buffer; readonly secrets: Buffer };
 
-/** Collects what the store knows of a cluster for its backup. The manifest lists these parts and those of the snapshot. */
+/**
+ * Collects a cluster's record, revisions and secrets for its backup, and builds the backup's manifest, which also lists the etcd snapshot
+ * and the control plane's files.
+ */
 export async function collectContents(request: {
   readonly uid: string;
   readonly id: string;

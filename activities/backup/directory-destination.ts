@@ -32,7 +32,7 @@ export function createDirectoryDestination(options: { readonly path: string; rea
   const prepare = async (): Promise<void> => {
     await requireRoot();
     try {
-      // Not recursive, because Node would then report a read-only file system as a missing folder.
+      // mkdir is not recursive here, because Node.js would then report a read-only file system as a missing folder.
       await mkdir(join(root, INCOMPLETE), { mode: 0o700 });
     } catch (error) {
       if (!hasCode(error, 'EEXIST')) throw error;
@@ -74,7 +74,7 @@ export function createDirectoryDestination(options: { readonly path: string; rea
       }),
     list: (prefix) =>
       guard(`list ${prefix}`, async () => {
-        // Creates nothing, because a recovery may read from a disk that is mounted read-only.
+        // Listing does not create the backup directory, because a recovery may read from a disk that is mounted read-only.
         await requireRoot();
         return (await listFiles(root, prefix)).toSorted((a, b) => (a.key < b.key ? -1 : 1));
       }),
@@ -121,7 +121,7 @@ async function writeWhole(
   }
 }
 
-/** Gives the finished file its name in one atomic step. Returns false if the name exists. */
+/** Links a completely written backup file to its final name, atomically. Returns false if that name exists. */
 async function linkNew(made: string, path: string): Promise<boolean> {
   try {
     await link(made, path);
@@ -132,7 +132,7 @@ async function linkNew(made: string, path: string): Promise<boolean> {
   }
 }
 
-/** Returns undefined if the file is missing. Throws if the whole directory is missing. */
+/** Opens a backup file. Returns undefined if the file is missing, and throws if the whole backup directory is. */
 async function openIfThere(path: string, root: string) {
   try {
     return await open(path, 'r');
@@ -154,7 +154,7 @@ async function listFiles(root: string, prefix: string, above: readonly string[] 
   });
   const here = await stat(join(root, prefix)).catch(() => undefined);
   const id = `${here?.dev}/${here?.ino}`;
-  // The folder contains a link to itself or to a folder above it.
+  // Stops at a folder that is already being listed, because a symbolic link has formed a cycle.
   if (above.includes(id)) return [];
   const found = await Promise.all(
     names.map(async (name): Promise<readonly StoredObject[]> => {

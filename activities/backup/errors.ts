@@ -1,6 +1,6 @@
 /** Errors of taking, reading and checking backups. Their messages say what stayed unchanged. */
 
-/** The backup's end is missing, because an upload or a copy was interrupted. */
+/** The backup is incomplete, because an upload or a copy was interrupted. */
 export class BackupTruncatedError extends Error {
   override readonly name = 'BackupTruncatedError';
 

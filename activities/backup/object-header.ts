@@ -4,17 +4,14 @@ import { parseJson } from '../store/store-json.ts';
 import { headerSchema, headerVersionSchema } from './backup-schemas.ts';
 import { BackupDamagedError, BackupTruncatedError, BackupVersionError } from './errors.ts';
 
-/**
- * An object begins with magic (8 bytes) · length of the header (4, big-endian) · header (JSON, UTF-8). Encrypted
- * content follows.
- */
+/** A backup file begins with magic (8 bytes) · length of the header (4, big-endian) · header (JSON, UTF-8). Encrypted content follows. */
 const MAGIC = Buffer.from('SLWYBKP\n');
 const PREFIX_BYTES = MAGIC.length + 4;
 
-/** Maximum length of magic, length and header. Listing backups reads only this much of each object. */
+/** Maximum size in bytes of a backup's unencrypted beginning. Listing backups reads only this much of each. */
 export const HEADER_LIMIT_BYTES = 16 * 1024;
 
-/** Returns the object's beginning, and the context that binds every encrypted chunk to it. */
+/** Returns the unencrypted first bytes of a backup, and the associated data that binds every encrypted chunk to them. */
 export function encodeHeader(header: BackupHeader): { readonly bytes: Buffer; readonly context: Buffer } {
   const json = Buffer.from(JSON.stringify(header));
   const length = Buffer.alloc(4);

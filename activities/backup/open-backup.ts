@@ -78,7 +78,7 @@ async function* readParts(entries: AsyncGenerator<Entry>, manifest: BackupManife
 }
 
 /**
- * Yields a part's content, but holds the last piece back until length and checksum are checked. So a caller never has a
+ * Yields the content of one file in a backup, but holds the last piece back until length and checksum are checked. So a caller never has a
  * complete file that is wrong.
  */
 async function* checked(entry: Entry, part: BackupPart, where: string): AsyncGenerator<Buffer> {
@@ -111,7 +111,7 @@ async function* readEntries(archive: ReturnType<typeof extract>, opener: Readabl
   }
 }
 
-/** Reads the first HEADER_LIMIT_BYTES of the object, or all of it if it is shorter. */
+/** Reads the first bytes of a backup, enough to contain its header. `rest` yields the remaining bytes. */
 async function readBeginning(object: Readable): Promise<{ readonly beginning: Buffer; readonly rest: AsyncIterator<unknown> }> {
   const rest: AsyncIterator<unknown> = object[Symbol.asyncIterator]();
   const read: Buffer[] = [];

@@ -10,7 +10,7 @@ import { BackupDamagedError } from './errors.ts';
 import { encodeHeader } from './object-header.ts';
 import { createSealer } from './sealed-stream.ts';
 
-/** Passes a part's content to `onChunk` piece by piece, and waits for its promise before the next piece. */
+/** Passes the content of one file in a backup to `onChunk` piece by piece, and awaits each call. */
 export type PartSource = (onChunk: (chunk: Uint8Array) => Promise<void>) => Promise<void>;
 
 export type PackedBackup = {
@@ -49,7 +49,7 @@ export function packBackup(request: {
     archive.destroy(cause);
     throw cause;
   });
-  // When the reader stops, ends the archive, which also stops the sources.
+  // When the backup's reader stops, destroys the tar archive, which also stops reading the backup's parts.
   body.once('close', () => archive.destroy());
   return { body, done };
 }

@@ -55,8 +55,8 @@ export async function readBackup(
 }
 
 /**
- * Maximum size in bytes of a part that is read into memory. Needed because anyone with the public key can create a
- * backup that opens.
+ * Maximum bytes of a file in a backup that is read into memory. Anyone with the public key can create a backup, so its sizes are not
+ * trusted.
  */
 const largestPart = 64 * 1024 * 1024;
 

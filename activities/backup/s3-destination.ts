@@ -22,17 +22,17 @@ import { describeS3Error, isEmptyObject, isMissingObject } from './s3-errors.ts'
 import { bucketRegion } from './s3-region.ts';
 import { withinPatience } from './within-patience.ts';
 
-/** Maximum length of an answer in bytes. Twice the size of a list with 1000 objects of the longest possible names. */
+/** Maximum bytes of an S3 list or error response. Twice the size of a list of 1000 objects with the longest possible names. */
 const longestAnswer = 16 * 1024 * 1024;
 
 /** An HTTPS agent that also trusts the user's certificate authorities. `problem` is set if they cannot be read. */
 type OwnAuthorities = { readonly agent?: Agent; readonly problem?: BackupDestinationUnreachableError };
 
-/** Size of an upload's parts. Two parts are in memory at a time. An object can have 10,000 parts, so 160 GiB. */
+/** Size of each part of an S3 multipart upload. Two are in memory at a time. S3 allows 10,000 parts, so a backup may have 160 GiB. */
 const PART_BYTES = 16 * 1024 * 1024;
 
 type Patience = {
-  /** Milliseconds until a request must be answered. Short, because a user may be waiting for a list. */
+  /** Milliseconds within which S3 must answer a request. Short, because a user may be waiting for a list of backups. */
   readonly answerMs: number;
   /** Milliseconds without a sent or received byte after which a transfer fails. */
   readonly silenceMs: number;
@@ -101,7 +101,8 @@ export function createS3Destination(
           } catch (error) {
             await clearAway(start + key, upload.uploadId);
             signal.throwIfAborted();
-            // If `body` failed itself, throws its error. An AbortError only means that the upload stopped reading it.
+            // If the backup's stream has failed, throws its error instead of the upload's. An AbortError only means that the upload stopped
+            // reading.
             throw body.errored === null || body.errored.name === 'AbortError' ? error : body.errored;
           } finally {
             signal.removeEventListener('abort', abort);

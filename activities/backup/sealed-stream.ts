@@ -51,7 +51,7 @@ function chunked(size: number, convert: (chunk: Buffer, index: number, isLast: b
     transform(chunk: Buffer, _encoding, callback) {
       guard(callback, () => {
         waiting.push(chunk);
-        // Waits for one more byte than a chunk has, which proves that the chunk is not the last.
+        // Encrypts or decrypts a chunk only once a further byte has arrived, which proves that the chunk is not the stream's last.
         while (waiting.length > size) this.push(convert(waiting.take(size), index++, false));
       });
     },

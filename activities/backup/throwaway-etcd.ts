@@ -112,7 +112,7 @@ async function startEtcd(program: string, cwd: string, member: readonly string[]
       cwd,
       stdio: ['ignore', log.fd, log.fd],
     });
-    // Rejects if etcd cannot be started. Without this, the error event would end the worker.
+    // Waiting for 'spawn' turns a failure to start etcd into a rejection. An unhandled 'error' event would end the worker.
     await once(etcd, 'spawn');
     return etcd;
   } finally {

@@ -4,7 +4,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
 import { parseJson } from '../store/store-json.ts';
 
-/** Selects the claims of one kind on one provider host. */
+/** Selects the store's claims of either subnets or ports on one provider host. */
 export type ClaimScope = { readonly store: Store; readonly kind: 'subnets' | 'ports'; readonly host: string };
 
 /**
@@ -34,8 +34,8 @@ export async function countSubnets(store: Store, host: string): Promise<number> 
 }
 
 /**
- * Claims a value for a cluster under a name. Returns true if the cluster now has it under that name, also if it had it
- * before, so that repeated and parallel attempts get the same answer.
+ * Claims a subnet or port for a cluster under a name. Returns true if the cluster now has it under that name, also if it had it before, so
+ * that repeated and parallel attempts get the same answer.
  */
 export async function claimValue(
   scope: ClaimScope,

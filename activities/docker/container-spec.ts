@@ -5,7 +5,7 @@ import type { MachineRequest } from '../seams/machines.ts';
 import { clusterLabels, label, machineLabels } from './labels.ts';
 import { loadBalancerName, machineImage, networkName } from './names.ts';
 
-/** What the engine's host allows a Machine's container. engine-limits.ts finds it out. */
+/** The privileges and mounts that the Docker host can give a Machine's container, as probed by engine-limits.ts. */
 export type EngineLimits = {
   /** Capabilities that the host lacks. They are dropped explicitly, because runc fails if "ALL" includes them. */
   readonly missingCapabilities: readonly string[];

@@ -5,7 +5,7 @@ import { callEngine, hasStatus, repeatUntil } from './engine.ts';
 import { removeContainer } from './ensure-container.ts';
 import { ownedBy } from './labels.ts';
 
-/** Timeout for all removals together. Removing 100 Machines takes about a minute on two cores. */
+/** Timeout for removing all Docker objects of a cluster or Machine. Removing 100 Machines takes about a minute on two cores. */
 const timeoutMs = 5 * 60_000;
 
 export type Removal = {
@@ -34,10 +34,7 @@ export async function removeOwned(removal: Removal): Promise<readonly string[]> 
   return [...removed].sort();
 }
 
-/**
- * Requests the removal of all containers found and returns their names. The caller lists again to see whether they are
- * gone.
- */
+/** Asks Docker to remove the containers of the cluster or Machine, and returns their names. The caller checks that they are gone. */
 async function removeContainers({ docker, cluster, machineUid, signal }: Removal): Promise<readonly string[]> {
   const containers = await listContainers(docker, ownedBy(cluster, machineUid), signal);
   await Promise.all(

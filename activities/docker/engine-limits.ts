@@ -28,7 +28,7 @@ export function createEngineLimits(docker: Dockerode): (request: LimitsRequest) 
     known.set(id, limits);
     // Forgets a failed probe of the Docker engine, because the failure may have been temporary.
     limits.catch(() => known.delete(id));
-    // All callers share one probe, so cancelling the first caller must not end it.
+    // All callers share one probe of the Docker engine, so a cancelled caller only stops waiting and does not end the probe.
     return raceAbort(request.signal, limits);
   };
 }

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { raceAbort } from '../race-abort.ts';
 import { DockerPermissionError, DockerRequestError, DockerUnreachableError } from './errors.ts';
 
-/** Timeout of a single request: longer than any takes on a busy laptop, shorter than an activity's attempt. */
+/** Timeout of one Docker API request: longer than any takes on a busy laptop, shorter than an activity's attempt. */
 const requestTimeoutMs = 45_000;
 
 export type RequestOptions = { readonly abortSignal: AbortSignal };

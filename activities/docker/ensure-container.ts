@@ -10,8 +10,8 @@ export type WantedContainer = {
   /** Labels that an existing container of this name must have to be accepted. */
   readonly labels: Labels;
   /**
-   * Files written before the container's first start. Later starts do not overwrite them, because they may have been
-   * changed on purpose.
+   * Files copied into the container before its first start. Later starts do not overwrite them, because they may have been changed on
+   * purpose.
    */
   readonly files: readonly ArchiveEntry[];
   readonly signal: AbortSignal;
@@ -44,10 +44,7 @@ async function inspect(wanted: WantedContainer): Promise<Dockerode.ContainerInsp
   return findInEngine(`look at container ${name}`, wanted.signal, (options) => wanted.docker.getContainer(name).inspect(options));
 }
 
-/**
- * Returns false if another attempt is creating a container of this name. The caller then looks again and checks its
- * labels.
- */
+/** Creates the container. Returns false if a parallel attempt is creating one of this name; the caller then inspects that one. */
 async function create(wanted: WantedContainer): Promise<boolean> {
   const name = wanted.spec.name ?? '';
   try {

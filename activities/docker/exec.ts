@@ -4,7 +4,7 @@ import type Dockerode from 'dockerode';
 import { callEngine } from './engine.ts';
 import { DockerRequestError } from './errors.ts';
 
-/** Maximum output that is kept. Slipway's commands print a few KiB. */
+/** Maximum length of the output kept from a command in a container. Slipway's commands print a few KiB. */
 const maxOutputLength = 1024 * 1024;
 
 /**

@@ -8,7 +8,7 @@ import { networkName } from './names.ts';
 const mtuOption = 'com.docker.network.driver.mtu';
 
 /**
- * Milliseconds to retry when name or subnet are in use. The network may come from a parallel attempt, and the engine
+ * Milliseconds to retry creating a Docker network whose name or subnet is in use. A parallel attempt may have just created it, and Docker
  * lists it only a moment later.
  */
 const conflictTimeoutMs = 5_000;

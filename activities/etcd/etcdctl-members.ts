@@ -64,7 +64,7 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       if (leader === memberId) return;
       const [url] = parseMembers(await run(via, 'member list -w json', signal)).find(({ id }) => id === leader)?.clientUrls ?? [];
       if (url === undefined) throw new EtcdctlError(`etcd on Machine ${via.machine} names no leader: nothing was moved`);
-      // Only the leader accepts this command. The last --endpoints replaces the earlier one.
+      // Only etcd's leader accepts `move-leader`, so a second --endpoints flag overrides the default one with the leader's URL.
       await run(via, `move-leader ${memberId} --endpoints=${quoteShell(url)}`, signal);
     },
 

@@ -78,10 +78,7 @@ function isDeliveredScript({ id, sha256 }: Announced): string {
   return `[ -e ${path} ] && echo '${sha256}  ${path}' | sha256sum --check --status`;
 }
 
-/**
- * Returns a script that reads `bytes` bytes from standard input. The file only gets its final name if its checksum is
- * right.
- */
+/** Returns a script that saves an etcd snapshot from standard input. The file only gets its final name if its checksum is right. */
 function receiveSnapshotScript({ id, bytes, sha256 }: Announced & { readonly bytes: number }): string {
   const path = deliveredSnapshotPath(id);
   return `set -eu

@@ -52,7 +52,7 @@ export function createHostAddresses(deps: {
           (await inventory.claim(chosen.get(request.machine) ?? '', { cluster, machine: request.machine })) ? [] : [request],
         ),
       );
-      // Chooses again for the Machines whose chosen host another cluster claimed first.
+      // Chooses hosts again for the Machines whose first choice another cluster has claimed meanwhile.
       left = lost.flat();
     }
   };
@@ -110,7 +110,7 @@ export function createHostAddresses(deps: {
       for (const [machine, { ssh, sshPort }] of Object.entries(places)) {
         const found =
           entries.find(({ host }) => host.address === ssh?.host && host.port === sshPort) ??
-          // Finds the host by its key if its address has changed.
+          // Falls back to the SSH host key to find the host, because its address may have changed.
           entries.find(({ host }) => host.hostKey === ssh?.hostKey);
         if (found === undefined) {
           throw new NoHostError(cluster.name, `Machine ${machine} has no host: the inventory no longer has one at ${ssh?.host}:${sshPort}`);

@@ -60,7 +60,7 @@ export async function carryImages({
     await Promise.all([exportThem(), importThem()]);
     return images;
   } finally {
-    // If one side of the copy has failed, this ends the other one, which would otherwise wait forever.
+    // If the export or the import of the images has failed, this ends the other one, which would otherwise wait forever.
     over.abort();
   }
 }

@@ -63,7 +63,7 @@ export async function checkHosts({
             : [look.failure]
           : [...judgeHost({ ...entry, ...look, others }), ...between];
       const facts = 'failure' in look ? undefined : summarizeFacts(look.facts, now());
-      // Does not store the problems found on a host in use, because they would be outdated once the host is cleaned.
+      // Does not store the problems found on a host that a cluster uses, because they would be outdated once the host is cleaned.
       const kept = entry.claim === undefined ? { findings } : {};
       const host = await inventory.update(name, (before) => ({ ...before, ...kept, ...defined({ facts }) }));
       return { ...entry, host: { ...host, findings } };
@@ -83,7 +83,7 @@ async function isResting({ host, claim }: HostEntry, { check }: HostFinding, sig
   });
 }
 
-/** Keeps the failures of the last check, and adds a warning that the host is off and was not checked. */
+/** Returns the findings for a host that is switched off: the failures of its last check, and a warning that it was not checked. */
 function withRest({ findings = [] }: Host): readonly HostFinding[] {
   return [
     ...findings.filter(({ check, severity }) => severity === 'failure' && check !== 'ssh'),

@@ -7,7 +7,7 @@ const ownersEndpoint: Endpoint = {
   ensure: async () => undefined,
   setBackends: async () => undefined,
   listBackends: async () => {
-    // Throws instead of returning an empty list, which callers would take for a load balancer without backends.
+    // Throws instead of listing no backends, which callers would take for an empty load balancer that Slipway manages.
     throw new OwnersEndpointError();
   },
 };

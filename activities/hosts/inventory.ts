@@ -95,7 +95,7 @@ export function createInventory({
     return entry;
   };
   const save: Inventory['save'] = async (host, privateKey) => {
-    // Saves the key first, so that Slipway can log in to every listed host.
+    // Saves the SSH key before the host, so that Slipway can log in to every host that the inventory lists.
     if (privateKey !== undefined) await store.put(secretKey(host.name), box.encrypt(privateKey, secretKey(host.name)));
     await store.put(hostKey(host.name), encodeJson(host));
   };
@@ -179,7 +179,7 @@ function hostKey(name: string): string {
   return `hosts/${name}/host.json`;
 }
 
-/** Key for the new address of a host. Consists of the host key and address that a Machine's record contains. */
+/** Returns the store key under which a moved host's new address is kept. It is derived from the SSH host key and the old address. */
 function movedKey(key: string, before: HostAndPort): string {
   return `moved-hosts/${createHash('sha256')
     .update(`${key} ${describeAddress(before)}`)

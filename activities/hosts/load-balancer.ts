@@ -113,7 +113,7 @@ export function createHostLoadBalancer(deps: {
         await changeBackends(haproxyOn(host, apiAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal);
         return host.name;
       });
-      // A host that does not answer gets the backends later. Until then listBackends reports the difference.
+      // One load balancer host that took the new backends is enough. Unreachable hosts get them later, and listBackends reports the gap.
       if (answers.length === 0) throw silent[0];
     },
     async listBackends({ cluster, allocation }, signal) {

@@ -77,7 +77,7 @@ function explainError({ name, address, port, user }: Reached, error: SshError): 
   );
 }
 
-/** Explains the output of a script that did not finish or did not start. */
+/** Returns a finding that explains why the script which inspects a host did not start or did not finish. */
 function explainAnswer({ user }: Reached, { exitCode, stdout, stderr }: CommandResult): HostFinding {
   const said = lastLines(scrub(stderr), 1) || lastLines(scrub(stdout), 1) || `exit code ${exitCode}`;
   const kernel = /^kernel-name=(.*)$/m.exec(stdout)?.[1];

@@ -17,7 +17,7 @@ import { readKubeadmCluster } from './read-kubeadm-cluster.ts';
 import { readKubeadmHost, type ReadHost } from './read-kubeadm-host.ts';
 
 const lookTimeoutMs = 30_000;
-/** Maximum size of a cluster's description, far more than a thousand Nodes need. */
+/** Maximum bytes of output of the script that describes a kubeadm cluster, far more than a thousand Nodes need. */
 const mostBytes = 64 * 1024 * 1024;
 
 export type KubeadmLook = {
@@ -67,7 +67,7 @@ function describe({ entry: { host, claim }, seen }: Looked): KubeadmHost {
 }
 
 async function lookFor(runner: KubeadmLook['runner'], entry: HostEntry, signal: AbortSignal): Promise<Looked> {
-  // Runs lookAtHost first, because it explains why a host cannot be reached.
+  // Runs the general host check first, because it explains why a host cannot be reached.
   const reached = await lookAtHost({ runner, host: entry.host, signal });
   if ('failure' in reached) return { entry, seen: reached };
   const { stdout } = await runner.run(hostTarget(entry.host), lookForKubeadmScript, { signal, timeoutMs: lookTimeoutMs });
@@ -77,7 +77,7 @@ async function lookFor(runner: KubeadmLook['runner'], entry: HostEntry, signal: 
     : { entry, ...read };
 }
 
-/** Returns the cluster's description from the first control plane that answers. */
+/** Asks the control planes of a kubeadm cluster to describe the cluster, and returns the first answer. */
 async function askControlPlanes(
   runner: KubeadmLook['runner'],
   hosts: readonly Looked[],
@@ -97,7 +97,7 @@ async function askControlPlanes(
   return reasons.length === 0 ? {} : { unanswered: reasons.join('; ') };
 }
 
-/** @returns the cluster's description, or a message with the reason if the host gave none */
+/** Asks one control plane to describe its kubeadm cluster. Returns the reason as a message if it cannot. */
 async function askCluster(
   runner: KubeadmLook['runner'],
   host: Host,

@@ -9,10 +9,7 @@ import { switchOnAgain } from './power.ts';
 import { quarantineActor } from './quarantine.ts';
 
 const lookTimeoutMs = 5_000;
-/**
- * Milliseconds after a claim during which problems are not recorded, because the load balancer may still be installed
- * or the Machine started.
- */
+/** Milliseconds after a cluster claims a host in which its problems are ignored, because it may still be being set up. */
 const graceMs = 10 * 60_000;
 
 /** Number of hosts that are checked in parallel. Each host that does not answer takes five seconds. */
@@ -47,7 +44,7 @@ export async function lookAtUsedHosts({
         reason === undefined ? rest : { ...rest, outage: { at: now(), actor: quarantineActor, reason } },
       );
     }
-    // A host that carries a Machine is switched on by the Machine's remediation instead.
+    // Switches on only hosts of load balancers. A Machine's host is switched on by that Machine's remediation.
     if (found !== undefined && !isMachine) await switchOnAgain(host, signal);
   };
   for (let start = 0; start < used.length; start += sideBySide) await Promise.all(used.slice(start, start + sideBySide).map(look));

@@ -18,7 +18,7 @@ export async function findMoved({
   presented,
 }: {
   readonly described: DescribedHost;
-  /** The host of the inventory with the new host's address, if there is one. */
+  /** The inventory's host that already has the address of the host being added, if there is one. */
   readonly first: Matched;
   readonly entries: readonly HostEntry[];
   readonly presented: FoundHostKey;

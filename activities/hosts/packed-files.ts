@@ -2,13 +2,13 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Timeout for packing a file. It takes about a minute on two slow cores that are busy with other work. */
+/** Timeout for packing an archive of software for hosts. It takes about a minute on two slow, busy cores. */
 const timeoutMs = 8 * 60_000;
 
 type PackedFile = {
   /** Beginning of the archive's file name, which says what it contains. Older archives with the same subject are deleted. */
   readonly subject: string;
-  /** Twelve characters that change with the file's content. */
+  /** Version of the cached archive: twelve characters that change with its content. */
   readonly id: string;
   readonly ending: '.tgz' | '.tar';
   readonly pack: (path: string, signal: AbortSignal) => Promise<void>;
@@ -44,7 +44,7 @@ export function createPackedFiles(folder: string): PackedFiles {
 
   return async (file, signal) => {
     const key = `${file.subject}-${file.id}`;
-    // Callers that need the same file share one packing, which continues if one of them is cancelled.
+    // Callers that need the same archive wait for a single packing run, which continues if one of them is cancelled.
     const packing = underWay.get(key) ?? pack(file).finally(() => underWay.delete(key));
     underWay.set(key, packing);
     const path = await packing;

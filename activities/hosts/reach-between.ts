@@ -68,7 +68,7 @@ export async function testReachBetween({
   }
 }
 
-/** Standard input that stays open until `last` resolves. */
+/** Returns standard input for a remote command that stays open until `last` resolves, and then sends its bytes. */
 async function* inputAt(last: Promise<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield await last;
 }

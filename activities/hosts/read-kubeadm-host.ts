@@ -21,7 +21,7 @@ export function readKubeadmHost(stdout: string): ReadHost | undefined {
   if (!all('end').includes('yes')) return undefined;
   const certificates = all('certificate').flatMap(readCertificate);
   const authority = certificates.find(({ name }) => name === 'authority')?.certificate;
-  // Takes the last certificate, because the script prints the renewed file last.
+  // Takes the Node's name from the last kubelet certificate in the output, because the script prints the renewed one last.
   const node = certificates
     .flatMap(({ name, certificate }) => (name === 'kubelet' ? (nodeUser.exec(certificate.subject)?.[1] ?? []) : []))
     .at(-1);

@@ -20,8 +20,8 @@ type Deps = { readonly runner: Pick<CommandRunner, 'run'>; readonly inventory: I
 export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: Host, signal: AbortSignal): Promise<void> {
   if (host.power === undefined || (await answers(runner, host, signal))) return;
   const deadline = now() + bootTimeoutMs;
-  // With a status command, a host that an earlier attempt switched on is left to boot, because some power commands fail
-  // if they are repeated.
+  // If the host has a power status command, it is switched on only while it reports "off", because some power-on commands fail when they
+  // are repeated.
   const tellsPower = host.power.status !== undefined;
   if (!tellsPower) await switchPower(host, 'on', signal);
   do {

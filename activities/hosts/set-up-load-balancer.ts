@@ -18,7 +18,7 @@ const lookTimeoutMs = 10_000;
 const changeTimeoutMs = 45_000;
 const installTimeoutMs = 4 * 60_000;
 
-/** A load balancer's host that answered, and what was found there. */
+/** A reachable host of a load balancer, with the result of inspecting it. */
 export type Carrier = { readonly host: Host; readonly look: BalancerLook };
 
 export async function lookAtCarrier(run: RunOnHost, host: Host, signal: AbortSignal): Promise<Carrier> {

@@ -15,7 +15,10 @@ const timeoutMs = 8 * 60_000;
 
 /** Provides the software of a Kubernetes version for hosts: a tar of programs, systemd units and container images. */
 export type HostSoftware = {
-  /** Returns an ID that changes with the software. @throws VersionNotAvailableError */
+  /**
+   * Returns an ID that changes whenever the software of this Kubernetes version does.
+   * @throws VersionNotAvailableError
+   */
   identify(version: string): Promise<string>;
   /** @throws VersionNotAvailableError */
   read(version: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
@@ -73,8 +76,8 @@ ctr images export /var/lib/slipway/host/images.tar $(ctr images list --quiet | g
 tar -C / -cf - ${hostPrograms.join(' ')} var/lib/slipway/host/images.tar | gzip -1 >${packedPath}`;
 
 /**
- * Copies the result as a file instead of reading the container's output, because Docker drops output that is not read
- * within two seconds of the container's end.
+ * Packs Kubernetes' software in a temporary container and copies the archive out as a file. Standard output would not work, because Docker
+ * drops output that is not read within two seconds of the container's end.
  */
 async function packInto({
   docker,
@@ -101,7 +104,7 @@ async function packInto({
   );
   try {
     await callEngine(what, signal, (options) => container.start(options));
-    // Polls instead of one long request, because callEngine limits how long the engine may take to answer.
+    // Polls for the container's end, because a single wait request would exceed the timeout of Docker requests.
     const isOver = async (): Promise<boolean> => !(await callEngine(what, signal, (options) => container.inspect(options))).State.Running;
     await repeatUntil({ what, timeoutMs, signal }, isOver);
     const { ExitCode } = (await callEngine(what, signal, (options) => container.inspect(options))).State;

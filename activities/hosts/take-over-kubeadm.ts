@@ -27,7 +27,7 @@ import { readKubeadmPki } from './read-kubeadm-pki.ts';
 import type { HostSoftware } from './software.ts';
 
 const changeTimeoutMs = 30_000;
-/** Number of hosts that are prepared in parallel. Each receives about 70 MB. */
+/** Number of a kubeadm cluster's hosts that are prepared for its take-over in parallel. Each receives about 70 MB. */
 const sideBySide = 8;
 const ofItsCluster: readonly HostCheck[] = ['cluster', 'ports'];
 

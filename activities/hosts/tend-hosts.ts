@@ -35,7 +35,10 @@ export async function tendHosts(deps: Deps): Promise<void> {
   }
 }
 
-/** Skips a host that is being cleaned, because a second clean could still run when the first has freed it for a Machine. */
+/**
+ * True if a quarantined host is waiting to be cleaned. False while it is being cleaned, because a second cleaning could still run when the
+ * first has freed the host for a Machine.
+ */
 function isWaiting({ host: { quarantined }, claim }: HostEntry): boolean {
   if (claim !== undefined || quarantined?.actor !== quarantineActor) return false;
   return quarantined.reason !== beingCleaned || Date.now() - quarantined.at > cleanTimeoutMs;

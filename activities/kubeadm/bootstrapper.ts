@@ -28,7 +28,7 @@ const restartServicesScript =
   'systemctl reset-failed containerd.service kubelet.service || true\nsystemctl restart containerd.service kubelet.service';
 const apiServerCertificate = '/etc/kubernetes/pki/apiserver.crt';
 
-/** Names of the systemd units on the Machine. */
+/** Name of the durable command, and so of its systemd unit on the Machine, for each stage of kubeadm. */
 const operations: Readonly<Record<KubeadmStage, string>> = {
   init: 'kubeadm-init',
   restore: 'kubeadm-restore',
@@ -60,7 +60,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       return runner.run(target, stopControlPlaneScript(), { signal, timeoutMs: stopTimeoutMs });
     },
     async restartServices(target, generation, signal) {
-      // Each step uses its own name for the remote command, because a Machine never repeats a command that has succeeded.
+      // The command's name contains the step's generation, because a Machine never repeats a command that has succeeded under a name.
       const operation = `restart-services-${Math.floor(generation / 1000)}`;
       const command = { operation, generation, script: restartServicesScript, timeoutSeconds: restartTimeoutSeconds };
       return runner.runDurable(target, command, { signal, onOutput: () => undefined });
@@ -128,8 +128,8 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
 }
 
 /**
- * Returns the files that still have to be written. `written` is the hash that an earlier attempt stored on the Machine
- * after writing all files marked `once`. If it matches, these are left out.
+ * Returns the bootstrap files that still have to be written to a Machine. Leaves out the write-once files if their hash equals `written`,
+ * which an earlier attempt stored on the Machine after writing them.
  */
 function stillToWrite(files: readonly RemoteFile[], written: string): readonly RemoteFile[] {
   const once = files.filter((file) => file.once === true);

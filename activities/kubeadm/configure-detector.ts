@@ -14,7 +14,7 @@ import { DetectorFailedError } from './errors.ts';
 const timeoutMs = 60_000;
 const isLacking = 3;
 
-/** Implements Bootstrapper.configureDetector. */
+/** Runs node-problem-detector on a Machine with the given monitors, or stops it; see Bootstrapper.configureDetector. */
 export async function configureDetector(
   runner: Pick<CommandRunner, 'run' | 'writeFiles'>,
   target: SshTarget,

@@ -22,7 +22,7 @@ const renewAfterMs = 30 * 60_000;
 
 export type ApiClients = {
   readonly config: KubeConfig;
-  /** Each function returns a client whose requests end when the signal aborts or the server is silent for too long. */
+  /** Each function returns a Kubernetes API client whose requests end when the signal aborts or the server is silent for too long. */
   readonly core: (signal: AbortSignal) => CoreV1Api;
   readonly storage: (signal: AbortSignal) => StorageV1Api;
   readonly apps: (signal: AbortSignal) => AppsV1Api;

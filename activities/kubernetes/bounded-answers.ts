@@ -10,10 +10,10 @@ import { ApiBusyError, ApiUnreachableError } from './errors.ts';
 
 const MEBIBYTE = 1024 * 1024;
 
-/** Maximum length of an answer. About ten times the size of one page of Pods; longer lists are read in pages. */
+/** Maximum bytes of an API server's response. About ten times the size of one page of Pods; longer lists are read in pages. */
 export const ANSWER_BYTES = 32 * MEBIBYTE;
 
-/** An answer was longer than allowed and was not read to its end. A retry would not help. */
+/** An API server's response exceeded the size limit and was not read to its end. A retry would not help. */
 export class AnswerTooLargeError extends Error {
   override readonly name = 'AnswerTooLargeError';
 

@@ -74,7 +74,7 @@ function statusOf(error: unknown): number | undefined {
   return typeof error === 'object' && error !== null && 'code' in error && typeof error.code === 'number' ? error.code : undefined;
 }
 
-/** Describes a failure without the messages of server and client, because both quote the object. */
+/** Says why an object could not be applied. Omits the API server's and the client's messages, because both quote the object's content. */
 function describe(error: unknown): string {
   const status = statusOf(error);
   if (status !== undefined) return `the API server answered ${status}${MEANINGS[status] ?? ''}`;

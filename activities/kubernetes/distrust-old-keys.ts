@@ -35,7 +35,7 @@ async function dropOldAuthorities(clients: ApiClients, { own, signal }: Own): Pr
       if (data?.['client-ca-file']?.trim() === own) return;
       await core.deleteNamespacedConfigMap(authentication);
     } catch (error) {
-      // The API server has not recreated the ConfigMap yet.
+      // A 404 is fine: an earlier attempt deleted the ConfigMap, and the API server has not recreated it yet.
       if (!(error instanceof ApiException && error.code === 404)) throw error;
     }
     await sleep(pollMs, undefined, { signal });

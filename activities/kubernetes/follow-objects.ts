@@ -21,13 +21,13 @@ type List<T> = {
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
 };
 
-/** A copy of all objects of one kind, which followObjects keeps up to date. */
+/** A cache of all Kubernetes objects of one kind, which followObjects keeps up to date. */
 export type ObjectKeeper<T> = {
-  /** Adds an object that is not in the copy yet. */
+  /** Adds a Kubernetes object that is not in the cache yet. */
   readonly add: (object: T, uid: string) => void;
   readonly set: (object: T, uid: string) => void;
   readonly delete: (uid: string) => void;
-  /** UIDs of all objects in the copy. */
+  /** UIDs of all cached Kubernetes objects. */
   readonly uids: () => Iterable<string>;
 };
 
@@ -66,7 +66,7 @@ export async function followObjects<T>(
 
 type Following<T> = { readonly path: string; readonly signal: AbortSignal; readonly keeper: ObjectKeeper<T> };
 
-/** @returns the resource version from which to start watching */
+/** Lists all objects of a kind into the cache. Returns the resource version from which to start watching. */
 async function listObjects<T>(config: KubeConfig, { path, signal, keeper }: Following<T>): Promise<string | undefined> {
   const gone = new Set(keeper.uids());
   let next: string | undefined;

@@ -1,12 +1,12 @@
 import { request } from 'node:https';
 import type { Whereabouts } from '../seams/workload-cluster.ts';
 
-/** Timeout for each server: long enough for a busy server, short enough for a user who is waiting. */
+/** Timeout for probing one API server: long enough for a busy server, short enough for a user who is waiting. */
 const timeoutMs = 3_000;
 
 /**
- * True if one of the servers has a certificate signed by this authority. Any HTTP status counts, because a server that
- * is not ready or requires a login is running too.
+ * True if one of these API servers presents a certificate signed by the cluster's CA. Any HTTP status counts, because a server that is not
+ * ready or requires a login is running too.
  */
 export async function isServing(
   { servers, caCertificate }: Pick<Whereabouts, 'servers' | 'caCertificate'>,

@@ -148,7 +148,7 @@ type NodePatch = (
   signal: AbortSignal,
 ) => Promise<void>;
 
-/** Returns false if the object does not exist (404), or if another one with a different UID has its name (409). */
+/** Sends a request about a Kubernetes object. Returns false if it does not exist (404), or if one with another UID has its name (409). */
 async function found(request: () => Promise<unknown>): Promise<boolean> {
   try {
     await request();

@@ -20,7 +20,7 @@ export async function waitForAddons(request: {
   readonly access: ApiAccess;
   readonly signal: AbortSignal;
   readonly onProgress: (waitingFor: string) => void;
-  /** Milliseconds without progress after which waiting fails. Only tests set it. */
+  /** Milliseconds without progress of the add-ons' rollout after which waiting fails. Only tests set it. */
   readonly patienceMs?: number;
 }): Promise<void> {
   const { workload, cluster, access, signal, onProgress, patienceMs = withoutProgressMs } = request;

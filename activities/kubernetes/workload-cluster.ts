@@ -41,7 +41,7 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
     async isReady(access, signal) {
       const { core } = await clientsOf(access);
       try {
-        // Reads an object instead of /readyz, because that also checks this user's permissions and etcd.
+        // Probes the API by reading a Namespace instead of /readyz, because a read also tests etcd and Slipway's permissions.
         await core(signal).readNamespace({ name: 'kube-system' });
         return true;
       } catch (error) {

@@ -47,7 +47,7 @@ export async function signClientCertificate(request: {
   const certificate = await X509CertificateGenerator.create({
     serialNumber: createSerialNumber(),
     issuer: issuer.subjectName,
-    // Typed values, because the library interprets quotes and a leading # in plain strings.
+    // Passes the subject's parts as typed values, because @peculiar/x509 interprets quotes and a leading # in plain strings.
     subject: new Name([
       ...request.organizations.map((organization) => ({ O: [{ utf8String: organization }] })),
       { CN: [{ utf8String: request.commonName }] },

@@ -103,10 +103,10 @@ export function createCredentials(dependencies: {
     bootstrapKubeconfig: (uid, { server, ttlMinutes }) =>
       issue({
         uid,
-        // Named like the user of a token, "system:bootstrap:<token ID>", so that audit logs look the same.
+        // The user is named like that of a bootstrap token, "system:bootstrap:<token ID>", so that audit logs look as usual.
         identity: { user: 'system:bootstrap:slipway', groups: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'] },
         lifetime: { ttlMs: ttlMinutes * MINUTE_MS },
-        // kubeadm's default name. The file exists on one Machine for a few minutes only.
+        // The discovery kubeconfig uses kubeadm's default cluster name, because it exists on one Machine for a few minutes only.
         kubeconfig: { clusterName: 'kubernetes', server, userName: 'system:bootstrap:slipway' },
       }),
   };

@@ -16,7 +16,7 @@ export class ForeignHostError extends Error {
 const folder = 'provider-hosts/';
 const keyOf = (name: string): string => `${folder}${name}.json`;
 const recordSchema = z.object({ engine: z.string().optional() });
-/** Milliseconds in which `requireSharedBackups` must write its probe and get the other provider hosts' answers. */
+/** Milliseconds for checking that all provider hosts see the same backup destination: writing a test object and getting their answers. */
 const probeTimeoutMs = 30_000;
 
 /** Lists the names of the provider hosts whose workers have ever started with this store. */
@@ -33,7 +33,7 @@ type Joining = {
   readonly replacedEngine: string | undefined;
   readonly destination: BackupDestination;
   readonly runOn: (...call: Parameters<RunOnHost>) => Promise<ProbeAnswer>;
-  /** Returns whether a worker of that host has polled Temporal lately. */
+  /** Returns whether a worker of the given provider host has polled Temporal lately. */
   readonly isPolled: (host: string) => Promise<boolean>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 };

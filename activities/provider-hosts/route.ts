@@ -62,7 +62,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     return record === undefined ? host : servingHost({ host, desired: record.desired });
   };
 
-  /** Returns the host of the cluster with this name. Undefined: there is no such cluster. */
+  /** Returns the provider host of the cluster with this name, or undefined if there is no such cluster. */
   const hostOf = async (name: string): Promise<string | undefined> => {
     const record = await records.findByName(name);
     if (record === undefined) return undefined;
@@ -78,7 +78,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     return hosts.toSorted((a, b) => a.clusters - b.clusters);
   };
 
-  /** Runs the activity on the first host on which it succeeds. Throws the reasons of all hosts if there is none. */
+  /** Runs an activity on one provider host after the other until it succeeds. Throws the errors of all hosts if it never does. */
   const onEmptiest = async <N extends Name>(activity: N, input: Input<N>): Promise<Result<N>> => {
     const errors: Error[] = [];
     for (const { name: host } of await countHosts()) {

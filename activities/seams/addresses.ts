@@ -37,11 +37,11 @@ export interface Addresses {
    */
   claimPlaces(request: PlacesRequest): Promise<MachinePlaces>;
   /**
-   * Claims the given allocation and places again after the store lost them. Claims that the cluster still has are kept.
+   * Claims a cluster's recorded subnet, ports and hosts again after the store lost them. Claims that the cluster still has are kept.
    * @throws AllocationError if another cluster holds one of them
    */
   restoreClaims(request: ClusterScope & { readonly places: MachinePlaces }, signal: AbortSignal): Promise<void>;
-  /** Returns how many more Machines with these requirements could get a place now. Undefined for providers without a limit. */
+  /** Returns how many more Machines with these requirements could get a free host now. Undefined for providers without a limit. */
   readonly countFree?: (
     request: { readonly cluster: ClusterIdentity; readonly host: HostRequests[string] },
     signal: AbortSignal,

@@ -64,7 +64,7 @@ export interface Bootstrapper {
     command: { readonly stage: KubeadmStage; readonly generation: number },
     signal: AbortSignal,
   ): Promise<boolean>;
-  /** Resolves with any exit code. Rejects only if the command did not start or its outcome is unknown. */
+  /** Runs a stage of kubeadm and resolves with any exit code. Rejects only if kubeadm did not start or its outcome is unknown. */
   run(target: SshTarget, command: StageRequest & { readonly generation: number }, options: BootstrapOptions): Promise<CommandResult>;
   /**
    * Runs one kubeadm command of an upgrade, with files or software that were written earlier. It runs once for each value of `step`, which

@@ -32,7 +32,7 @@ export type DurableCommand = {
   readonly generation: number;
   /** POSIX shell script, run as root. Must not contain secrets; pass those with writeFiles. */
   readonly script: string;
-  /** Names of the durable commands that this command reverts. Once it starts, they count as never run. */
+  /** Names of the durable commands that this command reverts, as a reset does a join. Once it starts, they count as never run. */
   readonly undoes?: readonly string[];
   readonly timeoutSeconds: number;
 };
@@ -58,7 +58,7 @@ export type RunOptions = {
 
 /** Runs commands on Machines over SSH. Host keys are pinned: a connection with another key is refused. */
 export interface CommandRunner {
-  /** Resolves with any exit code. Rejects only if the command's outcome is unknown. */
+  /** Runs a command on a Machine and resolves with any exit code. Rejects only if the command's outcome is unknown. */
   run(target: SshTarget, script: string, options: RunOptions): Promise<CommandResult>;
   /**
    * Attaches to the command if it runs. Returns the stored result if it has ended successfully, or has failed in the

@@ -29,10 +29,7 @@ export interface EtcdSnapshots {
     request: SnapshotRequest,
     options: { readonly signal: AbortSignal; readonly onOutput: (line: string) => void },
   ): Promise<TakenSnapshot>;
-  /**
-   * Passes the content to `onChunk` piece by piece; reads on only after `onChunk` has settled. Can be repeated from the
-   * start.
-   */
+  /** Streams a file of a snapshot from the Machine to `onChunk`, and awaits each call. Can be repeated from the start. */
   read(
     via: SshTarget,
     request: { readonly id: string; readonly part: SnapshotPart },

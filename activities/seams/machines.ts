@@ -31,7 +31,7 @@ export type MachineRequest = ClusterScope &
 
 export type ObservedMachine = MachineFacts & {
   readonly state: 'running' | 'stopped' | 'absent';
-  /** Why the state could not be observed. The machine then counts as running. */
+  /** Why the provider could not tell whether the machine runs. It then counts as running. */
   readonly unknown?: string;
 };
 

@@ -10,9 +10,6 @@ export interface OlderWorkflows {
   readState(run: OlderWorkflow): Promise<ClusterState | undefined>;
   /** Terminates the running workflow with this ID. */
   end(workflowId: string): Promise<void>;
-  /**
-   * Atomically replaces the run with a new one, which starts from `state`, or from the older run's input if `state` is
-   * undefined.
-   */
+  /** Atomically replaces an older version's workflow run with a new one, which starts from `state`, or else from the old run's input. */
   beginAnew(run: OlderWorkflow, state?: ClusterState): Promise<void>;
 }

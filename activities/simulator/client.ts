@@ -13,7 +13,7 @@ const refusal = z.object({ error: z.object({ name: z.string(), message: z.string
 const requestMs = 15_000;
 /** Milliseconds that one long poll waits for a condition before the client repeats it. */
 const longPollMs = 20_000;
-/** The first long poll is shorter, so that the user soon sees what is being waited for. */
+/** Milliseconds of the first long poll to the simulator. It is shorter, so that the user soon sees what is being waited for. */
 const firstPollMs = 2000;
 
 // These schemas are created once and not per request, because zod compiles each schema at its first use.

@@ -58,7 +58,7 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
       user: target.user,
       script,
       ...defined({ input }),
-      // The Machine's timeout is 2 s longer than the local one, so that the local timeout reports the error.
+      // The Machine kills the script 2 s after the worker's own timeout, so that the error always comes from the worker's timeout.
       limitSeconds: timeoutMs / SECOND + 2,
     });
     return pool.use(target, { signal, timeoutMs }, async (connection) => {
@@ -109,7 +109,7 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
         const [stdout, stderr] = [createOutputTail(), createOutputTail()];
         const exitCode = await exec(connection, {
           target,
-          // `input` is undefined here, so the script's standard input is the stream that follows it.
+          // Sends the script without input of its own, so that it reads the streamed data that follows it on standard input.
           ...frameScript({ user: target.user, script }),
           stdinRest: input,
           signal,

@@ -3,8 +3,8 @@ import { OUTPUT_LIMIT } from './output-tail.ts';
 /** A message from the script that runs a durable command on the Machine. */
 export type DurableFrame = {
   /**
-   * d: what the script found; o, e: bytes of standard output and standard error; h: heartbeat; r: exit status; x:
-   * refused. durable-script.ts writes them.
+   * Type of the frame. d: the state in which the script found an earlier run of the command; o, e: bytes of standard output and standard
+   * error; h: heartbeat; r: exit status; x: refused. durable-script.ts writes them.
    */
   readonly type: 'd' | 'o' | 'e' | 'h' | 'r' | 'x';
   readonly body: Buffer;

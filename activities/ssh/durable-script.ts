@@ -7,7 +7,7 @@ import { quoteShell } from './quote-shell.ts';
 export const OPERATIONS_DIRECTORY = '/var/lib/slipway/operations';
 
 /**
- * Allowed operation names. Their length leaves room for "slipway-", the generation and ".service" in a unit name of 255
+ * Allowed names of durable commands. Their length leaves room for "slipway-", the generation and ".service" in a unit name of 255
  * characters.
  */
 const OPERATION = /^[a-z0-9](?:[a-z0-9-]{0,198}[a-z0-9])?$/;

@@ -1,7 +1,9 @@
 import type { SshTarget } from '../seams/command-runner.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 
-/** unchanged: no command ran on the Machine. unknown: a command may have run. failed: a command ran and failed. */
+/**
+ * Effect of a failed SSH call. unchanged: no command ran on the Machine. unknown: a command may have run. failed: a command ran and failed.
+ */
 export type RemoteOutcome = 'unchanged' | 'unknown' | 'failed';
 
 type SshFailure = {

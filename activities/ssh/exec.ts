@@ -87,7 +87,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
   signal.addEventListener('abort', onAbort, { once: true });
   releases.push(connection.onEnd(onConnectionEnd));
 
-  /** Pauses the command's output until the consumer has handled the previous chunk (`dealt`). */
+  /** Pauses the command's output until the consumer has handled the previous chunk. */
   const holdBack = (output: ClientChannel, dealt: Promise<void>): void => {
     isHeldBack = true;
     output.pause();

@@ -1,6 +1,6 @@
 import { quoteShell } from './quote-shell.ts';
 
-/** Last line of each script. A script without it was cut off and must not run. */
+/** Last line of each script sent over SSH. A script without it arrived incomplete and must not run. */
 const END_MARK = '#slipway:end';
 
 /** Exit code, and beginning of standard error, when the script or its input arrived incomplete. */

@@ -27,7 +27,7 @@ export function createOutputTail(limit = OUTPUT_LIMIT): OutputTail {
     append: (chunk) => {
       chunks.push(chunk);
       length += chunk.length;
-      // Compacting at twice the limit copies each byte about once, however small the chunks are.
+      // Drops old output only when twice the limit is buffered, so that each byte is copied about once, however small the chunks are.
       if (length > 2 * limit) {
         compact();
       }

@@ -79,7 +79,7 @@ export async function runDurable(connection: SshConnection, request: RunDurableR
   return toCommandResult({ status, stdout, stderr, timeoutSeconds: command.timeoutSeconds });
 }
 
-/** Keeps the end of one of the command's two outputs, and passes its lines to `onOutput`. */
+/** Collects a remote command's stdout or stderr: keeps its last bytes, and passes each line without secrets to `onOutput`. */
 function createStream(onOutput: (line: string) => void): { push: (bytes: Buffer) => void; end: () => string } {
   const tail = createOutputTail();
   const scrubLine = createLineScrubber();

@@ -65,10 +65,7 @@ function renderPrepare(file: RemoteFile): string {
   return `prepare ${file.mode} ${owner} ${size} ${how} ${quoteShell(file.path)} || give_up "$@"; set -- "$@" "$new"`;
 }
 
-/**
- * A path that occurs twice (written, then appended to) needs a second round, because the second write must see the
- * first.
- */
+/** Splits the files to write into batches in which no path occurs twice, because an append must see the earlier write to its file. */
 function splitIntoRounds(files: readonly RemoteFile[]): readonly (readonly RemoteFile[])[] {
   const rounds: RemoteFile[][] = [];
   let paths = new Set<string>();

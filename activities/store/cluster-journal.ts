@@ -35,9 +35,8 @@ const entrySchema = z.looseObject({
 const SEARCHED_BYTES = 32 * 1024;
 
 /**
- * Appends entries, so that callers can repeat a call whose outcome they do not know. Skips entries that are at the
- * journal's end already, where a repeated call finds them. Older entries, and those that two workers append at the same
- * time, are stored twice; readJournal drops the duplicate.
+ * Appends entries to a cluster's journal, and may be repeated safely. Skips entries that are at the journal's end already. Older entries,
+ * and those that two workers append at the same time, are stored twice; readJournal drops the duplicate.
  * @returns the entries that it appended
  */
 export async function appendJournal(store: Store, uid: string, entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]> {
@@ -54,7 +53,7 @@ export async function appendJournal(store: Store, uid: string, entries: readonly
   return entries.filter(({ id }) => added.has(id));
 }
 
-/** True if the text contains an entry with this ID. Only parses lines that contain the ID. */
+/** True if the journal's text contains an entry with this ID. Only parses lines that contain the ID. */
 function holds(text: string, id: string): boolean {
   const mark = JSON.stringify(id);
   return text.includes(mark) && text.split('\n').some((line) => line.includes(mark) && readEntry(line)?.id === id);

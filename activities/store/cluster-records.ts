@@ -69,7 +69,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
   const known = new Map<string, { readonly key: string; readonly record: ClusterRecord }>();
 
   const loadNewest = async (uid: string): Promise<ClusterRecord | undefined> => {
-    // save() may delete the key between list and get, but only after it wrote a newer one. So read again.
+    // Repeats if the record's newest version is deleted between listing and reading it, which happens when a newer one is saved.
     for (;;) {
       const newest = (await versionKeys(uid)).at(-1);
       if (newest === undefined) return undefined;
@@ -95,7 +95,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
 
   const list = async (): Promise<readonly ClusterRecord[]> => {
     const keys = new Set(await store.list('clusters/'));
-    // Keys are sorted, so the newest version of each cluster stays in the map.
+    // Store keys are listed in order, so the last key for each cluster, which the map keeps, is that of its newest record.
     const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
     const live = [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)));
     const records = await Promise.all(live.map(async ([uid, key]) => (known.get(uid)?.key === key ? known.get(uid)?.record : load(uid))));
@@ -164,7 +164,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
   };
 }
 
-/** Deletes all versions except the highest. Returns 'saved' if `saved` is the highest, else 'superseded'. */
+/** Deletes all versions of a cluster's record except the highest. Returns 'saved' if that is the one just saved, else 'superseded'. */
 async function settle(outcome: {
   readonly store: Store;
   readonly keys: readonly string[];

@@ -84,7 +84,7 @@ const sshSchema = z.object({ privateKey: z.string(), publicKey: z.string() });
 export function createClusterSecrets(dependencies: {
   readonly store: Store;
   readonly box: SecretBox;
-  /** Returns epoch milliseconds. Certificates are valid from then on. */
+  /** Returns the current time in epoch milliseconds, from which new certificates are valid. */
   readonly now?: () => number;
 }): ClusterSecrets {
   const { store, now = Date.now } = dependencies;

@@ -35,7 +35,7 @@ export function createClusterSeeds(store: Store): ClusterSeeds {
   };
 }
 
-/** Returns undefined if the entry was deleted after it was listed. */
+/** Parses the store's marker of a new cluster that has no record yet. Returns undefined if it was deleted after it was listed. */
 function decode(bytes: Uint8Array | undefined, key: string): ClusterSeed | undefined {
   if (bytes === undefined) return undefined;
   const seed = seedSchema.safeParse(parseJson(bytes));

@@ -7,7 +7,7 @@ import { encodeJson } from './store-json.ts';
 
 type Place = { readonly values: StoreValues; readonly shown: string };
 
-/** Number of values that are read or written at the same time. */
+/** Number of values that are read or written at the same time while a store is copied. */
 const AT_ONCE = 8;
 
 /**

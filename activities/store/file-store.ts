@@ -6,7 +6,7 @@ import { StoreKeyError, StoreUnavailableError } from './errors.ts';
 import { ensureStoreIdentity } from './store-identity.ts';
 import { assertOneLine, assertStoreKey, assertStorePrefix } from './store-keys.ts';
 
-/** Error codes when a key has the name of an existing folder, or a part of its path is a file. */
+/** File system error codes for a store key that names an existing folder, or whose path leads through a file. */
 const FOLDER_CODES = ['EISDIR', 'ENOTDIR', 'EEXIST', 'ERR_FS_EISDIR'];
 
 /**

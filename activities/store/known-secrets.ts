@@ -1,7 +1,7 @@
 /** Text that replaces a manifest's secret in command output. */
 const REMOVED = "[removed: the manifest's]";
 
-/** Minimum length of a line that is removed. Shorter lines such as "fi" or "exit 3" are no secrets and occur everywhere. */
+/** Minimum length of a secret's line that is removed from output. Shorter lines such as "fi" or "exit 3" occur everywhere. */
 const shortestLine = 8;
 /** First and last line of a PEM block. They are kept, because scrub() needs them to find other keys in the text. */
 const armor = /^-----(?:BEGIN|END) [A-Z0-9 ]+-----$/;

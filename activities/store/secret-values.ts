@@ -33,8 +33,8 @@ export function createSecretValues(dependencies: { readonly store: Store; readon
       if (existing !== undefined) return existing;
       await store.createIfAbsent(key, box.encrypt(await make(), key));
       try {
-        // Checks again after writing. A deletion writes the tombstone before it lists the secrets, so a secret that is
-        // too late for that list finds the tombstone here.
+        // Checks again after writing the secret that the cluster is not deleted. A deletion writes its tombstone before it lists the
+        // secrets, so a secret that is too late for that list is deleted here.
         await assertNotDeleted(store, uid);
       } catch (error) {
         await store.delete(key);

@@ -40,7 +40,10 @@ export async function loadStoreKey(path: string): Promise<StoreKey> {
   throw new StoreKeyFileError(`the store's key file ${resolve(path)} vanished while it was being made`);
 }
 
-/** Returns undefined if the file does not exist. @throws StoreKeyFileError */
+/**
+ * Reads the store's keys from a file. Returns undefined if the file does not exist.
+ * @throws StoreKeyFileError
+ */
 export async function readKeyFile(path: string): Promise<StoreKey | undefined> {
   const file = resolve(path);
   const content = await guard(file, () => readPrivateFile(file));
@@ -72,7 +75,7 @@ async function guard<T>(file: string, run: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Reads mode and content through one file handle, so that the file cannot be replaced in between. */
+/** Reads the key file's mode and content through one handle, so that the file cannot be replaced between the check and the read. */
 async function readPrivateFile(path: string): Promise<string | undefined> {
   let file;
   try {

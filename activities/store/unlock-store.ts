@@ -66,7 +66,7 @@ async function readMark(store: Store): Promise<KeyMark | undefined> {
 
 type Samples = readonly { readonly key: string; readonly value: Uint8Array }[];
 
-/** Number of secrets to try for each key, so that one damaged value does not lock the right key out. */
+/** Number of stored secrets on which an encryption key is tried, so that one damaged secret does not make the right key look wrong. */
 const SAMPLES = 5;
 
 /** Returns a few encrypted values by the ID of their key. There are several IDs if a user lost a key and went on with a new one. */

@@ -6,10 +6,7 @@ import type { Findings } from './findings.ts';
 const answerBytes = 300_000;
 const maxHistoryBytes = 500_000;
 
-/**
- * Collects workflow histories, starting at index `from`. Returns the index for the next call, or undefined if none are
- * left.
- */
+/** Collects workflow histories for a support bundle, from index `from` on. Returns the index for the next call, or undefined at the end. */
 export async function collectHistories(request: {
   readonly cluster: string;
   readonly from: number;

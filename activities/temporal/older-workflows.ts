@@ -130,7 +130,7 @@ async function decode(client: Client, payloads: readonly Payload[] | null | unde
   return decoded.map((payload) => defaultPayloadConverter.fromPayload(payload));
 }
 
-/** A short check is enough, because stateSchema has checked the outer fields and a cluster's workflow wrote the rest. */
+/** True if a value from an older workflow's history is a cluster state. One field is enough, because a schema has checked the others. */
 function isClusterState(state: object): state is ClusterState {
   return 'phase' in state;
 }

@@ -37,7 +37,7 @@ export function createRunOnHost(
     readonly workflowType: string;
     readonly taskQueue: string;
     readonly hostQueue: (host: string) => string;
-    /** Starts a workflow that is hidden from Temporal's list of workflows (ADR 26). */
+    /** Starts a workflow so that it is hidden from Temporal's list of workflows (ADR 26). */
     readonly unlisted: <Handle>(begin: (attributes: SearchAttributePair[]) => Promise<Handle>) => Promise<Handle>;
   },
 ): RunOnHost {

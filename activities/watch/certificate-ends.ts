@@ -14,7 +14,7 @@ const patienceMs = 15_000;
 type Request = { readonly cluster: ClusterIdentity; readonly machines: readonly Machine[] };
 type Known = { readonly at: number; readonly of: string; readonly ends: readonly CertificateEnd[] };
 
-/** Returns the expiry times that were read last, without waiting. Undefined if they have not been read yet. */
+/** Returns the cached expiry times of a cluster's certificates without waiting, or undefined if they have not been read yet. */
 export type CertificateEnds = (request: Request, signal: AbortSignal) => readonly CertificateEnd[] | undefined;
 
 /**
@@ -34,7 +34,7 @@ export function createCertificateEnds(deps: {
     const { ca, etcdCa, frontProxyCa } = await deps.secrets.loadPki(cluster.uid);
     const authorities = Object.entries({ kubernetes: ca, 'etcd-ca': etcdCa, 'front-proxy-ca': frontProxyCa });
     const found = await readCertificates({ bootstrapper: deps.bootstrapper, cluster, machines, signal });
-    // Keeps the previous time of a Machine that does not answer now.
+    // Keeps the previously read expiry time of the certificates of a Machine that does not answer now.
     const unread = (known.get(cluster.uid)?.ends ?? []).filter(
       ({ kind, name }) =>
         kind === 'machine' && machines.some((machine) => machine.name === name) && !found.some(({ machine }) => machine === name),

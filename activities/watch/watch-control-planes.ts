@@ -92,7 +92,7 @@ export function createControlPlaneWatch(deps: {
 
   const lookAt = async (listed: ListedCluster, signal: AbortSignal): Promise<void> => {
     const { name } = listed;
-    // Time before the check. With it the cluster's workflow ignores problems that an operation has solved since.
+    // Time at which this health check began. With it the cluster's workflow ignores problems that an operation has solved since.
     const lookedAt = Date.now();
     const known = await meet(listed);
     if (known === undefined) return;

@@ -8,7 +8,7 @@ export type AppliedObject =
   | ({ readonly kind: 'PodDisruptionBudget' } & DisruptionBudget)
   | { readonly kind: 'Other'; readonly namespace: string; readonly name: string; readonly of: string };
 
-/** Adds or replaces an object. Applying the same object again changes nothing. */
+/** Adds or replaces a Kubernetes object in a simulated cluster. Applying the same object again changes nothing. */
 export function applyObject(cluster: SimulatedCluster, object: AppliedObject): SimulatedCluster {
   const { workloads } = cluster;
   const kind = object.kind === 'Other' ? object.of : object.kind;

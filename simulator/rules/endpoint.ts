@@ -32,12 +32,12 @@ export function endpointAnswers(cluster: SimulatedCluster): boolean {
   return (cluster.loadBalancer?.backends ?? []).some((backend) => backendIsUp(cluster, backend) && stillAnswers(cluster, backend));
 }
 
-/** False if the API server has stopped. Connections fail then, even before a health check notices it. */
+/** True if the backend's API server answers now. Connections to a stopped one fail even before HAProxy's health check notices. */
 function stillAnswers(cluster: SimulatedCluster, backend: LoadBalancerBackend): boolean {
   return cluster.machines.some(({ address, readyz }) => address === backend.address && readyz.ok);
 }
 
-/** Returns the times of the health checks that will notice a changed backend. */
+/** Returns when HAProxy's health checks will notice that API servers have become ready or stopped. */
 export function nextChecks(cluster: SimulatedCluster): readonly number[] {
   return (cluster.loadBalancer?.backends ?? []).flatMap((backend) => {
     const machine = cluster.machines.find(({ address }) => address === backend.address);

@@ -1,6 +1,6 @@
 type Named = { readonly name: string };
 
-/** Index of each name, by list. Lists of a cluster are immutable, so each index is computed once. */
+/** Caches the position of each name in a list. A simulated cluster's lists are immutable, so the positions are computed once. */
 const positions = new WeakMap<readonly Named[], ReadonlyMap<string, number>>();
 
 /** Finds an item by name, faster than `find`, for rules that look up each of many Machines. */

@@ -65,7 +65,7 @@ export const phasesOf: Readonly<Record<KubeadmStage, readonly [KubeadmPhase, ...
 /** Amount by which a restore raises etcd's revision. A real restore passes the same to `etcdutl snapshot restore --bump-revision`. */
 const revisionBump = 1_000_000_000;
 
-/** Runs a phase of a simulated kubeadm command: leaves it unchanged, continues with the next phase or ends the command. */
+/** The rule for each phase of a simulated kubeadm command. It keeps waiting, continues with the next phase or ends the command. */
 const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) => SimulatedCluster> = {
   preflight: (cluster, machine) => {
     const problem = findProblem(cluster, machine);
@@ -82,7 +82,7 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
       : end(cluster, begun, { exitCode: 1, output: `error execution phase kubelet-start: ${taken}` });
   },
   'etcd-start': (cluster, machine) => {
-    // Removes members of an earlier init, because its data directory was deleted.
+    // Drops the etcd members of an earlier `kubeadm init`, because their data directory was deleted.
     const started = startEtcd({ ...cluster, etcd: { ...cluster.etcd, members: [], alarms: [] } }, machine);
     return proceed(started, { ...machine, etcd: { memberId: started.etcd.members[0]?.id ?? '', upAt: cluster.at + machine.timing.etcd } });
   },

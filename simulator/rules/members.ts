@@ -10,7 +10,7 @@ export function quorumOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** Returns the Machine with this member's data directory. */
+/** Returns the Machine that has this etcd member's data directory. */
 export function machineOf(cluster: SimulatedCluster, memberId: string): SimulatedMachine | undefined {
   return cluster.machines.find((machine) => machine.etcd?.memberId === memberId);
 }

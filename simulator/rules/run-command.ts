@@ -12,8 +12,8 @@ export type CommandAnswer =
   | { readonly done: true; readonly exitCode: number; readonly output: string };
 
 /**
- * Size of the range of generation numbers that the attempts of one step use. A failed command returns its failure to all attempts in that
- * range, and runs again only for a later range.
+ * Attempts of one step share a block of this many generation numbers. A failed kubeadm command returns its failure to all of them, and runs
+ * again only for a later block.
  */
 const block = 1000;
 

@@ -9,7 +9,7 @@ import type { SimulatedCluster, MembershipEntry } from './state.ts';
 /** The simulator's rules, ordered so that causes come before their effects. Each brings one aspect of a cluster up to its time. */
 const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
 
-/** Maximum number of rounds at one point in time. More mean that two rules keep reverting each other. */
+/** Maximum number of passes over the simulator's rules at one point in time. More mean that two rules keep reverting each other. */
 const maxRounds = 200;
 
 /** Advances a simulated cluster to the time `now`, applying all events until then in order. */

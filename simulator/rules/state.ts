@@ -18,7 +18,7 @@ export type SimulatedCluster = {
   readonly network: boolean;
   readonly loadBalancer?: LoadBalancer;
   readonly machines: readonly SimulatedMachine[];
-  /** Number of free machines that the simulator reports. Undefined: no limit. */
+  /** Number of spare machines that the simulated provider reports as available. Undefined: no limit. */
   readonly freeMachines?: number;
   readonly etcd: Etcd;
   /** Kubernetes version of the uploaded kubeadm configuration, which joining Machines read. */
@@ -61,7 +61,7 @@ export type SimulatedMachine = {
   readonly partitioned: boolean;
   /** True if Slipway cannot reach the Machine's sshd. */
   readonly unreachable: boolean;
-  /** The kind of bootstrap data that was written to the Machine. */
+  /** The role for which kubeadm's input files were written to the Machine. Undefined if there are none. */
   readonly bootstrapData?: BootstrapRole;
   /** True after a join has written the kubelet's files. Another join needs a reset first. */
   readonly joinBegun?: true;
@@ -146,10 +146,10 @@ export type KubeadmRun = {
   readonly latest: number;
   readonly phase: KubeadmPhase;
   readonly phaseSince: number;
-  /** Set if a fault holds the command in this phase, until `until` or until kubeadm's timeout. */
+  /** Set if an injected fault stalls the kubeadm command in its current phase, until the time `until` or kubeadm's timeout. */
   readonly held?: { readonly until?: number };
   readonly ended?: { readonly at: number; readonly exitCode: number; readonly output: string };
-  /** True after a reset has reverted the command. It may run again, but older attempts stay refused. */
+  /** True after `kubeadm reset` has reverted this kubeadm command. It may run again, but older attempts stay refused. */
   readonly undone?: true;
 };
 

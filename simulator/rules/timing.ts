@@ -1,7 +1,7 @@
 import { draw } from './random.ts';
 import type { Timing } from './state.ts';
 
-/** A duration and the largest random share added to it, as in Cluster API's CommonProvisioningSettings. */
+/** A simulated start-up time and its random jitter as a fraction, as in Cluster API's CommonProvisioningSettings. */
 export type Provisioning = { readonly startupMilliseconds: number; readonly startupJitter: number };
 
 export type InMemoryTimes = {

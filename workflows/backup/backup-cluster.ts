@@ -74,7 +74,7 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
     }
     const task = { cluster, machine, id };
     try {
-      // The snapshot contains everything that was written before this moment.
+      // The backup's time is taken before the etcd snapshot, so the backup contains everything that was written until then.
       const createdAt = Date.now();
       const taken = await phase(`etcd snapshot on ${machine.name}`, (summary) =>
         proxyActivities<HostActivities>({ ...remote, startToCloseTimeout: '1 hour', taskQueue, summary }).takeSnapshot({ ...task, files }),
@@ -96,7 +96,7 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
         return { backup, removed };
       } catch (error) {
         if (isCancellation(error)) throw error;
-        // The new backup is complete, so this is not a failure. `describe` shows that the old backups still exist.
+        // Failing to delete old backups does not fail the new one, which is complete. `slipway describe` shows that they still exist.
         return { backup, removed: [], notRemoved: toEvidence(error, 'retention').message };
       }
     } finally {

@@ -61,7 +61,10 @@ export function allocationEvidence(error: unknown, { identity }: ClusterState): 
   return toEvidence(error, `cluster/${identity.name}: allocating addresses and ports`);
 }
 
-/** Allocates the missing Machines of Running operations. `as` lets the caller pass a state in which another operation is Running. */
+/**
+ * Allocates names and addresses for the Machines that Running operations still need. With `as`, the caller can count another operation as
+ * Running.
+ */
 export async function allocateFor(
   inbox: ClusterInbox,
   { as = (state) => state, surge }: { readonly as?: (state: ClusterState) => ClusterState; readonly surge?: readonly PlannedSurge[] },
@@ -70,14 +73,14 @@ export async function allocateFor(
   await allocateMachines(inbox, replicasToName(as(inbox.current()), 'Running'), surge);
 }
 
-/** Sets these operations to Blocked. One that a delete has superseded meanwhile stays as it is. */
+/** Sets these operations to Blocked, except those that the cluster's deletion has superseded meanwhile. */
 function blockAll(state: ClusterState, operations: readonly Operation[], evidence: Evidence): ClusterState {
   return operations.reduce((before, { id }) => blockOperation(before, id, evidence), state);
 }
 
 /**
- * Names the Machines that replace others while an operation is Blocked. The operation cannot block again, so an error counts as
- * a failed background task and is retried.
+ * Allocates names and addresses for replacement Machines while an operation is Blocked. An error cannot block that operation again, so it
+ * counts as a failed background task and is retried.
  */
 export async function nameReplacements(inbox: ClusterInbox): Promise<void> {
   const state = inbox.current();

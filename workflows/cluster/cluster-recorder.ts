@@ -23,7 +23,7 @@ export class ClusterRecorder {
     this.#inbox = inbox;
   }
 
-  /** True if a command or a decision of a person is not in the store yet. */
+  /** True if a user's command or decision has not been written to the cluster's journal in the store yet. */
   owesWord(): boolean {
     return wordsOf(this.#inbox.current()).some(({ id }) => !this.#journaled.has(id));
   }

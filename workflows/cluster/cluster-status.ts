@@ -35,7 +35,9 @@ export function publishStatus(state: ClusterState): void {
   if (changes.length > 0) upsertSearchAttributes(changes);
 }
 
-/** Updates the workflow's page in the Web UI. It adds no event to the history, but takes longer than making a plan. */
+/**
+ * Updates the cluster workflow's details in Temporal's Web UI. This adds no event to the history, but costs more time than planning steps.
+ */
 export function showDetails(state: ClusterState): void {
   setCurrentDetails(renderClusterDetails({ state, waiting: planSteps(state).waiting, namespace: workflowInfo().namespace }));
 }

@@ -150,17 +150,14 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, commands, short
 }
 
 type UntilDue = {
-  /** Version of the state at the start of the last pass. */ readonly seen: number;
+  /** Version of the cluster's state when the main loop's last pass began. */ readonly seen: number;
   readonly rechecks: readonly (number | undefined)[];
   readonly turns: Restlessness;
 };
 
 const restMs = 10_000;
 
-/**
- * Waits for a signal or a change of the state. Also returns when a condition that nothing reports has to be checked
- * again, or when a date has come.
- */
+/** Suspends the main loop until a signal arrives, the cluster's state changes, or it is time for a poll or a scheduled action. */
 async function untilChanged(inbox: ClusterInbox, { seen, rechecks, turns }: UntilDue): Promise<void> {
   const isChanged = (): boolean => inbox.signals.isWaiting() || inbox.current().version !== seen;
   const now = Date.now();
@@ -232,7 +229,7 @@ const { syncBackupSchedule } = proxyActivities<ReturnType<typeof createBackupSch
  */
 class BackupScheduleKeeper {
   readonly #inbox: ClusterInbox;
-  /** The schedule that this run of the workflow has set last, as JSON. */
+  /** The backup schedule that this workflow run last wrote to Temporal, as JSON. */
   #known: string | undefined;
 
   constructor(inbox: ClusterInbox) {

@@ -61,7 +61,7 @@ export async function reconcile(
     if (next.surge !== undefined) await ensureMachinesNamed(inbox, next.surge);
     plan = next;
   });
-  // Saves the state while the steps start, because a save afterwards would need another workflow task.
+  // Saves the cluster's state to the store while the steps start, because a save afterwards would need another workflow task.
   if (plan?.action === 'start') await Promise.all([startSteps(inbox, plan.start, shortSteps), recorder.keepUp()]);
   inbox.update((state) => concludeTurn(state, plan));
   const stopping = stepsToStop(inbox.current());
@@ -83,7 +83,7 @@ function forgetWhatIsOver(state: ClusterState, facts: PlanFacts | undefined): Cl
   return facts?.etcd.known === true && !hasLostQuorum(facts.etcd.value) ? forgetQuorumLost(state) : state;
 }
 
-/** Returns the plan. If it depends on facts from the running cluster, reads them first and returns them too. */
+/** Plans the cluster's next steps. If the plan depends on facts from the running cluster, reads them first and returns them too. */
 async function planWithFacts(inbox: ClusterInbox): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts }> {
   const plan = planSteps(inbox.current());
   const { allocation } = inbox.current();
@@ -120,7 +120,7 @@ async function askForHosts(inbox: ClusterInbox): Promise<void> {
   }
 }
 
-/** Changes an operation that waits for a host, unless a person has decided about it meanwhile. */
+/** Applies `change` to an operation only if it still waits for a free host, because a user may have resumed or cancelled it meanwhile. */
 function changeWaiting(state: ClusterState, id: string, change: (state: ClusterState, operation: Operation) => ClusterState): ClusterState {
   const operation = state.operations.find((candidate) => candidate.id === id && waitsForHost(candidate));
   return operation === undefined ? state : change(state, operation);

@@ -21,14 +21,14 @@ const { concludeSeed } = proxyActivities<Activities>(persistent);
  */
 export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLostResult> {
   const { name, checked } = input;
-  // Checks again whether the other cluster answers, because time has passed since the user confirmed.
+  // Checks again whether the backed-up cluster still answers, because time has passed since the user confirmed the recovery.
   const answers = await onHost(checked.host, { summary: 'does the cluster in the backup answer?' }).quick.isSourceServing(checked);
   const decision = decideRecoverOnto({ ...input, answers });
   if (decision.action === 'refuse') throw refusal(decision.refusal, decision.reasons);
   const uid = uuid4();
   const state = await unlessGivenUp({ name, uid }, async () => {
     const seeded = await seedState(input, uid);
-    // A cancel must not interrupt the start, because it must be known afterwards whether the cluster workflow exists.
+    // Starting the cluster workflow cannot be cancelled, because the clean-up after a cancel must know whether that workflow exists.
     await CancellationScope.nonCancellable(() =>
       startCluster({ state: seeded, how: 'recovered from a backup', from: `backup ${checked.backup.id}`, actor: input.actor }),
     );

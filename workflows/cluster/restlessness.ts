@@ -2,14 +2,14 @@
 const mostTurns = 100;
 
 /**
- * Detects an endless loop: each pass changes the state although no message has arrived and no time has passed. Such a
- * cluster would keep the worker from all others.
+ * Detects that the cluster workflow's main loop keeps changing the state although no message has arrived and no time has passed. Such a
+ * loop would starve the worker's other clusters.
  */
 export class Restlessness {
   #at = Number.NaN;
   #turns = 0;
 
-  /** Called once for each pass that has changed the state. */
+  /** Counts a pass of the main loop that changed the state. Returns true after too many passes at the same workflow time. */
   isEndless(now: number): boolean {
     this.#turns = now === this.#at ? this.#turns + 1 : 1;
     this.#at = now;

@@ -11,7 +11,7 @@ import { provision } from '../steps/provision-machine.ts';
 
 type Work = (input: StepInput, run: StepRun) => Promise<void>;
 
-/** The work of steps that run inside the cluster workflow; see `isOneActivity`. */
+/** The function of each kind of step that runs inside the cluster workflow instead of as a child workflow; see `isOneActivity`. */
 export const shortWork: Partial<Readonly<Record<StepKind, Work>>> = {
   EnsureInfrastructure: makeInfrastructure,
   ProvisionMachine: provision,
@@ -68,7 +68,7 @@ export class ShortSteps {
     return this.#running.has(stepId);
   }
 
-  /** True if a step has started since the last call. */
+  /** True if a step has started inside the cluster workflow since the previous call of this method. */
   hasJustStarted(): boolean {
     const hasStarted = this.#hasStarted;
     this.#hasStarted = false;

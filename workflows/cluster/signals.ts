@@ -76,10 +76,7 @@ export class ClusterSignals {
     return this.#waiting[0]?.change !== undefined;
   }
 
-  /**
-   * Applies the next signal to the state.
-   * @returns the step's report, if the signal was one
-   */
+  /** Applies the next queued signal to the cluster's state. Returns the signal's content if it was a step's report. */
   takeNext(): StepReport | undefined {
     const [next, ...later] = this.#waiting;
     if (next?.change === undefined) return undefined;

@@ -113,8 +113,7 @@ export async function cancelSteps(inbox: ClusterInbox, running: readonly Step[],
   for (const { id } of running) shortSteps.cancel(id);
   const children = running.filter(({ runsIn }) => runsIn === undefined);
   const stopping = await Promise.all(children.map((step) => askToStop(step.id)));
-  // A step that could not be reached has ended. Either its report is on the way, or it was terminated and will never
-  // report.
+  // If a step's workflow could not be cancelled, it has ended. Looks up its result, because a terminated step never reports.
   if (stopping.includes(false)) await reconcileSteps(inbox, children);
 }
 
@@ -130,7 +129,7 @@ export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step
   for (const report of found) inbox.signals.report(report);
 }
 
-/** Steps that need all Machines, because they work on every Node. */
+/** Kinds of steps whose input lists all Machines, because they work on every Node. */
 const ofAll: readonly StepKind[] = ['UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RestoreControlPlane'];
 
 /**

@@ -54,7 +54,7 @@ export type ClusterWorkflowInput = {
   readonly name: string;
   /** State of the cluster. Set after a continue-as-new or an adoption; otherwise the first command creates it. */
   readonly state?: ClusterState;
-  /** Newest answers to updates, from the previous run. Set after a continue-as-new. */
+  /** Results of the newest Temporal updates before a continue-as-new, so that an update which is sent again is not executed twice. */
   readonly answered?: readonly AnsweredUpdate[];
   /** Only for tests: forces a continue-as-new after every pass of the main loop. */
   readonly continueAsNewEveryPass?: boolean;

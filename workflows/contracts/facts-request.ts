@@ -8,8 +8,8 @@ import { describeOwner, findDesired, ownersIn } from '../../domain/state/owner.t
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
- * Returns the request for all facts that a plan may need. Certificates are read only if the manifest sets
- * certificatesExpiryDays, and free hosts are counted only if the way of an upgrade depends on them.
+ * Returns which facts to read from the running cluster for planning its steps. Certificates are read only if the manifest sets
+ * certificatesExpiryDays, and free hosts are counted only if they decide between replacing Machines and upgrading them in place.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;

@@ -49,10 +49,10 @@ export const clusterQuery = defineQuery<ClusterState>('cluster');
 /** Sent by a scheduled backup to the cluster workflow, to say whether the newest backup is too old. Without an argument, it is not. */
 export const backupStaleSignal = defineSignal<[BackupStale?]>('backupStale');
 
-/** Sent by the watch to a cluster workflow when the health of the cluster has changed. Each report is complete. */
+/** Sent by the worker's health check to a cluster workflow when the cluster's health has changed. Each report replaces the previous one. */
 export const healthSignal = defineSignal<[HealthReport]>('health');
 
-/** Sent by the autoscaler to a cluster workflow. Changes of people, remediations and rollouts take precedence. */
+/** Sent by the autoscaler to a cluster workflow to resize node groups. Users' changes, remediations and rollouts take precedence. */
 export const autoscaleSignal = defineSignal<[AutoscalerRequest]>('autoscale');
 /** Sent by the worker to a cluster workflow when alerts about its Machines have begun or ended. */
 export const alertsSignal = defineSignal<[AlertReport]>('alerts');

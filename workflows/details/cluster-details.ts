@@ -14,7 +14,7 @@ type Waiting = { readonly subject: string; readonly reasons: readonly string[] }
 
 export type ClusterDetailsRequest = {
   readonly state: ClusterState;
-  /** Waits from the plan, with the reasons. */
+  /** What the planner is waiting for before it starts more steps, with the reasons. */
   readonly waiting: readonly Waiting[];
   /** Temporal namespace of the workflows, used in links to the Web UI. */
   readonly namespace: string;
@@ -33,7 +33,7 @@ export function renderClusterDetails({ state, waiting, namespace }: ClusterDetai
     describeRunning(state, namespace),
     describeWaiting(state, waiting),
     describeMachines(state.machines),
-    // Adds an empty line, because the Web UI cuts off the last one.
+    // Ends the page with an empty line, because Temporal's Web UI cuts off the last line.
     '&nbsp;',
   );
 }

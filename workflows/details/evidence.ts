@@ -5,8 +5,8 @@ import type { Evidence } from '../../domain/state/evidence.ts';
 export type FailureDetails = { readonly attempt: number };
 
 /**
- * Converts an error to evidence. Uses the innermost cause with a message, which contains no secrets, because they were
- * removed where it was thrown.
+ * Converts an error to the failure description that users see. Uses the innermost cause with a message, which contains no secrets, because
+ * they were removed where it was thrown.
  */
 export function toEvidence(error: unknown, where: string | { readonly step: string; readonly phase?: string }): Evidence {
   const place =

@@ -48,7 +48,7 @@ const nothing = { changes: [], steps: [], waiting: [] } as const;
 async function decideAsAsked(input: PlanInput, state: ClusterState | undefined): Promise<Decision> {
   // Sets the plan's clock to the current time, from which limits on the age of Machines are calculated.
   const now = Date.now();
-  // The plan does not name the user, because another person may execute it.
+  // A preview uses a placeholder for the user's name, because another person may execute the plan.
   const actor = 'somebody';
   if (input.command !== 'apply') return decide(input.command, state, { ...input.request, actor }, now);
   const desired = await previewManifest({ desired: input.request.desired, ...(state === undefined ? {} : { uid: state.identity.uid }) });
@@ -69,7 +69,7 @@ async function planDecision({ cluster, command }: PlanInput, before: ClusterStat
     case 'attached':
       return { ...seen, action: 'attach', ...nothing };
     case 'unchanged': {
-      // The manifest is unchanged, but the cluster may have changed since it was applied.
+      // Looks for drift although the manifest is unchanged, because the cluster may have changed since it was applied.
       const drift = command === 'apply' ? await lookForDrift(before) : [];
       return { ...seen, action: 'unchanged', ...nothing, ...(drift.length === 0 ? {} : { drift }) };
     }
@@ -77,15 +77,14 @@ async function planDecision({ cluster, command }: PlanInput, before: ClusterStat
       return { ...seen, action: 'resume', changes: [], ...projectSteps(state, answer.operationId, await look(state)) };
     case 'started':
     case 'changed':
-      // Checks that the images and files of the earlier revision still exist.
+      // For `rollout undo`, checks that the images and files of the earlier revision still exist.
       if (command === 'undo') await previewManifest({ desired: state.desired, uid: state.identity.uid });
       return { ...seen, changes: reasons, ...(await projectChange(decision)) };
   }
 }
 
 /**
- * Returns the steps and their order. An apply of this plan keeps to the order. Refuses if no steps lead to the desired
- * state.
+ * Predicts the steps of an accepted change, in the order that applying this plan will follow. Refuses if no steps reach the desired state.
  */
 async function projectChange({
   state,

@@ -46,7 +46,7 @@ export async function showBackupSchedule({ cluster }: { readonly cluster: string
   return changeBackupSchedule({ cluster, change: { kind: 'show' }, actor: '' });
 }
 
-/** Checks a backup before a new cluster is created from it. `answers`: the cluster in the backup still answers. */
+/** Checks a backup before a new cluster is created from it. `answers` is true if the backed-up cluster's API server still answers. */
 export async function checkSource(input: Parameters<Requests['checkSource']>[0]) {
   const checked = await reading.checkSource(input);
   const answers = await onHost(checked.host, { summary: 'does the cluster in the backup answer?' }).quick.isSourceServing(checked);
@@ -87,6 +87,6 @@ export async function runOnHost(call: {
   readonly startWithinMs: number;
 }): Promise<unknown> {
   const { host, activity, input, timeoutMs: startToCloseTimeout, startWithinMs: scheduleToStartTimeout } = call;
-  // This queue always has free slots, so only a missing worker delays the start.
+  // Uses the host's task queue for waiting activities: it always has free slots, so only a missing worker delays the start.
   return scheduleActivity(activity, [input], { ...once, taskQueue: waitingTaskQueue(host), startToCloseTimeout, scheduleToStartTimeout });
 }

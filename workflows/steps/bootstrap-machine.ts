@@ -23,8 +23,8 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
   const task = machineTask(input);
   const { desired, machines } = input;
   const cleanUp = async ({ attempt, generation, down }: FailedAttempt): Promise<void> => {
-    // The etcd member is removed first. kubeadm may have failed after etcd promoted it, and with two voters the
-    // remaining one alone could not agree to remove it later.
+    // After a failed join, removes the Machine's etcd member before resetting the Machine. etcd may have promoted it already, and with two
+    // voters the remaining one alone could not agree to remove it later.
     if (bootstrap === 'join-control-plane') {
       await run.phase('remove stale etcd member', ({ quick }) => quick.removeStaleEtcdMember({ ...task, machines }));
     }
@@ -41,9 +41,8 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
     if (bootstrap === 'join-worker' && reset?.undone !== false) {
       await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
     }
-    // The next attempt continues at the command that failed. If it fails there a second time, the command may have left
-    // changes that a reset does not remove, so the Machine is created again. A restored Machine is kept, because the
-    // backup is on it.
+    // A retry continues at the manifest's command that failed before kubeadm. If it fails a second time, it may have left changes that a
+    // reset does not remove, so the Machine is created again. A Machine being restored is kept, because the backup is on it.
     if (reset?.failed === 'before' && attempt > 1 && bootstrap !== 'restore') {
       await run.phase('remove what a command of the manifest left', ({ quick }) => quick.deleteMachine({ ...task, madeAgain: true }));
       await provisionAgain(input, run);
@@ -65,11 +64,11 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
         case 'prepare-control-plane':
           return kubeadm('prepare', 'join-control-plane');
         case 'join-control-plane':
-          // A failed attempt was reset, so the preparation has to run again.
+          // Repeats the preparation for the join on a retry, because the reset after the failed attempt has undone it.
           if (input.prepared !== true || attempt > 1) await kubeadm('prepare', 'join-control-plane');
           await run.phase(`etcd members healthy${suffix}`, ({ wait }) => wait.waitForHealthyMembers({ ...task, machines }));
-          // The backend is added while this step is the only one that changes the control plane. HAProxy uses it only
-          // when its /readyz answers.
+          // Adds the Machine's API server to the load balancer now, while no other step changes the control plane. HAProxy uses it only
+          // once its /readyz answers.
           await run.phase(`load balancer backend${suffix}`, ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
           return runStage(input, run, { stage: 'etcd', generation, suffix });
       }

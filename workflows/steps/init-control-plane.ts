@@ -10,7 +10,7 @@ import { machineTask } from './step-context.ts';
 export async function initControlPlane(input: StepInput): Promise<StepReport> {
   return runBootstrap(input, async (run) => {
     const task = machineTask(input);
-    // An earlier run of the step may have joined the Machine. Then only its Node is still missing.
+    // Skips `kubeadm init` if an earlier run of this step has completed it.
     if (task.machine.phase !== 'Joined') {
       // The backend is added first, because kubeadm already uses the API through the endpoint while it runs. HAProxy's
       // health check sends no other traffic until /readyz answers.

@@ -17,7 +17,7 @@ export async function joinMachine(input: StepInput): Promise<StepReport> {
 }
 
 async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
-  // An earlier run of the step may have joined the Machine. Then only its Node is still missing.
+  // Skips `kubeadm join` if an earlier run of this step has completed it.
   if (machineTask(input).machine.phase === 'Joined') return;
   await bootstrapMachine(input, run, 'join-worker');
   // Reports a worker's join only at the end of the step, because nothing waits for it. A MachineHealthCheck needs the report at
@@ -42,8 +42,8 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
     await run.joined('at once');
   }
   await Promise.all([startApiServer(input, run), fetchAddonImages(input, run)]);
-  // Makes the cluster workflow plan again. The Machine that this one replaces can be removed as soon as the new Pods
-  // are Ready, even before the Node is.
+  // Reports the join again, so that the cluster workflow plans again: the Machine being replaced can be removed as soon as the new
+  // control-plane Pods are Ready, even before the Node is.
   await run.joined('at once');
 }
 

@@ -13,11 +13,11 @@ type Surroundings = {
   /** Name of the step's Machine. Undefined: the step has none. */
   readonly machine: string | undefined;
   readonly lookAtMachine: () => Promise<MachineFound>;
-  /** Called before each pause with the first line of the error. */
+  /** Called with the first line of the error before each pause between retries. */
   readonly onPause: (failure: string) => void;
 };
 
-/** Repeats the work of a phase as long as it fails with errors that usually pass without a person. */
+/** Retries a phase of a step as long as it fails with errors that are usually transient. */
 export async function outlastFailures<T>(work: () => Promise<T>, surroundings: Surroundings): Promise<T> {
   const { patience, machine, lookAtMachine, onPause } = surroundings;
   let failingSince: number | undefined;
@@ -46,7 +46,7 @@ export async function outlastFailures<T>(work: () => Promise<T>, surroundings: S
   }
 }
 
-/** Returns the last error with a sentence that says how long the step has waited. */
+/** Returns the last error as non-retryable, with the reasons why Slipway stopped retrying. */
 function inVain({ type, message, details }: ApplicationFailure, reasons: readonly string[]): ApplicationFailure {
   const text = `${message}\nSlipway stopped waiting: ${reasons.join('; ')}.`;
   return ApplicationFailure.create({ type: type ?? 'Error', message: text, details: details ?? [], nonRetryable: true });

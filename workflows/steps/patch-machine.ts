@@ -10,7 +10,7 @@ import { whyNotNow } from './restart-machine.ts';
 import { machineTask } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
-/** How long a host that answers may take until its Node is Ready. */
+/** Timeout for a patched host's Node to become Ready once the host answers. */
 const readyMs = 5 * 60_000;
 
 /**
@@ -34,7 +34,7 @@ async function patch(input: StepInput, run: StepRun): Promise<StepResult | PutOf
   if (hasWork) await emptyNode(input, run);
   const installed = found.packages.length > 0 ? await install(input, run) : found;
   if (installed.needsReboot) {
-    // The drain and the updates may have taken hours since the planner looked at etcd.
+    // Checks again that etcd can spare this Machine for a reboot, because the drain and the updates may have taken hours.
     const unsafe = await whyNotNow(input, run);
     if (unsafe.length > 0) return { putOff: [describeUpdates({ ...installed, needsReboot: false }), ...unsafe] };
     await reboot(input, run);
@@ -59,7 +59,7 @@ async function reboot(input: StepInput, run: StepRun): Promise<void> {
   await run.phase('reboot', ({ boot }) => boot.restartMachine({ ...task, since, keepsPower: true }));
 }
 
-/** @param since the kubelet must have reported after this time (epoch milliseconds) */
+/** Waits until the Node is Ready and its kubelet has reported after `since` (epoch milliseconds). */
 async function waitUntilReady(input: StepInput, run: StepRun, since: number): Promise<void> {
   const task = machineTask(input);
   await run.phase('Node back', async ({ boot }) => {

@@ -25,7 +25,7 @@ export type StepRun = {
   readonly phase: <T>(name: string, work: (activities: StepActivities) => Promise<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
   readonly skippable: <T>(name: SkippablePhase, work: (activities: StepActivities) => Promise<T>) => Promise<T | undefined>;
-  /** Records what the last phase was still waiting for at its timeout. An empty list records nothing. */
+  /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
   readonly gaveUp: (left: readonly string[]) => void;
   /**
    * Records that the Machine has joined. This is reported even if the step fails later. 'at once' sends a report
@@ -68,7 +68,7 @@ type Surroundings = {
   readonly tell: (report: StepReport) => Promise<void>;
   /** ID of the step's only activity. Undefined: the step may have several. */
   readonly activityId?: string;
-  /** Called when the work of a phase has ended, before anything else happens. */
+  /** Called as soon as the work of a step's phase has ended, before the phase's end is recorded. */
   readonly ended?: () => void;
 };
 
@@ -111,7 +111,7 @@ export async function performStep(
       const end = (how: Pick<PhaseRecord, 'failed'>): void => update({ ...started, endedAt: Date.now(), ...how });
       const attempt = (): Promise<T> => work(activities(name));
       try {
-        // A short step runs a single activity and does not repeat it (ADR 13). The planner starts the step again.
+        // A step that runs inside the cluster workflow has one activity and is not retried here (ADR 13). The planner starts it again.
         const result = await (run.isOneActivity
           ? attempt()
           : outlastFailures(attempt, {

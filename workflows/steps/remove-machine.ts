@@ -25,8 +25,8 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     if (await hasRecovered(input, run)) return recovered;
     const isEmpty = await emptyNode(input, run);
     if (await hasRecovered(input, run)) return recovered;
-    // A removal that was planned without a list of etcd members is of a Machine that is no member: kubeadm has never run
-    // on it, or it is from before a recovery.
+    // A control plane is no etcd member if its removal was planned without a member list: kubeadm never ran on it, or it predates a
+    // recovery.
     if (task.machine.role === 'control-plane' && input.expectedMembers !== undefined) {
       const holdUps = await preflightAgain(input, run);
       if (holdUps.length > 0) return { putOff: holdUps };
@@ -53,7 +53,7 @@ async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
   const { nodes, infrastructure } = await run.phase('still not Ready', ({ facts }) =>
     facts.observePlanFacts({ cluster, allocation, machines: [] }),
   );
-  // Checks the infrastructure too, because the Node of a machine that was switched off stays Ready for 50 s.
+  // Also requires the provider to list the machine as running, because a Node stays Ready for 50 s after its machine is switched off.
   const runs = infrastructure.known && infrastructure.value.some(({ name, state }) => name === machine.name && state === 'running');
   return runs && nodes.known && nodes.value.some(({ name, ready }) => name === machine.name && ready === 'True');
 }
@@ -78,7 +78,9 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
   return drained?.outcome === 'drained' && detached?.left.length === 0;
 }
 
-/** Durations after which a step reports its wait to the cluster workflow. After the second one, a wait without a timeout needs a person. */
+/**
+ * Milliseconds after which a removal reports that it still waits for Pods or volumes. After the second, an unlimited wait needs a person.
+ */
 const reportAfterMs = [60_000, 10 * 60_000] as const;
 
 /**
@@ -118,7 +120,7 @@ async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly 
   return next?.stage === 'wait' ? next.reasons : [];
 }
 
-/** Returns the control plane as it is now, and the step's Machine in it. */
+/** Observes the current health of all control-plane Machines, and picks out the one that this step works on. */
 export async function lookAtControlPlane(input: StepInput, run: StepRun) {
   const { cluster, allocation, machine: own } = machineTask(input);
   const machines = input.machines.filter(({ role }) => role === 'control-plane');

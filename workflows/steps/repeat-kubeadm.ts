@@ -48,12 +48,12 @@ function withFirst(last: unknown, first: unknown): unknown {
   return ApplicationFailure.create({ type: now.type ?? 'Error', message, nonRetryable: true, details: now.details ?? [] });
 }
 
-/** Removes numbers before the comparison, because times, process IDs and ports differ in each run. */
+/** Removes numbers from kubeadm's errors before they are compared, because times, process IDs and ports differ in each run. */
 function withoutNumbers(text: string): string {
   return text.replaceAll(/\d+/g, '');
 }
 
-/** @param type class name of the error that the activity threw */
+/** True if an activity failed with an error of the class named `type`. */
 export function isFailure(error: unknown, type: string): boolean {
   return error instanceof ActivityFailure && error.cause instanceof ApplicationFailure && error.cause.type === type;
 }

@@ -14,7 +14,7 @@ export class SkippedPhases {
     if (this.#running?.name === name) this.#running.scope.cancel();
   }
 
-  /** @returns undefined if the phase was skipped or interrupted */
+  /** Runs a phase of a step. Returns undefined if a user skips the phase, before or while it runs. */
   async unlessSkipped<T>(name: string, work: () => Promise<T>): Promise<T | undefined> {
     if (this.#names.has(name)) return undefined;
     const scope = new CancellationScope();
@@ -22,7 +22,7 @@ export class SkippedPhases {
     try {
       return await scope.run(work);
     } catch (error) {
-      // The step itself was cancelled, and not only this phase.
+      // Rethrows errors and the cancellation of the whole step. Only the cancellation of a skipped phase is swallowed.
       if (!isCancellation(error) || !this.#names.has(name)) throw error;
       return undefined;
     } finally {

@@ -29,7 +29,8 @@ export async function runStep(input: StepInput, body: StepBody): Promise<StepRep
     show: (outcome) => setCurrentDetails(renderStepDetails({ phases: progress.phases, ...defined({ outcome }) })),
     tell: (joined) => signalReport(input, joined),
   });
-  // Signals the report only if a later run of the cluster workflow has asked for it. One that asks too late reads the step's result.
+  // Also sends the step's report as a signal if the cluster workflow has asked for that after a continue-as-new. If it asks too late, it
+  // reads this workflow's result.
   if (isFollowed) await signalReport(input, report);
   return report;
 }

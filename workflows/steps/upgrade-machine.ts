@@ -47,7 +47,7 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
       remote.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation }),
     ),
   );
-  // An activity that ends while it is being cancelled returns its result instead of the cancellation.
+  // Checks for a cancel explicitly, because an activity that ends while it is being cancelled returns its result instead of throwing.
   if (CancellationScope.current().consideredCancelled) throw new CancelledFailure('the upgrade was cancelled');
   return [];
 }
@@ -81,7 +81,7 @@ async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgra
     const message = `Machine ${task.machine.name} was upgraded to ${version}, and still waits for ${missing}. Its Node stays cordoned. Read the kubelet's log: slipway logs ${task.machine.name}`;
     throw ApplicationFailure.nonRetryable(message, 'NodeNotReadyError');
   });
-  // The provider keeps the Machine's version too, for an adoption after the loss of the store's record.
+  // Gives the provider the Machine's new Kubernetes version, so that an adoption finds it if the store's record is lost.
   const upgraded = { ...task, machine: { ...task.machine, version }, serviceSubnets: [desired.network.serviceCIDR] };
   await run.phase('infrastructure', ({ quick }) => quick.ensureMachine(upgraded));
   await run.phase('uncordon', ({ quick }) => quick.uncordonNode(task));
