@@ -3,11 +3,11 @@ import type { ExitKind } from './exit-codes.ts';
 export type ErrorFacts = {
   /** The error's headline: what failed, as a sentence without a full stop. */
   readonly what: string;
-  /** Where it failed: host, file, workflow or Machine. */
+  /** Where the error occurred: host, file, workflow or Machine. */
   readonly where?: string;
   /** What the failed command has left unchanged, as a sentence for the user. */
   readonly unchanged?: string;
-  /** What to do next: commands or sentences, in the order in which to try them. */
+  /** What the user can do about the error: commands or sentences, in the order in which to try them. */
   readonly next?: readonly string[];
   /** Last lines of output of the failed program, without secrets. */
   readonly evidence?: string;

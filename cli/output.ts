@@ -9,7 +9,7 @@ export function outputOption(formats: readonly OutputFormat[]): Option {
   return new Option('-o, --output <format>', 'how to print').choices(formats).default('table');
 }
 
-/** Prints a value as JSON or YAML. Users rely on the keys, so they must not change. */
+/** Prints a command's result as JSON or YAML. Users rely on the keys, so they must not change. */
 export async function writeValue(value: unknown, format: 'json' | 'yaml'): Promise<void> {
   if (format === 'json') {
     writeData(JSON.stringify(value, undefined, 2));

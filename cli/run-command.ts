@@ -14,7 +14,7 @@ export async function runCommand(words: readonly string[]): Promise<void> {
     process.stdout.write(describeExitCodes());
     return;
   }
-  // Shells call this at TAB. It is handled before parsing, because its words are incomplete commands, and it must never
+  // Shells call `slipway __complete` at TAB. It is handled before parsing, because its words are incomplete commands, and it must never
   // fail.
   if (words[0] === '__complete') return (await import('./completion/answer.ts')).answerCompletion(words.slice(1));
   try {

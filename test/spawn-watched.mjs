@@ -25,7 +25,7 @@ function stop({ pid }) {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch (error) {
-    // The process has just ended.
+    // kill() fails if the process has just ended.
     if (!(error instanceof Error) || !('code' in error) || error.code !== 'ESRCH') throw error;
   }
 }

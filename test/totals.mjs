@@ -1,5 +1,5 @@
 // @ts-check
-/** Limits for the failures shown, because the end of a log often has only 2,000 characters. */
+/** Limits on the failures in the summary of `npm test`, because often only the last 2,000 characters of a log are shown. */
 const shown = { failures: 5, characters: 320 };
 
 /**

@@ -7,7 +7,10 @@ export const uncountable: readonly ResourceKind[] = ['kubeconfig', 'breakfix'];
 
 export type ResourceArgument = { readonly kind: ResourceKind; readonly names: readonly string[] };
 
-/** Accepted names of kinds. As in kubectl: singular, plural, Cluster API's short names and full group names. */
+/**
+ * Names by which the command line accepts each kind of object. As in kubectl: singular, plural, Cluster API's short names and full group
+ * names.
+ */
 const spellings: Readonly<Record<string, ResourceKind>> = {
   cluster: 'cluster',
   clusters: 'cluster',

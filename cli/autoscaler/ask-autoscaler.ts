@@ -5,7 +5,7 @@ import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 
-/** The timeout is long, because the worker may first have to list all objects of a large cluster. */
+/** The timeout for a question to the autoscaler is long, because the worker may first have to list all objects of a large cluster. */
 const timeoutMs = 90_000;
 
 export async function askAutoscaler(

@@ -140,7 +140,7 @@ async function carryOut(
   const admitted = await admit(session, { desired, ...defined({ host: flags.host }) });
   if (admitted.isPlaced === true) writeStory(describePlace(admitted, flags));
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
-  // Prints no "unchanged" message if Machines of the cluster are missing, because the plan has already reported them.
+  // Prints no "unchanged" message if Machines of the cluster are missing, because the printed plan has just reported that.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
   else if (!drifted) writeStory(`${colorsFor(process.stderr).green('✓')} ${accepted.message}`);
   await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);

@@ -35,14 +35,14 @@ export async function readManifests({ paths, recursive, what = 'the manifest' }:
   for (const path of new Set(listed.flat())) {
     const file = await readManifest(path, what);
     length += file.text.length;
-    // Stops at the limit, so that a large folder is not read completely.
+    // Stops reading manifests at the size limit, so that a large folder is not read completely.
     if (length > LIMITS.manifestBytes) throw explainProblems([file], [problemOfText({ source: file.source, wrong: TOO_LARGE })]);
     files.push(file);
   }
   return files;
 }
 
-/** Expands lists with commas and patterns such as `*.yaml`, as kubectl does, unless a file has that very name. */
+/** Expands comma-separated lists and patterns such as `*.yaml` in a manifest path, as kubectl does, unless a file has that very name. */
 function expandPath(path: string): readonly string[] {
   if (path === '-' || isUrl(path) || existsSync(path)) return [path];
   if (path.includes(',')) return path.split(',').flatMap(expandPath);
@@ -131,7 +131,7 @@ export function nameFiles([first, ...more]: readonly Named[]): string {
   return `${first?.source ?? ''}${others}`;
 }
 
-/** Prints all problems, and returns an error with their number. */
+/** Prints all problems of a manifest, and returns an error with their number. */
 export function explainProblems(files: readonly Named[], problems: readonly ManifestProblem[]): InvalidManifestError {
   writeProblem(renderProblems(problems, colorsFor(process.stderr)));
   return new InvalidManifestError({

@@ -48,7 +48,7 @@ export async function followAnswer(
 ): Promise<void> {
   const { result, operationId } = answer;
   if (detach === true || result === 'unchanged' || result === 'changed') return;
-  // Loaded only when needed, because commands that start no operation should be fast.
+  // The code that follows an operation is loaded only when needed, because commands that start no operation should be fast.
   const { runFollowed } = await import('../follow/run-followed.ts');
   await runFollowed(session, { cluster, operationId, ...defined({ timeoutMs: timeout }) });
 }

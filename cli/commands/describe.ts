@@ -10,7 +10,7 @@ type DescribeFlags = {
   readonly output: OutputFormat;
 };
 
-/** Loads the code only when the command runs, so that other commands start faster. */
+/** Loads the command's implementation only when the command runs, so that other commands start faster. */
 export function register(command: Command): void {
   command
     .description(

@@ -17,7 +17,9 @@ type GetFlags = KubeconfigFlags & {
   readonly headers: boolean;
 };
 
-/** Loads the code only when the command runs, because loading Temporal's client would delay messages about wrong flags. */
+/**
+ * Loads the command's implementation only when the command runs, because loading Temporal's client would delay messages about wrong flags.
+ */
 export function register(command: Command): void {
   command
     .description(

@@ -3,7 +3,7 @@ import { buildProgram } from '../program.ts';
 import type { Candidate, Completion } from './completion.ts';
 import { planCompletion } from './plan-completion.ts';
 
-/** Milliseconds to wait for names, because the shell does not react until the answer arrives. */
+/** Milliseconds to wait for object names during shell completion, because the shell does not react until the answer arrives. */
 const NAMES_TIMEOUT_MS = 800;
 
 /**

@@ -4,9 +4,9 @@ export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' 
 
 /** What a shell can complete at the cursor. */
 export type Completion = {
-  /** Words that are known from the definitions of commands. */
+  /** Completion candidates that the CLI knows without Temporal, such as commands and flags. */
   readonly candidates: readonly Candidate[];
-  /** Names that must be fetched from Temporal. `prefix`: text before each name, for example "cluster/". */
+  /** Object names to complete, which must be fetched from Temporal. `prefix`: text before each name, for example "cluster/". */
   readonly names?: { readonly kind: NameKind; readonly prefix: string; readonly cluster?: string };
   readonly files: boolean;
 };

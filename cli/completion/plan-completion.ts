@@ -46,10 +46,10 @@ type Place = {
   readonly command: Command;
   readonly program: Command;
   readonly operands: readonly string[];
-  /** Value of --cluster, if given. */
+  /** Value of --cluster in the command line being completed, if given. */
   readonly cluster?: string;
   readonly afterDashes: boolean;
-  /** Flag whose value is expected next. */
+  /** The flag before the cursor, if the word being completed is its value. */
   readonly flag?: Option;
 };
 

@@ -11,7 +11,7 @@ export type NetworkProof = {
   readonly requests: number;
   /** The Pod that sent the requests, and the name of its machine. */
   readonly from: { readonly pod: string; readonly node: string };
-  /** Names of the machines that answered. */
+  /** Names of the machines whose Pods answered the demo's requests. */
   readonly answeredBy: readonly string[];
 };
 

@@ -7,9 +7,9 @@ import { describeWaits } from '../follow/activity-text.ts';
 import type { Progress } from '../follow/progress.ts';
 import { stepVerb } from '../render/step-label.ts';
 
-/** Milliseconds after which waiting for Pods is reported. Pods have 30 s to stop unless they ask for more. */
+/** Milliseconds after which the CLI reports that a drain waits for Pods. Pods have 30 s to stop unless they ask for more. */
 const PODS_END_MS = 30_000;
-/** Milliseconds after which waiting for a PodDisruptionBudget is reported. During a drain, such waits usually end sooner. */
+/** Milliseconds after which the CLI reports that a drain waits for a PodDisruptionBudget. Such waits usually end sooner. */
 const BUDGET_MS = 10_000;
 
 /**

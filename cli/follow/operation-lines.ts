@@ -10,8 +10,8 @@ import type { Progress, StepProgress } from './progress.ts';
 import { shownSteps } from './shown-steps.ts';
 
 /**
- * Returns one line for each change between two polls, for output without a terminal. The first poll (`before`
- * undefined) only gives the current state, not its history.
+ * Returns one line for each change of an operation between two polls, for output without a terminal. The first poll (`before` undefined)
+ * only gives the current state, not its history.
  */
 export function describeChanges(before: Progress | undefined, after: Progress): readonly string[] {
   if (before === undefined) return [...describeStanding(after), ...describeOperationChange(before, after)];

@@ -67,7 +67,7 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   const shown = shownSteps(state, operation);
   if (operation?.verb === 'patch') return [...failureRows(progress), ...patchRows(operation, shown, progress)];
   const steps = new Map(shown.filter((step) => step.state !== 'Done').map((step) => [step.machine, step]));
-  // If several reasons concern one Machine, the planner's first one is shown.
+  // If several reasons concern one Machine, the progress tree shows the planner's first one.
   const plan = planSteps(state);
   const { waiting } = plan.operations.get(operation?.id ?? '') ?? plan;
   const waits = new Map(waiting.toReversed().map(({ subject, reasons }) => [subject, reasons]));
@@ -132,7 +132,7 @@ function stepRow(step: Step, progress: Progress): TreeNode {
 
 type MachineFacts = {
   readonly progress: Progress;
-  /** The planner's reasons why nothing happens to a Machine yet, by name. */
+  /** By Machine name: the planner's reason why no step has begun for the Machine yet. */
   readonly waits: ReadonlyMap<string, readonly string[]>;
   /** By Machine name: the Machine's latest step among those that have not succeeded. */
   readonly steps: ReadonlyMap<string | undefined, Step>;

@@ -13,8 +13,7 @@ import { hostTaskQueue } from '../../workflows/contracts/contracts.ts';
 
 const STEP_CALL_MS = 3_000;
 /**
- * Milliseconds before a step is queried again. The start and end of steps are seen at every poll, but details of a step
- * cost the worker more.
+ * Milliseconds between two queries for a running step's details. They cost the worker more than a poll of the cluster, so they are rarer.
  */
 const STEP_REST_MS = 1_400;
 
@@ -88,8 +87,8 @@ export async function fetchProgress(session: TemporalSession, name: string, befo
 }
 
 /**
- * Limits the progress to one operation. Returns it unchanged if the cluster has no such operation, because a new
- * cluster may have the same name.
+ * Limits a cluster's progress report to one operation. Returns it unchanged if the cluster has no such operation, because a new cluster may
+ * have the same name.
  */
 export function focusProgress(progress: Progress, operation: string): Progress {
   const { state } = progress;

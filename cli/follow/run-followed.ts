@@ -37,7 +37,7 @@ export async function runFollowed(session: TemporalSession, target: FollowTarget
       signal: abort.signal,
       look: async (before) => {
         const progress = focusProgress(await fetchProgress(session, target.cluster, before), target.operationId);
-        // Fetched once, because the advice after a loss of quorum depends on whether there is a backup.
+        // The state of the backups is fetched once, because the advice after a loss of quorum depends on whether there is a backup.
         return isMajorityLost(progress)
           ? { ...progress, backups: before?.backups ?? (await observeBackups(session, progress.state.identity)) }
           : progress;

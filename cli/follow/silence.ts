@@ -17,8 +17,8 @@ export type Silence = {
 };
 
 /**
- * Decides how long the CLI keeps polling when requests time out. If only the workers are silent, it waits until --timeout,
- * because the operation still exists. If Temporal itself does not answer, it gives up after a while.
+ * Decides how long the CLI keeps polling when requests time out. If only the workers are silent, it waits until --timeout, because the
+ * operation still exists. If Temporal itself does not answer, it gives up after a while.
  */
 export class Patience {
   readonly #hasWorker: () => Promise<boolean>;
@@ -78,7 +78,7 @@ export function describeSilence({ who, forMs, fullDisk }: Silence): string {
 export class SilenceLines {
   #told: Silence | undefined;
 
-  /** Returns the next line to print; undefined if there is none. */
+  /** Returns the next log line about Temporal or the workers not answering; undefined if there is none. */
   next(silence: Silence): string | undefined {
     const told = this.#told;
     if (told?.who === silence.who && told.fullDisk === silence.fullDisk && silence.forMs - told.forMs < TELL_AGAIN_MS) return undefined;

@@ -14,7 +14,7 @@ export type ProgressView = {
   show(progress: Progress): void;
   /** Shows that Temporal or the workers do not answer, and why. */
   silent(silence: Silence): void;
-  /** Stops updating and leaves the last output on the screen. */
+  /** Stops updating the progress display and leaves the last output on the screen. */
   end(): void;
 };
 

@@ -19,7 +19,7 @@ export type ViewQuestion = {
 };
 
 /**
- * Returns the objects in the order of the given names, or in their own order.
+ * Returns the objects that `slipway get` asks for, in the order of the given names if there are any.
  * @throws NotFoundError for a name that does not exist
  */
 export async function findViews(session: TemporalSession, question: ViewQuestion): Promise<readonly View[]> {
@@ -47,7 +47,7 @@ type Answers = ReadonlyMap<string, ClusterSummary | NotFoundError>;
 /** Kinds of objects that are named after a Machine. The name does not identify the cluster, so all clusters are searched. */
 const ofMachines: readonly ResourceKind[] = ['machine', 'remediation', 'breakfix'];
 
-/** Fetches the summaries of only those clusters that can contain the requested objects. */
+/** Fetches the summaries of only those clusters that can contain the objects that `slipway get` asks for. */
 async function fetchSummaries(session: TemporalSession, { kind, names, cluster }: ViewQuestion): Promise<Answers> {
   if (cluster !== undefined) return new Map([[cluster, summarizeCluster(await fetchCluster(session, cluster))]]);
   if (names.length === 0 || ofMachines.includes(kind)) {

@@ -2,8 +2,8 @@ import type { View } from './find-views.ts';
 import { nameOfView } from './find-views.ts';
 
 /**
- * Returns new and changed objects in the order of the list, then removed ones in their last state, with the phase
- * "Deleted".
+ * Compares two polls of `get --watch`. Returns new and changed objects in the order of the list, then removed ones in their last state,
+ * with the phase "Deleted".
  */
 export function describeViewChanges(before: readonly View[], after: readonly View[]): readonly View[] {
   const [known, present] = [byIdentity(before), byIdentity(after)];

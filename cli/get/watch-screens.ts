@@ -5,11 +5,11 @@ import { nameOfView, type View, type ViewQuestion } from './find-views.ts';
 import { listingLines, nothingFound, type ViewFormat } from './list-views.ts';
 import { describeViewChanges } from './view-changes.ts';
 
-/** Shows a list that is updated continuously. */
+/** The display of `get --watch`: a list of objects that is updated continuously. */
 export type WatchScreen = {
   /** Shows all objects as they are at `now` (epoch milliseconds). */
   show(views: readonly View[], now: number): Promise<void>;
-  /** Stops updating and leaves the last output on the screen. */
+  /** Stops updating the list and leaves the last output on the screen. */
   end(): void;
 };
 
@@ -60,7 +60,7 @@ function createAppendingScreen({ format, ...asked }: Asked): WatchScreen {
       }
       return [];
     }
-    // Unchanged objects are formatted as well, so that columns have the same width in all lines.
+    // `get --watch` prints only changed objects but formats all of them, so that columns have the same width in all lines.
     const unchanged = views.filter((view) => !changed.includes(view));
     const [header = '', ...lines] = listingLines([...changed, ...unchanged], { wide: output === 'wide', now });
     const head = needsHeader ? [header] : [];

@@ -80,12 +80,12 @@ export async function followViews({ look, hasWorker: ask, screen, timeoutMs, pol
       isFirst = false;
       silences.over();
     } catch (error) {
-      // An error at the first poll is reported at once, because there is nothing to wait for.
+      // A watch reports an error of its first poll at once, instead of retrying as it does later.
       if (isFirst) throw error;
       const line = silences.next(await patience.endure(error));
       if (line !== undefined) writeStory(line);
     }
-    // Ctrl-C ends the delay early; the loop then stops.
+    // Ctrl-C ends the delay between polls early; the loop then stops.
     await delay(pollMs, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -118,7 +118,7 @@ function actorOf(actor: string | undefined): Pick<HistoryItem, 'actor'> {
 }
 
 /**
- * Sorts by start. Of items that start in the same millisecond, a command comes before its steps, and then the one that
+ * Sorts history items by their start. Of items that start in the same millisecond, a command comes before its steps, and then the one that
  * ended first.
  */
 function byStart(a: HistoryItem, b: HistoryItem): number {

@@ -2,9 +2,9 @@
 export type Span = { readonly start: number; readonly end: number };
 
 /**
- * Returns the spans that determined the total duration, in the order in which they ran. Starts with the span that ended
- * last, and goes back each time to the last one that ended before it began. This is an estimate, because a history
- * contains times but not dependencies.
+ * Returns the critical path: the time spans that determined an operation's total duration, in the order in which they ran. Starts with the
+ * span that ended last, and goes back each time to the last one that ended before it began. This is an estimate, because a history contains
+ * times but not dependencies.
  */
 export function criticalPath<T extends Span>(spans: readonly T[]): readonly T[] {
   const path: T[] = [];

@@ -22,7 +22,7 @@ export type HistoryItem = {
    * such as "infrastructure".
    */
   readonly subject: string;
-  /** Verb of a command, or kind of a step such as "JoinWorker". */
+  /** Verb of a command, such as "scale", or kind of a step such as "JoinWorker". */
   readonly action: string;
   /** Who requested the command; for a step, who requested its operation. */
   readonly actor?: string;
@@ -46,7 +46,7 @@ export type ClusterHistory = {
   readonly items: readonly HistoryItem[];
   /** Number of older journal entries that were not fetched. */
   readonly earlier: number;
-  /** Time of the query in epoch milliseconds. Durations of running items end here. */
+  /** Time at which the history was fetched, in epoch milliseconds. Durations of running items end here. */
   readonly at: number;
   /** What the cluster's operations currently wait for, and why; undefined if the cluster no longer exists. */
   readonly waits?: readonly Waiting[];

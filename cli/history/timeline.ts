@@ -66,7 +66,7 @@ function layOutOperation(id: string, items: readonly HistoryItem[], now: number)
   };
 }
 
-/** Returns false for a command whose error is that of one of its steps, so that it is shown only once. */
+/** Returns false for a command whose error is that of one of its steps, so that the timeline shows the error only once. */
 function isFirstToSay(item: HistoryItem, _index: number, all: readonly HistoryItem[]): boolean {
   return item.kind === 'step' || !all.some((other) => other.kind === 'step' && other.evidence === item.evidence);
 }

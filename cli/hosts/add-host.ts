@@ -50,7 +50,7 @@ export async function addHost(address: string, flags: AddFlags): Promise<void> {
 }
 
 /**
- * Converts flags to a host, by the same rules as for a line of a list.
+ * Converts the flags of `slipway host add` to a host, by the same rules as for a line of a host list.
  * @throws UsageError
  */
 function readFlags(address: string, { user, port, keyFile, name, pool, label, failureDomain, fingerprint }: AddFlags): ListedHost {

@@ -8,7 +8,7 @@ import { sendHosts } from './send-hosts.ts';
 export type ImportFlags = HostDefaults & { readonly filename: readonly string[]; readonly trustOnFirstUse?: true };
 
 /**
- * Adds the hosts of lists and SSHHostPools to the inventory.
+ * Adds the hosts of host list files and SSHHostPools to the inventory.
  * @throws InvalidManifestError before anything is sent; PartialError if hosts are refused
  */
 export async function importHosts(flags: ImportFlags): Promise<void> {

@@ -105,7 +105,7 @@ export function writePlaced(problems: readonly PlacedProblem[]): void {
   );
 }
 
-/** Prints all problems, and returns an error with their number. */
+/** Prints all problems of a host list, and returns an error with their number. */
 function explainPlaced(source: string, problems: readonly PlacedProblem[]): InvalidManifestError {
   writePlaced(problems);
   return new InvalidManifestError({

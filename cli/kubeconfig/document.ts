@@ -4,14 +4,14 @@ import { composeDocuments } from '../../api/read/yaml-stream.ts';
 import { GeneralError } from '../errors.ts';
 import { errnoOf } from '../local/errno.ts';
 
-/** Lists in a kubeconfig, and for each the field with the content of an entry. */
+/** Maps each list in a kubeconfig, such as "clusters", to the field that holds an entry's content, such as "cluster". */
 export const sections = { clusters: 'cluster', users: 'user', contexts: 'context' } as const;
 export type Section = keyof typeof sections;
 
 /** A kubeconfig that can be edited while keeping its comments, order and unknown fields. */
 export type KubeconfigDocument = {
   readonly path: string;
-  /** Text of the file; "" if it does not exist. */
+  /** Text of the kubeconfig file; "" if it does not exist. */
   readonly text: string;
   /** The kubeconfig as it is serialised before any edit. The file is written only if the new text differs from it. */
   readonly unchanged: string;
@@ -21,7 +21,7 @@ export type KubeconfigDocument = {
 /** Largest size of a kubeconfig. It is enough for thousands of clusters with their certificates. */
 const LARGEST_BYTES = 16 * 1024 * 1024;
 /**
- * Limits for parsing. The failsafe schema reads every value as text, so that values such as 0600 and 1.10 are written
+ * Options for parsing a kubeconfig's YAML. The failsafe schema reads every value as text, so that values such as 0600 and 1.10 are written
  * back unchanged.
  */
 const CONTENT = { depth: 64, values: 100_000, schema: 'failsafe' } as const;
@@ -65,7 +65,7 @@ export function printKubeconfig({ text, document }: Pick<KubeconfigDocument, 'te
   return document.toString({
     lineWidth: 0,
     flowCollectionPadding: false,
-    // Indents lists as the file does; kubectl does not indent them.
+    // Indents lists as the user's kubeconfig does; kubectl does not indent them.
     indentSeq: !/^(clusters|contexts|users):\s*(#.*)?\n-/m.test(text) && text.trim() !== '',
     ...(asJson ? { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'QUOTE_DOUBLE' } : {}),
   });
@@ -160,7 +160,7 @@ function textOf(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-/** Returns whether a list is missing. kubectl treats `clusters:`, `clusters: null` and a missing field alike. */
+/** Returns whether a kubeconfig lacks a list such as `clusters`. kubectl treats `clusters:`, `clusters: null` and a missing field alike. */
 function isNothing(node: unknown): boolean {
   return node === undefined || (isScalar(node) && ['', 'null', '~'].includes(String(node.value)));
 }

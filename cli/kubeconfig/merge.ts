@@ -33,7 +33,7 @@ export async function mergeKubeconfig(request: {
   readonly issued: string;
   readonly files: readonly string[];
   readonly keepContext: boolean;
-  /** Longest time to wait for a lock, in milliseconds. */
+  /** Longest time to wait for a kubeconfig's lock file, in milliseconds. */
   readonly waitMs?: number;
 }): Promise<Merged> {
   const { issued, files, keepContext, waitMs } = request;
@@ -72,7 +72,7 @@ function copyEntries(copied: {
   }
 }
 
-/** Writes the files that have changed, and returns their paths. */
+/** Writes the kubeconfig files that have changed, and returns their paths. */
 export function writeChanged(documents: readonly KubeconfigDocument[]): readonly string[] {
   const changed = documents
     .map((document) => ({ document, text: printKubeconfig(document) }))

@@ -8,7 +8,7 @@ import { SetupError, UsageError } from '../errors.ts';
 /** Folders in which the local Temporal server and worker keep records, logs and data. */
 export type LocalHome = {
   readonly root: string;
-  /** Records of running processes, one JSON file for each. */
+  /** Folder with a JSON file for each process that `slipway up` has started. */
   readonly run: string;
   readonly logs: string;
   readonly database: string;
@@ -31,7 +31,7 @@ export function localHome(env: NodeJS.ProcessEnv = process.env): LocalHome {
 }
 
 /**
- * Creates the folders. Only the user can read them, because logs and the database contain facts about clusters.
+ * Creates the folders of SLIPWAY_HOME. Only the user can read them, because logs and the database contain facts about clusters.
  * @throws SetupError if a folder cannot be created or belongs to another user
  */
 export function prepareHome(home: LocalHome): void {

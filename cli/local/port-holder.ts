@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 export type PortHolder = {
   readonly pid: number;
   readonly program: string;
-  /** True if the folder in which it was started no longer exists. */
+  /** True if the working directory of the process that holds the port no longer exists. */
   readonly isLeft: boolean;
 };
 
@@ -41,7 +41,7 @@ function holdsOne(pid: string, sockets: ReadonlySet<string>): boolean {
   try {
     return readdirSync(`/proc/${pid}/fd`).some((fd) => sockets.has(readLink(`/proc/${pid}/fd/${fd}`)));
   } catch {
-    // The process belongs to another user or has ended.
+    // The process's sockets cannot be read, because it belongs to another user or has ended.
     return false;
   }
 }

@@ -11,7 +11,7 @@ export function processIdentity(pid: number): string | undefined {
 function linuxIdentity(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The command's name can contain spaces and parentheses, so fields are counted after the last parenthesis.
+    // In /proc/PID/stat, the command's name can contain spaces and parentheses, so fields are counted after the last parenthesis.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const [state] = fields;
     const startTicks = fields[19];
@@ -24,7 +24,7 @@ function linuxIdentity(pid: number): string | undefined {
 }
 
 function psIdentity(pid: number): string | undefined {
-  // Imports the module lazily, because Linux does not need it and loading it would delay every command.
+  // Imports node:child_process lazily, because Linux does not need it and loading it would delay every command.
   const { execFileSync } = process.getBuiltinModule('node:child_process');
   try {
     const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8', timeout: 5_000 }).trim();

@@ -5,8 +5,8 @@ import { errnoOf } from './errno.ts';
 import { processIdentity } from './process-identity.ts';
 
 /**
- * Milliseconds after which a start counts as failed. It is long, because a start can take minutes on a busy host. A
- * process that ends is noticed at once.
+ * Milliseconds after which the start of a local process, such as the worker, counts as failed. It is long, because a start can take minutes
+ * on a busy host. A process that ends is noticed at once.
  */
 export const START_LIMIT_MS = 15 * 60_000;
 

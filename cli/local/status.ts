@@ -34,7 +34,10 @@ export type LocalStatus = {
   readonly components: readonly ComponentStatus[];
 };
 
-/** Checks which components run and answer. Uses the records of processes only while these processes exist. */
+/**
+ * Checks which of Slipway's components, such as Temporal and the worker, run and answer. Uses the records of processes only while these
+ * processes exist.
+ */
 export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   const server = processFacts(home, 'temporal');
   const record = readRecord(home, 'temporal');

@@ -30,7 +30,7 @@ export type RunningWorker = {
   readonly record: ProcessRecord;
   readonly started: boolean;
   readonly installation: InstallationDescription;
-  /** Version of the worker that was replaced; undefined if there was none. */
+  /** Version of the running worker that `slipway up` replaced; undefined if there was none. */
   readonly replaced?: string;
   /** Clusters that this worker took over from the workflows of an older version of Slipway. */
   readonly takenOver: TakeOverResult;

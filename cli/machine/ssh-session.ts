@@ -48,7 +48,7 @@ export async function runSsh(access: MachineAccess, remote: readonly string[]): 
       LogLevel: 'ERROR',
     };
     const flags = Object.entries(options).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
-    // Quotes each word, because ssh joins them with spaces and a remote shell parses the result.
+    // Quotes each word of the remote command, because ssh joins them with spaces and a remote shell parses the result.
     return await spawnSsh(directory, ['-F', '/dev/null', ...flags, '-p', String(port), '-l', user, '--', host, ...remote.map(shellWord)]);
   } finally {
     await rm(directory, { recursive: true, force: true });

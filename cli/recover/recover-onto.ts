@@ -55,8 +55,7 @@ export function sourceOf({ from, backup }: Pick<RecoverOntoFlags, 'from' | 'back
 }
 
 /**
- * Returns the operation of a running recovery from the same source, so that repeating the command after an interruption
- * follows it.
+ * Returns the operation of a running recovery from the same source, so that a repeated `slipway recover` follows it.
  * @throws ConflictError if another cluster has this name
  */
 function underWay({ identity, recovery, operations }: ClusterState, { from, id }: Source): string {

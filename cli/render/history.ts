@@ -7,7 +7,7 @@ import { stepVerb } from './step-verb.ts';
 import { renderTable, type Cell } from './table.ts';
 import { firstLine } from './text.ts';
 
-/** Returns commands with their steps below them, sorted by start. */
+/** Returns the table of `slipway history`: commands with their steps below them, sorted by start. */
 export function renderHistory(history: ClusterHistory, options: { readonly wide: boolean; readonly colors: Colors }): string {
   const { wide, colors } = options;
   return renderTable({

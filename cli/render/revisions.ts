@@ -4,7 +4,7 @@ import { printable, printableLine } from './printable.ts';
 import { renderTable } from './table.ts';
 import { paintLines, segment, type Line } from './text.ts';
 
-/** Returns a table of revisions, newest last, as in kubectl. */
+/** Returns the table of `rollout history`: the revisions of a specification, newest last, as in kubectl. */
 export function renderRevisions(revisions: readonly RevisionSummary[]): string {
   return renderTable({
     header: ['REVISION', 'WHEN', 'WHO', 'WHY', 'CHANGES'],
@@ -23,7 +23,7 @@ function summarize([first, ...others]: readonly string[]): string {
   return `${printableLine(first, 120)}${others.length === 0 ? '' : ` and ${others.length} more`}`;
 }
 
-/** Returns one revision with all of its changes. */
+/** Returns one revision of `rollout history` as text, with all of its changes. */
 export function renderRevision(subject: string, { revision, at, actor, reason, changes }: RevisionSummary, colors: Colors): string {
   const lines: readonly Line[] = [
     [segment(`${subject}, revision ${revision}`, 'bold')],

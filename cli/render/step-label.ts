@@ -5,7 +5,7 @@ export function stepLabel(step: Pick<Step, 'kind' | 'machine'>): string {
   return step.machine === undefined ? stepVerb(step) : `${step.machine} ${stepVerb(step)}`;
 }
 
-/** Returns the name of a step without its Machine. */
+/** Returns a step's display name without the name of its Machine. */
 export function stepVerb({ kind }: Pick<Step, 'kind'>): string {
   switch (kind) {
     case 'EnsureInfrastructure':

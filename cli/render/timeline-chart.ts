@@ -7,7 +7,7 @@ import { describeStep, renderTip } from './timeline-details.ts';
 const lane = 22;
 const laneGap = 5;
 const rowPadding = 6;
-/** Share of the chart's width, in percent, that the steps get if an idle period is drawn after them. */
+/** Share of the chart's width, in percent, that an operation's steps get if an idle period is drawn after them. */
 const beforeWait = 86;
 
 /** Returns the chart of an operation's steps on a time axis, with a row for each part of the cluster and each Machine. */
@@ -83,7 +83,7 @@ function renderPath(drawn: {
   return html`<svg class="path" viewBox="0 0 1000 ${height}" preserveAspectRatio="none" style="height:${height}px" aria-hidden="true"><polyline points="${points.join(' ')}"/></svg>`;
 }
 
-/** Returns a function that converts a time to its position on the axis in percent. */
+/** Returns a function that converts a time to its position on the timeline chart's axis in percent. */
 function scaleOf({ start, end, waited }: TimelineOperation): (time: number) => number {
   const width = waited === undefined ? 100 : beforeWait;
   return (time) => ((Math.min(Math.max(time, start), end) - start) / Math.max(1, end - start)) * width;
@@ -94,7 +94,7 @@ const steps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800
   (each) => each * SECOND,
 );
 
-/** Returns up to ten round times for the axis, in milliseconds from the start. */
+/** Returns up to ten round times for the ticks of the timeline chart's axis, in milliseconds from the start. */
 function ticksOf({ start, end }: TimelineOperation): readonly number[] {
   const span = end - start;
   const step = steps.find((each) => span / each <= 10) ?? span;

@@ -30,7 +30,7 @@ export function describeStep(step: HistoryItem, operation: TimelineOperation): s
   return parts.join(', ');
 }
 
-/** Returns the details that appear when the pointer or focus is on a step. */
+/** Returns the details that appear when the pointer or focus is on a step of the timeline chart. */
 export function renderTip(step: HistoryItem, operation: TimelineOperation): Html {
   const took = step.endedAt === undefined ? 'not ended' : formatDuration(step.endedAt - step.startedAt);
   return html`<div class="tip" aria-hidden="true"><strong><bdi>${stepTitle(step)}</bdi></strong>
@@ -53,7 +53,7 @@ export function renderFailures({ failures }: TimelineOperation): readonly Html[]
   );
 }
 
-/** Returns the data of the chart as a table, for screen readers and for copying. */
+/** Returns the data of the timeline chart as a table, for screen readers and for copying. */
 export function renderStepTable(operation: TimelineOperation): Html {
   const steps = operation.rows.flatMap(({ bars }) => bars.map(({ step }) => step)).toSorted((a, b) => a.startedAt - b.startedAt);
   return html`<details><summary>The same as a table</summary><div class="scroll"><table class="steps">

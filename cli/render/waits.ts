@@ -6,10 +6,16 @@ import { formatAge } from './age.ts';
 import { renderNext } from './next.ts';
 import { printableLine } from './printable.ts';
 
-/** Largest number of reason lines to show. `describe` shows the complete output of a failed command above them. */
+/**
+ * Largest number of lines shown of the reason for a wait. `describe` shows the complete output of a failed command
+ * above them.
+ */
 const mostReasons = 3;
 
-/** Returns a block for each wait: what waits, why, until when, and which commands help. "" if nothing waits. */
+/**
+ * Returns a block of text for each reason why a cluster's work waits: what waits, why, until when, and which commands help. "" if nothing
+ * waits.
+ */
 export function renderWaits(waits: readonly Waiting[], { now, colors }: { readonly now: number; readonly colors: Colors }): string {
   return waits.map((wait) => renderWait(wait, { now, colors })).join('\n\n');
 }

@@ -3,7 +3,7 @@ import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workfl
 import type { TemporalSession } from '../temporal/session.ts';
 
 /**
- * Fetches revisions from the store.
+ * Fetches the revisions of a cluster's specification from the store.
  * @throws NotFoundError if the cluster or revision does not exist
  */
 export async function fetchRevisions(session: TemporalSession, input: InputOf<'readRevisions'>): Promise<ResultOf<'readRevisions'>> {

@@ -58,7 +58,7 @@ export async function followStatus(request: StatusRequest): Promise<ShownRollout
     } catch (error) {
       view.silent(await patience.endure(error));
     }
-    // Ctrl-C ends the delay early; the next iteration then throws.
+    // Ctrl-C ends the delay between polls early; the next iteration then throws.
     await delay(pollMs, undefined, { signal }).catch(() => undefined);
   }
 }

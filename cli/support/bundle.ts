@@ -15,7 +15,7 @@ export class Bundle {
     this.#missing.push({ path, reason: scrub(reason) });
   }
 
-  /** Returns the files sorted by path. */
+  /** Returns the support bundle's files sorted by path. */
   files(): readonly SupportFile[] {
     return [...this.#files].map(([path, content]) => ({ path, content })).toSorted((a, b) => (a.path < b.path ? -1 : 1));
   }

@@ -6,7 +6,10 @@ import type { Bundle } from './bundle.ts';
 /** Requests one part of a support bundle from a worker. */
 export type AskPart = (part: SupportPart) => Promise<SupportAnswer>;
 
-/** Number of simultaneous requests. It is small, so that the requests do not overload a worker with two cores. */
+/**
+ * Number of parts of a support bundle that are requested at once. It is small, so that the requests do not overload a worker with two
+ * cores.
+ */
 const atOnce = 4;
 
 export type RemoteFacts = { readonly uid: string; readonly deletedAt?: number };

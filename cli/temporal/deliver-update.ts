@@ -12,8 +12,8 @@ import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts
 const UPDATE_TIMEOUT_MS = 60_000;
 
 /**
- * Milliseconds for which an update is sent again after a run has ended. The next run usually starts at once, but a busy
- * worker can take longer.
+ * Milliseconds for which an update is sent again after the receiving workflow's run has ended. The next run usually starts at once, but a
+ * busy worker can take longer.
  */
 const RESEND_MAX_MS = 30_000;
 /** Total milliseconds for which an update is sent again if no answer arrives while workers poll. */

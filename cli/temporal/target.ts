@@ -53,7 +53,8 @@ export function renewedToken(first: string): () => string {
     try {
       token = loadTemporalConfig().connectionOptions.apiKey ?? token;
     } catch {
-      // Keeps the previous token, because another program may be replacing Temporal's configuration file right now.
+      // Keeps the previous Temporal token if reading fails, because another program may be replacing Temporal's configuration file right
+      // now.
     }
     return token;
   };

@@ -12,7 +12,7 @@ import { buildSuite } from './build-suite.ts';
 import { withRegistry } from './registry.ts';
 
 const installed = useInstallation('conformance');
-/** Number of the suite's tests that run at once. They wait most of the time, so there may be more than cores. */
+/** Number of conformance tests that run at once. They wait most of the time, so there may be more than cores. */
 const parallel = 8;
 
 test.each([

@@ -25,7 +25,7 @@ const run = (release: string, script: string, input = ''): string =>
 const golden = new URL('../golden/kubeadm/', import.meta.url);
 const configurations = readdirSync(golden).filter((name) => name.endsWith('.yaml'));
 
-/** Returns a golden configuration as Slipway writes it for that release. */
+/** Returns a kubeadm configuration from the golden files, as Slipway writes it for that release. */
 const configurationFor = (release: string, name: string): string =>
   readFileSync(new URL(name, golden), 'utf8')
     .replace(/^kubernetesVersion: .*/m, `kubernetesVersion: ${release}`)

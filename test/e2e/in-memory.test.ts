@@ -149,7 +149,7 @@ test('after down and up, the cluster has the same Machines and can still be scal
   const [server, worker] = [requireProcess(installation.home, 'temporal'), requireProcess(installation.home, 'worker')];
   await installation.succeed(['down']);
   expect([isRunning(server), isRunning(worker)]).toEqual([false, false]);
-  // Without this address, the command would use the default port, on which another installation may listen.
+  // Without this Temporal address, the command would use the default port, on which another installation may listen.
   const asked = await installation.run(['get', 'clusters'], { env: { TEMPORAL_ADDRESS: server.address } });
   expect([asked.code, asked.stderr]).toEqual([20, expect.stringContaining(server.address)]);
   expect(JSON.parse((await installation.run(['status', '-o', 'json'])).stdout)).toMatchObject({ healthy: false });

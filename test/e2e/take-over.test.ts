@@ -82,7 +82,7 @@ describe.each(releases)('an installation of release %s', (release, clusters, sch
 
   test('an upgrade that waits for approval can be completed', async () => {
     for (const gate of ['control-plane', 'after-canary']) {
-      // A gate can be approved only when the rollout waits for it.
+      // Retries `slipway approve`, because an approval gate can be approved only once the rollout waits for it.
       const approve = async () => (await installation.run(['approve', 'cluster/halfway', '--gate', gate, '--reason', 'looked at'])).code;
       await expect.poll(approve, { timeout: 300_000, interval: 1_000 }).toBe(0);
     }

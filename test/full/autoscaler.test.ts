@@ -101,7 +101,7 @@ test('MachineDeployments grow for Pods without a Node, and shrink when their Nod
   const cluster = installation.clusterName('scaled');
   const image = `${cluster}/node`;
   const manifest = await writeGroups(installation, cluster, `${image}:1`);
-  /** Applies the manifest. The image must exist at that moment, and may be deleted later. */
+  /** Applies the manifest. Its custom image exists only during the apply, so that later Machines with it fail. */
   const apply = async (): Promise<void> => {
     await docker.getImage(nodeImage()).tag({ repo: image, tag: '1' });
     await installation.succeed(['apply', '-f', manifest, '--yes']);

@@ -46,7 +46,7 @@ test('a BackupSchedule in the manifest backs up a real cluster, and can be liste
   expect(schedule).toMatchObject({ cron: '* * * * *', pausedNow: false, source: 'manifest' });
   expect(schedule.next.length).toBeGreaterThan(0);
 
-  // Temporal's own schedule, which its Web UI shows.
+  // The backup schedule exists as a Temporal Schedule, which its Web UI shows.
   const temporal = await installation.temporal();
   const handle = temporal.schedule.getHandle(schedule.scheduleId);
   expect(schedule.scheduleId).toBe(`cluster/${cluster}/backup-schedule`);

@@ -69,7 +69,8 @@ test('a worker that continues after its cluster was deleted creates nothing', as
   const { outcome } = await until('the activity to end in the late worker', () => late.announcements.find(isEnd));
   note(`the late worker's provisionMachine ended: ${outcome}`);
   expect(outcome).toContain('has been deleted');
-  // Docker's events show the removal, which proves that they would also show an object created by the late worker.
+  // Docker's events show the cluster's removal, which proves that they would also show an object that the resumed worker created
+  // afterwards.
   expect(await readEngineEvents({ since: deletedFrom, until: since, cluster })).toContain(`container destroy ${machines[0]?.name}`);
   expect(await readEngineEvents({ since, until: await engineTime(), cluster })).toEqual([]);
   expect(await store.list('')).toEqual(before);

@@ -62,7 +62,7 @@ test('every option of the example takes effect on its machines and in its cluste
   const scheduler = await kubectl('-n', 'kube-system', 'get', 'pod', '-l', 'component=kube-scheduler', '-o', 'yaml');
   expect(scheduler).toContain('example.com/patched: "yes"');
 
-  // The provided certificates and the preloaded image are there.
+  // The cluster uses the certificates from the manifest, and its Machines have the preloaded image.
   expect(await readInside(controlPlane, 'openssl x509 -noout -subject -in /etc/kubernetes/pki/ca.crt')).toContain('CN = mine');
   expect(await readInside(worker, 'ctr --namespace k8s.io images ls -q')).toContain(haproxyImage);
 

@@ -29,7 +29,7 @@ const controlPlane = async () =>
   (await getMachines(installed(), cluster)).filter(({ role }) => role === 'control-plane').map(({ name }) => name);
 const workers = async () => (await getMachines(installed(), cluster)).filter(({ role }) => role === 'worker').map(({ name }) => name);
 
-/** Waits until each worker serves the Service to new connections, and Pods reach it by name. */
+/** Waits until each worker serves the test's Service to new connections, and Pods reach it by name. */
 async function expectServing(): Promise<void> {
   await kubectl('rollout', 'status', 'deployment/web', '--timeout=50s');
   const client = askService({ kubeconfigFile: join(installed().home.root, `${cluster}.kubeconfig`), port, path: '/', timeoutMs: 5000 });
@@ -79,7 +79,8 @@ test('after two of three control planes are lost for good, the cluster is recove
   const { requests, failed, longestGapMs } = await client.stop();
   note(`the Service meanwhile: ${failed.length} of ${requests} requests failed, longest gap ${Math.round(longestGapMs)} ms`);
   await expectRecovered(lost, stayed);
-  // A watch that begins at a lost revision is told to list again, instead of waiting for revisions that now have other content.
+  // A watch that begins at an etcd revision newer than the backup is told to list again, instead of waiting for revisions that now have
+  // other content.
   await expect(
     kubectl('get', '--raw', `/api/v1/namespaces/default/configmaps?watch=1&timeoutSeconds=5&resourceVersion=${seen}`),
   ).resolves.toMatch(/"code":410|too old resource version/);
@@ -131,7 +132,7 @@ test('a recovery completes although its worker is killed between and during its 
   );
   expect(reached).toHaveLength(kills.length);
   expect(nodes).toHaveLength(6);
-  // The backup has two workers. The third one is newer, and is replaced or removed depending on the manifest.
+  // The backup has two workers. The third one was added after the backup, and is replaced or removed depending on the manifest.
   const stayed = (await workers()).filter((name) => before.includes(name));
   expect(stayed).toHaveLength(2);
   await expectRecovered(lost, stayed);

@@ -25,7 +25,7 @@ const MINUTE = 60_000;
 const installed = useInstallation('recover-from');
 let old = '';
 let uid = '';
-/** kubectl for the old cluster. */
+/** kubectl for the cluster from which the backup was taken. */
 let kubectl: Kubectl;
 let port = 0;
 let backup = '';

@@ -79,7 +79,7 @@ test('each failed machine of a 3 + 2 cluster is repaired by the least expensive 
   expect(led).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ rung: 'restart' }] });
   tell("the kubelet of etcd's leader was stopped", led);
 
-  // Without the endpoint no Node can report, which says nothing about the Nodes themselves.
+  // While the API endpoint is down no Node can report its status, so Slipway must not take the Nodes for broken.
   const before = (await remediations()).length;
   await docker.getContainer(`${cluster}-lb`).pause();
   await delay(cutMs);

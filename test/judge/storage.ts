@@ -12,7 +12,7 @@ const on = (...hostnames: readonly string[]) => ({
   },
 });
 
-/** Volumes to which claims are bound, by kind of claim. */
+/** PersistentVolumes to which the generated claims are bound, by kind of claim. */
 const bound: Readonly<Record<string, { readonly labels?: Readonly<Record<string, string>>; readonly spec?: KubernetesVolume['spec'] }>> = {
   'for-one-pod': {},
   anywhere: {},
@@ -23,7 +23,7 @@ const bound: Readonly<Record<string, { readonly labels?: Readonly<Record<string,
   'being-deleted': {},
 };
 
-/** StorageClasses of claims without a volume. */
+/** StorageClasses of the generated claims that are not bound to a volume yet. */
 const classes: Readonly<Record<string, Omit<KubernetesStorageClass, 'metadata'>>> = {
   'made-at-once': { provisioner: driver, volumeBindingMode: 'Immediate' },
   'made-anywhere': { provisioner: driver, volumeBindingMode: 'WaitForFirstConsumer' },
@@ -41,7 +41,7 @@ export const anyKinds: fc.Arbitrary<readonly string[]> = fc.uniqueArray(
   { minLength: 1, maxLength: 2 },
 );
 
-/** Volumes created by hand for later claims. */
+/** Statically provisioned PersistentVolumes to which claims can bind later. */
 export const anyMadeByHand = fc.constantFrom([], [on('n-0')], [on('n-1'), on('n-2', 'n-3')]);
 
 export type Mount = { readonly namespace: string; readonly pod: string; readonly kind: string };

@@ -199,7 +199,7 @@ describe('evidence of a Blocked operation', () => {
 
   test('an activity whose worker stopped answering is named with its timeout', async () => {
     await using world = await startWorld();
-    // Only the last attempt stops heartbeating, because each of them costs a whole heartbeat timeout.
+    // Only the activity's last attempt stops heartbeating, because each silent attempt costs the test a whole heartbeat timeout.
     world.failing.set('waitForApiServer', ({ attempt }) => (attempt < 4 ? new Error('connection refused') : undefined));
     world.silent.add('waitForApiServer');
     await apply(desiredCluster('silent', 1, 0));

@@ -44,7 +44,7 @@ export function workerOptions(env: TestWorkflowEnvironment): Omit<WorkerOptions,
     // Runs workflows in the test's own thread. Another thread takes longer to start than most tests last, and its
     // tasks time out after five seconds.
     debugMode: true,
-    // A fixed ID, because each worker would otherwise hash the whole bundle.
+    // A fixed build ID, because each worker would otherwise hash the whole bundle.
     buildId: 'test',
     // Fewer pollers than the default of ten, because each test starts four workers.
     maxConcurrentWorkflowTaskPolls: 4,
@@ -139,10 +139,10 @@ export function hasEnded(operationId: string): (state: ClusterState) => boolean 
   return ({ operations }) => operations.some((operation) => operation.id === operationId && !isOpen(operation));
 }
 
-/** The MachineDeployment of a generated cluster. */
+/** Reference to the only MachineDeployment of a generated test cluster. */
 export const poolOf = (cluster: string): Owner => ({ role: 'worker', name: `${cluster}-md-0` });
 
-/** Returns the names of a role's Machines. */
+/** Returns the names of a cluster's control-plane Machines or of its workers. */
 export function namesOf({ machines }: ClusterState, role: MachineRole): readonly string[] {
   return machines.filter((machine) => machine.role === role).map(({ name }) => name);
 }

@@ -51,14 +51,14 @@ describe.each(everyPassToo)('create, continued as new at every pass: %s', (conti
     const serving = () => world.calls.filter(({ stage }) => stage === 'serve').length;
     const state = await until(name, () => serving() === 2);
     expect(operationOf(state).phase).toBe('Running');
-    // Each call that sets the backends includes the earlier ones, so that none is removed again.
+    // Each call that sets the load balancer's backends includes the earlier backends, so that none is removed again.
     expect(positions(world, 'setBackends')).toHaveLength(3);
     world.hanging.clear();
     await untilEnded(name);
   });
 
   test.each([
-    // The stage "prepare" does not change etcd's membership, so no member has to be removed.
+    // The stage "prepare" of kubeadm join does not change etcd's membership, so no member has to be removed.
     { stage: 'prepare', repaired: ['prepare', 'resetMachine', 'writeBootstrapData', 'prepare', 'waitForHealthyMembers', 'etcd', 'serve'] },
     {
       stage: 'etcd',

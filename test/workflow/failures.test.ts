@@ -53,7 +53,7 @@ test('a run that cannot look up the outcome of steps retries until it can', asyn
   world.hanging.add('runKubeadm init');
   await apply(desiredCluster('forgetful', 1, 1), { continueAsNewEveryPass: true });
   await until('forgetful', ({ steps }) => steps.some(({ kind, state }) => kind === 'InitControlPlane' && state === 'Running'));
-  // The pause makes the workflow continue as new, so the next run must look up a step that it has not started itself.
+  // Pausing the cluster makes its workflow continue as new, so the next run must look up a step that it has not started itself.
   await pause('forgetful', true);
   const failing = await until('forgetful', hasFailures);
   expect(failing.failures).toMatchObject([{ chore: 'find steps' }]);

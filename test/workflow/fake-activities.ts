@@ -53,13 +53,13 @@ export type FakeWorld = {
   readonly hanging: Set<string>;
   /** Names of activities that hang without heartbeats, unless `failing` makes them fail first. */
   readonly silent: Set<string>;
-  /** Notices that were sent. */
+  /** Notices that the workflow has sent to the webhook. */
   readonly told: Notice[];
   /** Content of the store: the newest state and all journal entries. */
   readonly recorded: { state?: ClusterState; readonly journal: JournalEntry[] };
   adoptable?: AdoptableCluster;
   lookUp?: StepLookup;
-  /** Facts for the planner; undefined: everything is healthy. */
+  /** What the fake activities observe of the cluster; undefined: everything is healthy. */
   facts?: (machines: readonly Machine[]) => PlanFacts;
 };
 

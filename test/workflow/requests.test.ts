@@ -27,7 +27,7 @@ type Request = {
   readonly type: WorkflowType;
   readonly input: object;
   readonly answer: object;
-  /** Name of the activity, if it differs from the workflow's, and the number of its calls. */
+  /** Name of the activity that a request's workflow calls, if it differs from the workflow's name, and the expected number of calls. */
   readonly activity?: string;
   readonly calls?: number;
 };
@@ -99,7 +99,7 @@ test('a request that changes something is in the list, and one that only reads i
 });
 
 test('a server that refuses the division still answers the request, and lists it', async () => {
-  // Simulates the refusal with the name of a search attribute that this Temporal server does not know.
+  // Provokes Temporal's refusal with the name of a search attribute that this Temporal server does not know.
   const { key } = requestsDivision;
   requestsDivision.key = { ...key, name: 'RefusedDivision' };
   onTestFinished(() => void (requestsDivision.key = key));

@@ -91,7 +91,7 @@ test('load balancer backends, Nodes and their labels are restored after changes 
   await world.call('updateNode', { cluster, node: worker, labels: { [label]: 'mine' }, annotations: {} });
   await world.call('deleteNode', { cluster, node: deleted });
   await world.call('setBackends', { cluster, backends: [] });
-  // Slipway can observe Nodes only through the load balancer, so it repairs them after it has restored the backends.
+  // Slipway can observe Nodes only through the load balancer, so it repairs them only after it has restored the load balancer's backends.
   const repaired = await world.lookUntil(
     name,
     ({ operations }) => operations.length >= 4 && operations.every(({ endedAt }) => endedAt !== undefined),

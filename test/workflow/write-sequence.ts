@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 export type WrittenSequence = {
-  /** Acknowledged keys, in the order of their acknowledgement. */
+  /** Keys whose writes the simulated etcd has acknowledged, in the order of their acknowledgement. */
   readonly acknowledged: readonly string[];
   readonly refused: number;
 };

@@ -14,7 +14,7 @@ export type MotoServer = {
   readonly createBucket: (bucket: string) => Promise<void>;
   /** Creates a key with all rights for S3. After the first call, the server refuses requests without a valid key. */
   readonly createAccessKey: () => Promise<{ readonly accessKeyId: string; readonly secretAccessKey: string }>;
-  /** Runs `work` without checks of signatures, because moto finds them only in headers and not in URLs. */
+  /** Runs `work` while moto checks no request signatures, because moto finds them only in headers and not in URLs. */
   readonly withoutSignatures: (work: () => Promise<void>) => Promise<void>;
   readonly stop: () => Promise<void>;
 };
@@ -34,7 +34,7 @@ export async function startMotoServer(): Promise<MotoServer> {
     await delay(100);
   }
   const ask = async (service: string, path: string, init: RequestInit): Promise<string> => {
-    // This header only names the service. Signatures are checked after resetAuth.
+    // This Authorization header only tells moto which AWS service is meant. Signatures are checked after resetAuth.
     const authorization = `AWS4-HMAC-SHA256 Credential=setup/20260101/us-east-1/${service}/aws4_request, SignedHeaders=host, Signature=none`;
     const answer = await fetch(`${endpoint}${path}`, { ...init, headers: { authorization } });
     const text = await answer.text();

@@ -309,7 +309,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(refused.stdout + refused.stderr).toContain(
         `a Node with name "${worker.name}" and status "Ready" already exists in the cluster`,
       );
-      // Files of the first attempt prevent the join until the next reset.
+      // Files left by the failed first attempt make kubeadm join fail until the Machine is reset.
       const inItsWay = await run(worker, 'join', 13_001);
       expect(inItsWay.stdout + inItsWay.stderr).toContain('/etc/kubernetes/bootstrap-kubelet.conf already exists');
       expect(await reset(worker, 12)).toMatchObject({ exitCode: 0 });

@@ -71,7 +71,7 @@ export type ContractWorld = Provider & {
 
 export type Backend = {
   readonly inMemory: boolean;
-  /** Path of the simulator's access file. Real clusters do not use it. */
+  /** Path of the file with the simulator's address and credentials. Real clusters do not use it. */
   readonly simulatorAccess: string;
   readonly powerOff: (cluster: ClusterIdentity, machine: Machine) => Promise<void>;
   /** A provider that is not part of the product. If set, its Machines make up the cluster. */

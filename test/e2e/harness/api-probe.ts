@@ -24,7 +24,7 @@ export function probeApi(kubectl: Kubectl): ApiProbe {
         longest = Math.max(longest, performance.now() - last);
         last = performance.now();
       } catch {
-        // A failed request only counts as part of the gap until the next answer.
+        // A failed request is not an error here; it only lengthens the measured time between two answers.
       }
       await delay(100);
     }

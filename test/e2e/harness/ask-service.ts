@@ -14,12 +14,12 @@ export type FailedRequest = { readonly second: number; readonly node: string; re
 export type Asked = {
   readonly requests: number;
   readonly failed: readonly FailedRequest[];
-  /** Longest time without an answer, in milliseconds. */
+  /** Longest time without an answer from the Service, in milliseconds. */
   readonly longestGapMs: number;
 };
 
 export type ServiceClient = {
-  /** Stops the requests and returns their results. */
+  /** Stops sending requests to the Service, and returns their results. */
   readonly stop: () => Promise<Asked>;
   readonly abort: () => void;
 };

@@ -3,7 +3,7 @@ import { pemLines, needle, type Needle } from './secret-search.ts';
 
 /** Unique secrets for a manifest, and the list of them to search for. */
 export type Canaries = {
-  /** Creates a secret word. The search for leaks reports it under `name`. */
+  /** Creates a unique one-word secret for a test manifest. The search for leaks reports it under `name`. */
   readonly word: (name: string) => string;
   /** Creates a secret sentence with special characters, so that it looks different in each encoding. */
   readonly sentence: (name: string) => string;

@@ -26,10 +26,10 @@ export type CliOptions = {
   readonly stdin?: string;
   /** Environment variables in addition to those of the installation. */
   readonly env?: NodeJS.ProcessEnv;
-  /** Path of another `slipway` than the one in this checkout. */
+  /** Path of the `slipway` program to run instead of this checkout's. */
   readonly command?: string;
   readonly cwd?: string;
-  /** Program and arguments that run the command, such as nsenter. */
+  /** Program and arguments to put before the `slipway` command, such as nsenter. */
   readonly enter?: readonly string[];
   /** Milliseconds without output after which the command gets SIGKILL, however long it has run. Its exit code is then 137. */
   readonly silenceMs?: number;

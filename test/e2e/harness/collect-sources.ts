@@ -18,7 +18,7 @@ export async function collectSources(installation: Installation): Promise<readon
     ...transcript.map(({ args, stdout, stderr }) => source(`output of ${args.slice(0, 2).join(' ')}`, stdout + stderr)),
     ...(await readFolder(home.logs, 'log')),
     ...(await readFolder(home.store, 'store')),
-    // Files that commands have left in their temporary directory.
+    // Files that `slipway` commands have left in their temporary directory.
     ...(await readFolder(join(home.root, 'tmp'), 'temporary file')),
     ...(await readDatabase(home.database)),
     ...(await Promise.all(containers.map(readContainer))).flat(),
@@ -31,7 +31,7 @@ async function readFolder(folder: string, what: string): Promise<readonly Source
   return Promise.all(files.map(async (file) => source(`${what} ${relative(folder, file)}`, await readFile(file))));
 }
 
-/** Reads SQLite's database with the files beside it, which hold the newest pages. */
+/** Reads Temporal's SQLite database together with its WAL files, which hold the newest pages. */
 async function readDatabase(database: string): Promise<readonly Source[]> {
   const folder = join(database, '..');
   const files = (await readdir(folder)).filter((entry) => join(folder, entry).startsWith(database));

@@ -101,7 +101,7 @@ function createSink(): { readonly sink: Writable; readonly text: () => string } 
   return { sink, text: () => Buffer.concat(chunks).toString('utf8') };
 }
 
-/** Removes all objects with that label, including those that appear meanwhile. */
+/** Removes all Docker objects with the label, including those that appear meanwhile. */
 export async function removeObjects(label: string): Promise<void> {
   const filters = { label: [label] };
   for (let round = 1; ; round += 1) {
@@ -117,7 +117,7 @@ export async function removeObjects(label: string): Promise<void> {
   }
 }
 
-/** Ignores 403 and 409: the object is in use or already being removed, and the next round tries again. */
+/** Ignores 403 and 409: the Docker object is in use or already being removed, and the next round tries again. */
 async function ignoreMissing(removal: Promise<unknown>): Promise<void> {
   try {
     await removal;

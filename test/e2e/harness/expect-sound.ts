@@ -10,8 +10,8 @@ import { getCluster, getMachines, type MachineView } from './views.ts';
 export type SoundCluster = { readonly uid: string; readonly machines: readonly MachineView[]; readonly kubectl: Kubectl };
 
 /**
- * Checks a cluster at rest: no object twice, one certificate authority, kubeadm run once for each Machine, etcd's
- * members equal to the control plane, and all Nodes Ready.
+ * Checks a cluster at rest: no duplicate Docker object, one certificate authority, kubeadm run once for each Machine, etcd's members equal
+ * to the control plane, and all Nodes Ready.
  */
 export async function expectSound(installation: Installation, cluster: string): Promise<SoundCluster> {
   const { uid, phase, operation, installation: label } = await getCluster(installation, cluster);

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { haproxyImage } from '../../../node-image/versions.mjs';
 import { docker, listObjects, removeObjects } from './docker.ts';
 
-/** Label with the test that created the objects. The product does not know it. */
+/** Docker label that names the test which created an object. The product does not know it. */
 const ownerLabel = 'slipway-e2e-bystander-of';
 
 /**
@@ -37,7 +37,7 @@ export async function makeForeignObjects(storeId: string, cluster: string): Prom
   await run(`${cluster}-lb-of-hand`, owner);
 }
 
-/** Describes each object with the data that would change if Slipway touched it. */
+/** Describes each Docker object that Slipway must not touch by the data that would change if Slipway touched it. */
 export async function describeForeignObjects(storeId: string): Promise<readonly string[]> {
   const { containers, networks, volumes } = await listObjects(`${ownerLabel}=${storeId}`);
   const started = await Promise.all(

@@ -22,13 +22,13 @@ export type Installation = {
   readonly name: string;
   readonly home: LocalHome;
   readonly env: NodeJS.ProcessEnv;
-  /** All commands that have ended, oldest first. */
+  /** Results of all `slipway` commands that the test has run, oldest first. */
   readonly transcript: readonly CliResult[];
   readonly start: (args: readonly string[], options?: CliOptions) => RunningCli;
   readonly run: (args: readonly string[], options?: CliOptions) => Promise<CliResult>;
-  /** Runs a command and returns its standard output. @throws with all its output if the exit code is not 0 */
+  /** Runs a `slipway` command and returns its standard output. @throws with all its output if the exit code is not 0 */
   readonly succeed: (args: readonly string[], options?: CliOptions) => Promise<string>;
-  /** Starts the server and the worker if they are not running, with the variables in `env`. */
+  /** Starts Temporal's server and the worker if they are not running, with the variables in `env`. */
   readonly up: (env?: NodeJS.ProcessEnv) => Promise<void>;
   readonly temporal: () => Promise<Client>;
   /** Returns the store's ID, with which containers, networks and volumes are labelled. */

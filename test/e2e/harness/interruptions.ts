@@ -3,9 +3,9 @@ import { z } from 'zod';
 export const places = ['before', 'during', 'after'] as const;
 
 export type Interruption = {
-  /** Type of the activity. The first matching call is interrupted. */
+  /** Type of the activity in which the worker is interrupted. The first matching call is interrupted. */
   readonly type: string;
-  /** Suffix of the workflow's ID, such as "/join"; undefined matches any workflow. */
+  /** Suffix of the ID of the workflow whose activity is interrupted, such as "/join"; undefined matches any workflow. */
   readonly inWorkflow?: string;
   /** Text that the activity's arguments must contain as JSON, such as '"stage":"serve"'. */
   readonly withArguments?: string;
@@ -34,7 +34,7 @@ export function formatInterruption(interruption: Interruption): string {
   return JSON.stringify(schema.parse(interruption));
 }
 
-/** @throws if the text is no interruption */
+/** @throws if the text does not describe an interruption */
 export function parseInterruption(text: string): Interruption {
   return schema.parse(JSON.parse(text));
 }

@@ -15,8 +15,7 @@ export function describeOwner(): string {
 }
 
 /**
- * True if the described process is gone. False if the text is incomplete or no description, because then the object
- * may be in use.
+ * True if the test process that the text describes is gone. False if the text cannot be parsed, because its objects may still be in use.
  */
 export function isGone(description: string): boolean {
   try {

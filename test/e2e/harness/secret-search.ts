@@ -1,4 +1,4 @@
-/** A text that the search for leaks looks for: a secret, or a public text that proves that the search works. */
+/** A text that the test for leaked secrets searches for: a secret, or a public text that proves that the search works. */
 export type Needle = { readonly name: string; readonly value: Buffer };
 /** A named file or output that the test searches for secrets. */
 export type Source = { readonly name: string; readonly bytes: Buffer };

@@ -9,12 +9,12 @@ const kinds = [
   ['serviceaccount', 'sentinel'],
 ] as const;
 
-/** Creates the objects that a backup taken now must contain. */
+/** Creates the Kubernetes objects that a backup taken now must contain. */
 export async function writeSentinels(kubectl: Kubectl): Promise<void> {
   for (const kind of kinds) await kubectl('create', ...kind);
 }
 
-/** Creates, changes and deletes an object after the backup. */
+/** Creates one Kubernetes object, changes one and deletes one after the backup. A recovery must undo all three. */
 export async function writeTooLate(kubectl: Kubectl): Promise<void> {
   await kubectl('create', 'configmap', 'too-late', '--from-literal=word=gone');
   await kubectl('patch', 'configmap', 'sentinel', '--type=merge', '--patch={"data":{"word":"changed"}}');

@@ -33,7 +33,7 @@ export type Reached = Extract<Announcement, { event: 'reached' }>;
 export type WorkerUnderTest = {
   readonly pid: number;
   readonly announcements: readonly Announcement[];
-  /** Resolves with the signal that ended the process, such as "SIGKILL", after all its announcements were read. */
+  /** Resolves with the signal that ended the process, such as "SIGKILL", after all lines of its standard output were read. */
   readonly ended: Promise<string>;
   readonly signal: (signal: 'SIGCONT' | 'SIGKILL') => void;
 };

@@ -17,7 +17,7 @@ export function watchPending(client: Client): { readonly stop: () => Promise<str
   };
   const watching = (async () => {
     while (!abort.signal.aborted) {
-      // A workflow may end between the list and the query.
+      // A workflow may end after it was listed and before it is queried.
       await look().catch(() => undefined);
       await delay(100);
     }

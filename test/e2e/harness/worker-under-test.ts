@@ -33,7 +33,7 @@ function interrupt(interruption: Interruption, detail: string): void {
 
 async function runInterrupted(interruption: Interruption, run: () => Promise<unknown>): Promise<unknown> {
   const { type, place, afterMs } = interruption;
-  // Another matching activity may have started before the first one was interrupted.
+  // Another activity that matches the same interruption may have started before the first one was interrupted.
   const isFirst = (): boolean => pending.has(interruption);
   if (place === 'before') interrupt(interruption, 'its effect has not begun');
   const effect = run();

@@ -8,12 +8,12 @@ import { openKeptConnection, type KeptConnection } from './kept-connection.ts';
  */
 const timeoutMs = 2000;
 const pauseMs = 25;
-/** Each number is a ConfigMap of its own, so that every write can be found later. */
+/** The test writes each number of its sequence as a ConfigMap of its own, so that every write can be found later. */
 const label = 'e2e-sequence';
 const path = '/api/v1/namespaces/default/configmaps';
 
 export type SequenceWriter = {
-  /** Returns how many numbers were acknowledged so far. */
+  /** Returns how many writes the API server has acknowledged so far. */
   readonly acknowledged: () => number;
   /**
    * Returns the longest time without an acknowledgement in milliseconds, including the current wait, since the given
@@ -22,7 +22,7 @@ export type SequenceWriter = {
   readonly longestGapMs: (since?: number) => number;
   /** Stops writing. @returns the number of acknowledged writes, and those that the API does not have */
   readonly stop: () => Promise<{ readonly acknowledged: number; readonly lost: readonly number[] }>;
-  /** Stops writing without a check. */
+  /** Stops writing, without checking that the acknowledged writes exist. */
   readonly abort: () => void;
 };
 

@@ -64,7 +64,7 @@ afterAll(async () => {
 /** Checks the cluster against a copy of the store, because the harness reads only stores in a directory. */
 async function expectClusterSound(): Promise<void> {
   const copy = `rm -rf "$1/store" "$1/keys"; . ./.env; docker compose cp second-worker:/var/lib/slipway/keys "$1/keys"; echo "$SLIPWAY_STORE_PASSWORD"`;
-  // A copy fails if a worker writes meanwhile.
+  // Copying the store fails if a worker writes meanwhile.
   await until(
     'a copy of the store',
     async () => {

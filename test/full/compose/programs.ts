@@ -71,7 +71,7 @@ export async function installCompose(): Promise<string | undefined> {
   return program;
 }
 
-/** Notes the progress once a minute, because test/run.mjs ends a run that prints nothing. */
+/** Prints the build's progress once a minute, because test/run.mjs ends a run that prints nothing. */
 function reporting(name: string) {
   let notedAt = 0;
   const detail = (text: string): void => {

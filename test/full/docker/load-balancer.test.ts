@@ -53,7 +53,7 @@ async function openWatch({ allocation }: TestCluster): Promise<TLSSocket> {
   return socket;
 }
 
-/** Polls the backends until they have these states. */
+/** Polls the load balancer's backends until they have these states. */
 async function untilBackends(at: Awaited<ReturnType<typeof withApiServers>>, states: Readonly<Record<string, BackendState['state']>>) {
   await expect
     .poll(
@@ -78,7 +78,7 @@ test('an API server gets requests only while its /readyz answers', async () => {
   await a.setReady(false);
   await at.provider.endpoint.setBackends(at.scope, [a.backend], at.signal);
   const endOfDoubt = performance.now() + 3_000;
-  // The server already listens, so only the health check can keep requests away from it.
+  // The API server already listens, so only the health check can keep requests away from it.
   while (performance.now() < endOfDoubt) await expect(ask(at)).rejects.toThrow(refused);
   await untilBackends(at, { a: 'down' });
 
@@ -134,7 +134,7 @@ test('no request fails while API servers are added and removed, and sessions of 
   expect(watch.destroyed).toBe(false);
   await delay(500);
   await at.provider.endpoint.setBackends(at.scope, [b.backend, c.backend], at.signal);
-  // The watch was connected to the removed API server.
+  // The long-lived connection, which simulates a watch, went to the removed API server.
   if (!watch.closed) await once(watch, 'close', { signal: AbortSignal.timeout(2_000) });
   answers.delete('a');
   await delay(500);

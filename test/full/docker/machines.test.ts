@@ -43,7 +43,7 @@ test("the SSH server of a Machine has the requested host key and accepts the clu
     user: 'root',
   };
   await waitForSsh({ runner, target, signal, timeoutMs: 60_000, onProgress: () => undefined });
-  // A host without a modules folder cannot mount it.
+  // A Machine mounts the host's kernel modules only if the host has such a folder.
   const modules = existsSync('/lib/modules') ? '/lib/modules' : '';
   const capabilities = `grep CapEff /proc/self/status; test -w /proc/sys/net/ipv4/ip_forward && ls -d /dev/kmsg ${modules}`;
   expect((await runner.run(target, capabilities, { signal, timeoutMs: 10_000 })).exitCode).toBe(0);

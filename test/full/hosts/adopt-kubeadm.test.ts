@@ -21,7 +21,7 @@ import { startOwnersEndpoint, type OwnersEndpoint } from './owners-endpoint.ts';
 import { makePlainCluster, type PlainCluster } from './plain-kubeadm.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
-/** Hosts for a control plane, a worker and one that stays free. */
+/** Three hosts: one for the control plane, one for a worker, and one that stays free. */
 const installed = useInstallation('adopt-kubeadm');
 let lent: TestHosts;
 let access: HostAccess;

@@ -28,7 +28,7 @@ export type PlainCluster = {
   readonly kubectl: (args: string) => Promise<string>;
 };
 
-/** Creates the cluster. The first host is the control plane, the others are workers. */
+/** Creates the cluster with kubeadm. The first host is the control plane, the others are workers. */
 export async function makePlainCluster(
   access: HostAccess,
   {

@@ -32,7 +32,7 @@ function attempt({ by = runner, signal = new AbortController().signal, lines = [
   );
 }
 
-/** Appends a line to a file at each execution, so that the test can count them. */
+/** Returns a script that appends a line to a file each time it runs, so that the test can count its runs. */
 const counting = (rest: string): string => `echo run >>/root/${operation}.count; ${rest}`;
 const executions = async (): Promise<number> => Number(await machine.look(`cat /root/${operation}.count 2>/dev/null | grep -c run; true`));
 const running = (generation: number): Promise<void> =>

@@ -22,7 +22,7 @@ const send = (script: string, input: AsyncIterable<Uint8Array>): Promise<Command
 
 const megabyte = Buffer.alloc(1024 * 1024, 'abcdefghijklmnop\n\0\x01');
 
-/** Yields pieces and counts them, to show that the sender does not read all of them into memory. */
+/** Yields chunks of a file to upload and counts them, to show that the sender does not read all of them into memory. */
 async function* pieces(count: number, onPiece: () => void = () => undefined): AsyncGenerator<Uint8Array> {
   for (let piece = 0; piece < count; piece += 1) {
     onPiece();

@@ -17,7 +17,7 @@ beforeEach(() => {
   started = Math.max(...folders.map((folder) => statSync(join(root, folder, 'deeper', 'file.ts')).ctimeMs));
 });
 
-/** Writes a file later than the file system's last timestamp, which has a limited resolution. */
+/** Writes a file with a timestamp later than all earlier ones, despite the file system's limited resolution. */
 async function later(write: () => void): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 50));
   write();

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { scratchOfFile } from '../../scratch.ts';
 
-/** The unbundled program, because a bundle does not show which packages are loaded. */
+/** Path of the CLI's unbundled entry point, because a bundle does not show which packages are loaded. */
 const program = fileURLToPath(new URL('../../../cli/main.ts', import.meta.url));
 const recorder = new URL('support/record-modules.mjs', import.meta.url).href;
 const scratch = scratchOfFile();

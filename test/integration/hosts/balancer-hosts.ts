@@ -13,7 +13,7 @@ export type BalancerHost = {
   isRunning: boolean;
   holds: boolean;
   reaches: boolean;
-  /** Output for a virtual address that another device already uses; empty if it is free. */
+  /** What the host's check prints if another device already uses the virtual IP address; empty if the address is free. */
   neighbour: string;
   /** What the removal of the load balancer reports as left behind, such as "the address 10.0.0.100"; empty: nothing. */
   left: string;

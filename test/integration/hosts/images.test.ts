@@ -16,7 +16,7 @@ const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
 const scope = { cluster, allocation: { host: 'local', loadBalancerAddress: '192.0.2.9', apiServerHostPort: 6443 } };
 const { signal } = new AbortController();
 const own = (machine: string) => ({ machine, machineUid: machine });
-/** Content of an image, larger than any buffer on the way. */
+/** Content of a test image, larger than any buffer between the Docker engine and the Machine. */
 const saved = Buffer.alloc(5_000_000, 'layer');
 
 /** A script that replaces containerd's command: each image is a file named after it. */

@@ -17,7 +17,7 @@ let server: Server;
 let access: { readonly clusterUid: string; readonly server: string };
 let clientsOf: ReturnType<typeof createApiClients>;
 let answer: (request: IncomingMessage, response: ServerResponse) => void;
-/** Bytes of the last answer that the client has read or that are buffered. */
+/** Bytes of the fake API server's last response that the client has read or that are buffered. */
 let sent = 0;
 
 beforeAll(async () => {
@@ -44,7 +44,7 @@ function* pieces(beginning: string): Generator<Buffer> {
   for (const piece = Buffer.alloc(64 * 1024, ' '); ; sent += piece.length) yield piece;
 }
 
-/** Returns an answer that continues as long as the client reads. */
+/** Returns an HTTP response that continues as long as the client reads. */
 const endless =
   (beginning: string) =>
   (_request: IncomingMessage, response: ServerResponse): void => {

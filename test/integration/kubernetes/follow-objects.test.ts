@@ -9,7 +9,7 @@ import { listen } from '../../listen.ts';
 
 type Pod = { readonly metadata: { readonly uid: string } };
 
-/** Long enough for the pause before objects are listed again. */
+/** A timeout that outlasts the watcher's delay before it lists the objects again. */
 const patient = { timeout: 60_000 };
 
 let server: Server;

@@ -6,7 +6,9 @@ import { readObjects } from '../../../api/delivered-objects.ts';
 import { ObjectApi, UnknownKindError, type Sending } from '../../../activities/kubernetes/object-api.ts';
 import { listen } from '../../listen.ts';
 
-/** Kinds for which the client library has other names, a field that it does not know, and a name with capital letters. */
+/**
+ * Sample objects with kinds for which the client library has other names, a field that it does not know, and a name with capital letters.
+ */
 const policy = `
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -5,7 +5,7 @@ import { settle } from '../../../simulator/rules/settle.ts';
 import { clusterUid as cluster, isRefusal, runningCluster, type Drive } from './support/drive.ts';
 import { howMany } from '../../how-many.ts';
 
-/** Any event in a cluster. `machine` chooses a Machine, modulo their number. */
+/** A random event in a simulated cluster. `machine` chooses a Machine, modulo their number. */
 const happening = fc.oneof(
   fc.record({ kind: fc.constant('wait' as const), milliseconds: fc.integer({ min: 1, max: 20_000 }) }),
   fc.record({ kind: fc.constant('power' as const), machine: fc.nat(), on: fc.boolean() }),

@@ -126,7 +126,7 @@ describe('run', () => {
 
   it('ends the command on the Machine after its timeout', async () => {
     const path = join(folder, 'pid');
-    // Connects first, because connecting alone may exceed the timeout on a busy machine.
+    // Opens the SSH connection first, because connecting alone may exceed the timeout on a busy machine.
     await runner.run(server.target, 'true', options());
     const running = runner.run(server.target, `echo $$ >${path}; sleep 60`, options({ timeoutMs: 1000 }));
     await expect(running).rejects.toThrow(SshTimeoutError);
@@ -284,7 +284,7 @@ async function startTcpServer(onConnection: (socket: Socket) => void): Promise<{
   };
 }
 
-/** Forwards bytes until it is frozen. Then connections stay open, but nothing is forwarded. */
+/** A TCP proxy that forwards bytes until it is frozen. Then connections stay open, but nothing is forwarded. */
 async function startProxy(port: number): Promise<{ port: number; freeze: () => void } & AsyncDisposable> {
   const upstreams: Socket[] = [];
   const tcp = await startTcpServer((socket) => {

@@ -39,7 +39,7 @@ export type InProcessServer = {
 type ServerOptions = {
   readonly env?: NodeJS.ProcessEnv;
   readonly hostKey?: KeyPair;
-  /** The only user who may log in. */
+  /** The only user who may log in to the test's SSH server. */
   readonly user?: string;
   /** Accepted key as a line of authorized_keys; undefined: the server's own client key. */
   readonly authorizedKey?: string;

@@ -143,7 +143,7 @@ test('a writer that is killed leaves a complete value and no temporary file', as
     await nextMessage(child);
     child.send({ kind: 'putForever', directory, key: 'big', size });
     await nextMessage(child);
-    // The delay differs, so that the kill comes at different points of a write.
+    // The delay before the writer is killed differs in each round, so that the kill comes at different points of a write.
     await setTimeout(20 + round * 13);
     child.kill('SIGKILL');
     await once(child, 'exit');

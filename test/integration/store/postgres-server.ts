@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { Client } from 'pg';
 import { findPostgresql } from '../../../node-image/setup/postgresql.mjs';
 
-/** Has characters that a URL must escape. */
+/** The database's password. It has characters that a URL must escape. */
 export const postgresPassword = 'canary/5e1b@x';
 
 /** PostgreSQL refuses to run as root, so root runs it as "nobody". */
@@ -36,7 +36,7 @@ export async function startPostgres(): Promise<PostgresServer> {
   const settings = ['--username=slipway', `--pwfile=${passwordFile}`, '--auth=scram-sha-256', '--encoding=UTF8', '--no-sync'];
   await promisify(execFile)(join(programs, 'initdb'), [...settings, data], options);
 
-  /** Resolves with undefined if another program has the port. */
+  /** Starting PostgreSQL resolves with undefined if another program has the port. */
   const start = (port: number): Promise<ChildProcess | undefined> =>
     new Promise((resolve, reject) => {
       const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', '', '-F', '-c', 'shared_buffers=16MB'];

@@ -15,7 +15,7 @@ import { temporaryDirectory } from './temporary-directory.ts';
 const owner = { role: 'worker', name: 'demo-md-0' } as const;
 const now = Date.UTC(2026, 10, 21);
 
-/** Opens a worker's activities for a store. Each call stands for another worker. */
+/** Opens a worker's activities for a store. Each call simulates a different worker. */
 async function openWorker(directory: string) {
   const store = await openFileStore(directory);
   const records = createClusterRecords(store);

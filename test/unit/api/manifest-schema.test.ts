@@ -14,7 +14,7 @@ const EXAMPLES = new URL('../../../examples/', import.meta.url);
 const ajv = new Ajv({ strict: true, strictRequired: false, allowUnionTypes: true, allErrors: true }).addVocabulary(['doNotSuggest']);
 const check = ajv.compile(makeManifestSchema());
 
-/** Returns what an editor would underline, each with its place. */
+/** Returns the JSON Schema errors that an editor would underline in a manifest, each with its path. */
 const findWrong = (text: string): readonly string[] =>
   parseAllDocuments(text)
     .map((document): unknown => document.toJS())

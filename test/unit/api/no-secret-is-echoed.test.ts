@@ -50,7 +50,7 @@ const aboutLines = (change: (lines: string[], index: number, more: number) => vo
         change(lines, index, more),
   );
 
-/** Changes that happen to a file in an editor. Secrets move with their lines, and their text is not changed. */
+/** Random editing mistakes in a manifest. Secrets move with their lines, and their text is not changed. */
 const anyMutation = oneof(
   aboutLines((lines, index) => void lines.splice(index, 1)),
   aboutLines((lines, index) => void lines.splice(index, 0, lines[index] ?? '')),

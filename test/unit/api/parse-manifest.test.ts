@@ -149,7 +149,7 @@ describe('errors of a whole manifest', () => {
     const found = problemsIn(text).map(({ reason, path }) => [reason, path]);
     expect(found).toContainEqual(['Invalid value', 'spec.replicas']);
     expect(found.map(([reason]) => reason)).toContain('Syntax error');
-    // References to the broken document are not reported, because its content is unknown.
+    // References to a document with a YAML error are not reported as problems, because its content is unknown.
     expect(found.map(([reason]) => reason)).not.toContain('Not found');
   });
 });

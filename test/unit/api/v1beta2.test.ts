@@ -20,7 +20,7 @@ describe('a manifest in v1beta2', () => {
     const [older = [], newer = []] = [FULL, FULL_V1BETA2].map((text) => text.split('---\n'));
     const all = Array.from({ length: 2 ** older.length }, (_, mixture) => older.map((_document, index) => (mixture >> index) % 2 === 1));
     expect(all).toHaveLength(256);
-    // The normal run tries only mixtures in which at most one document has another API version than the rest.
+    // `npm test` tries only manifests in which at most one document has another API version than the rest.
     const isTried = (isNewer: readonly boolean[]): boolean =>
       isFull || [0, 1, older.length - 1, older.length].includes(isNewer.filter(Boolean).length);
     const mixtures = all.filter(isTried);

@@ -39,7 +39,7 @@ const right = [
   'workflows/cluster/cluster.ts',
   'cli/main.ts',
 ];
-/** Files of two folders that import each other without a cycle between files. */
+/** Sample files of two folders that import each other without a cycle between files. */
 const rooms = {
   'domain/low/a.ts': '../high/b.ts',
   'domain/high/c.ts': '../low/d.ts',

@@ -26,7 +26,7 @@ const whole = wholeCluster(3, 2, 'v1.33.13');
 const upgraded = rollTo(whole, withVersion(whole.desired, 'v1.34.4'));
 const nodesOf = (state: ClusterState) => ({ ...healthyFacts(state.machines).nodes, at: now });
 
-/** A rollout in which a new control plane is joining and a person has paused the pool. */
+/** A rollout in which a new control plane is joining and a user has paused the MachineDeployment. */
 function rolling(): ClusterState {
   const joining = madeFrom(upgraded.desired, [machine('cp-4', 'Bootstrapping')]);
   const state = { ...upgraded, machines: [...upgraded.machines, ...joining] };

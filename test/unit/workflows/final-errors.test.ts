@@ -9,7 +9,7 @@ const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.ts'))
   .map((file) => readFileSync(`${folder}${file}`, 'utf8'));
 
-/** Temporal compares errors by name, so an error whose name no class has would be retried unnoticed. */
+/** Temporal compares errors by name, so a misspelt name in the list of non-retryable errors would go unnoticed. */
 describe('errors that are not retried', () => {
   const named = new Set(sources.flatMap((source) => [...source.matchAll(/readonly name = '(\w+)'/g)].map(([, name]) => name)));
 

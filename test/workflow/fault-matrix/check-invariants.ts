@@ -5,7 +5,7 @@ import type { Snapshot } from './snapshot.ts';
 type Invariant = (seen: Snapshot) => readonly string[];
 type Membership = Snapshot['held']['etcd']['memberships'][number];
 
-/** Invariants that hold at any time, during any fault. */
+/** Invariants of a cluster that hold at any time, whatever fault the test injects. */
 const always: Readonly<Record<string, Invariant>> = {
   'a majority of the voters was connected at all times': ({ held }) => {
     const hadQuorum = held.etcd.memberships.findIndex(hasQuorum);

@@ -29,7 +29,7 @@ export type Life = {
   readonly world: MatrixWorld;
   readonly scenario: Scenario;
   readonly cluster: string;
-  /** Faults by operation. */
+  /** The faults to inject, for each operation of the scenario. */
   readonly faults: readonly (readonly Fault[])[];
   readonly seed: string;
 };

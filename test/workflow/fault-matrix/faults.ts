@@ -16,7 +16,7 @@ export const faultSchema = z.object({
   kind: z.enum(faultKinds),
   /** For "killed during": milliseconds between the start of the effect and the kill. */
   afterMs: z.number(),
-  /** For failures: true if the activity fails after its effect. */
+  /** For an injected failure: true if the activity fails after it has had its effect, instead of before. */
   late: z.boolean(),
   /** For "fails for ever": true if the activity is retried without limit, because a cluster cannot continue without it. */
   endless: z.boolean(),

@@ -21,7 +21,7 @@ const enoughAttempts = 3;
 type Followed = {
   readonly world: MatrixWorld;
   readonly cluster: string;
-  /** Checks the invariants that hold while the operation is Blocked. */
+  /** Checks the cluster's invariants that hold while the operation is Blocked. */
   readonly onBlocked: (state: ClusterState) => Promise<void>;
   readonly decide: (operation: Operation) => ResumeHow;
   /** Number of times the scenario itself makes the operation Blocked. */

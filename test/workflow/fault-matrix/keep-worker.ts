@@ -13,7 +13,7 @@ const program = fileURLToPath(new URL('faulty-worker.ts', import.meta.url));
 export type KeptWorker = {
   /** Faults that were triggered since the last `forget`, oldest first. */
   readonly struck: readonly Struck[];
-  /** Durations in milliseconds of all activities since the map was cleared, by activity or kubeadm stage. */
+  /** Durations in milliseconds of all activities that the worker has run, by activity or kubeadm stage. */
   readonly ran: Map<string, readonly number[]>;
   /** Injected faults that have not been triggered yet. */
   readonly pending: () => readonly Fault[];

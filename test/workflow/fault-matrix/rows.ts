@@ -4,7 +4,7 @@ import type { composeActivities } from '../../../workers/dependencies.ts';
 type Activities = Awaited<ReturnType<typeof composeActivities>>;
 type ActivityType = keyof Activities['control'] | keyof Activities['host'];
 
-/** A target of faults: an activity of the worker, or one stage of kubeadm. */
+/** A target of injected faults: an activity of the worker, or one stage of kubeadm. */
 export type Subject = Exclude<ActivityType, 'runKubeadm'> | `runKubeadm ${KubeadmStage}`;
 
 export const scenarioNames = ['control plane', 'workers', 'repairs', 'rollouts'] as const;
@@ -20,14 +20,14 @@ export type Row =
        */
       readonly endless?: true;
     }
-  /** Reason why no scenario runs the activity. */
+  /** Reason why no scenario of the fault matrix runs the activity. */
   | { readonly not: string }
   /** Reason why no scenario can rely on the activity running, for example because it belongs to another workflow. */
   | { readonly beside: string };
 
 const everywhere = { in: ['control plane', 'workers', 'repairs', 'rollouts'] } as const;
 const wherePlanned = { in: ['control plane', 'repairs', 'rollouts'] } as const;
-/** Activities of the snapshot with which an upgrade begins. */
+/** Activities that take the etcd backup with which an upgrade begins. */
 const beforeUpgrade = { in: ['rollouts'] } as const;
 const backedUp = { not: 'backups run beside the cluster: test/workflow/backups.test.ts' } as const;
 const takenOver = { not: "begins a cluster's workflow from an older release's: test/e2e/take-over.test.ts" } as const;

@@ -9,7 +9,7 @@ import { unlessItHangs } from '../simulator-calls.ts';
 const listed = z.array(z.object({ uid: z.string() }));
 
 export type LivedLife = {
-  /** Activities that ran in each operation. */
+  /** The activities that ran in each operation of the scenario. */
   readonly operations: readonly OperationRuns[];
   /** Activities whose fault was not triggered, because another fault led the cluster along another path. */
   readonly missed: readonly string[];

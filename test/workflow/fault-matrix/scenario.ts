@@ -18,7 +18,7 @@ export type DrivenCluster = {
   readonly deleteMachine: (role: MachineRole) => Promise<void>;
   /** Restarts a worker, beginning with its services, or sets it aside for a person and replaces it. */
   readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
-  /** Patches a worker's host. */
+  /** Installs operating system updates on a worker's host. */
   readonly patch: () => Promise<void>;
   /** Permanently removes the Machine that was set aside for repair. */
   readonly retire: () => Promise<void>;
@@ -41,7 +41,7 @@ export type Scenario = {
   /** Returns the specification of the cluster for this size. */
   readonly manifest: (cluster: string, size: Size) => DesiredCluster;
   readonly drive: (cluster: DrivenCluster) => Promise<void>;
-  /** Expected size at the end, or "gone". */
+  /** Expected size of the cluster at the end of the scenario, or "gone" if it is deleted. */
   readonly end: 'gone' | Size;
   /** If true, the cluster's workflow continues as new after each pass. */
   readonly continueAsNewEveryPass?: true;

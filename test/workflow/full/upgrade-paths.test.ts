@@ -13,7 +13,8 @@ test('an agreed plan still applies after a Machine was replaced, and a step that
   const created = await world.create(before);
   const wanted = ofVersion(before, 'v1.34.4');
   const { order } = await planOf(env(), wanted);
-  // Alters the worker's removal in the agreed plan, so that the upgrade follows the plan at first and departs from it at the end.
+  // Alters the worker's removal in the plan that the user approved, so that the upgrade follows the plan at first and departs from it at
+  // the end.
   const lanes = Object.fromEntries(
     Object.entries(order?.lanes ?? {}).map(([lane, steps]) => [
       lane,

@@ -7,7 +7,7 @@ import type { OpenInventory } from '../../hosts/support/open-inventory.ts';
 
 type Start = { readonly args: readonly [never] };
 export type InventorySession = TemporalSession & {
-  /** All requests as Temporal would store them. */
+  /** All requests of the CLI, as Temporal would store them. */
   readonly payloads: readonly string[];
 };
 

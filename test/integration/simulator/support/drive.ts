@@ -22,7 +22,7 @@ export class Drive {
     return performed;
   }
 
-  /** Returns the value of the answer, or the error if the operation was refused. */
+  /** Calls an operation of the simulator. Returns its value, or the error if it was refused. */
   ask<O extends ClusterOperation>(operation: O, request: RequestOf<O>): unknown {
     const { answer } = this.perform(operation, request);
     return 'refused' in answer ? answer.refused : answer.value;

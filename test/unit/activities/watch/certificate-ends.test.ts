@@ -20,7 +20,7 @@ test('a health check never waits for certificate dates, and has them the next ti
 
   expect(ends({ cluster, machines }, signal)).toBeUndefined();
   await expect.poll(() => certificatesExpireAt.mock.calls.length).toBe(joinedControlPlanes(machines).length);
-  // A certificate that is being read is not read a second time.
+  // While the worker reads a certificate's expiry date, it starts no second read of it.
   expect(ends({ cluster, machines }, signal)).toBeUndefined();
   answer.resolve(42);
   await expect.poll(() => ends({ cluster, machines }, signal)).toContainEqual({ kind: 'machine', name: expect.any(String), endsAt: 42 });

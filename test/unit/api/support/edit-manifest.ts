@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 
 export const readFixture = (name: string): string => readFileSync(new URL(`../../../fixtures/manifests/${name}`, import.meta.url), 'utf8');
 
-/** A valid manifest that sets every honoured field. */
+/** A valid manifest that sets every field that Slipway supports. */
 export const FULL = readFixture('full.yaml');
 
-/** The same manifest in v1beta2. */
+/** The v1beta2 form of the manifest that sets every supported field. */
 export const FULL_V1BETA2 = readFixture('full-v1beta2.yaml');
 
 export type Edited = { readonly text: string; readonly line: number; readonly column: number };

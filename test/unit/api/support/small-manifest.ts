@@ -56,7 +56,7 @@ const makeSpecs = ([cluster, machine]: typeof DOCKER | typeof SSH): Readonly<Rec
   RemediationPolicy: { clusterName: NAMES.Cluster },
 });
 
-/** Kinds that a cluster does not need. The manifest has them only if a setting names them. */
+/** Optional kinds of objects. The test manifest has one only if a test sets one of its fields. */
 const OPTIONAL: ReadonlySet<string> = new Set(['MachineHealthCheck', 'RemediationPolicy']);
 
 /** Returns a field setting that only makes the test manifest include an object of this optional kind. */

@@ -33,7 +33,7 @@ export const withField = (text: string, { kind, path, value }: Setting): string 
     .join('---\n')
     .replaceAll('---\n---\n', '---\n');
 
-/** Converts each document only once, because most manifests in these tests differ in one field. */
+/** Returns a manifest converter that caches each converted document, because most manifests in these tests differ in one field. */
 const ofEachDocument = (convertOne: (document: Fields) => Fields): ((text: string) => string) => {
   const known = new Map<string, string>();
   const convertText = (text: string): string => {

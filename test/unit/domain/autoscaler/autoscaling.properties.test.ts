@@ -185,7 +185,7 @@ test('a scale-up respects group sizes and maxNodesTotal, and the same stored inp
       expect(added === 0 || facts.nodes.length + added <= maxNodesTotal).toBe(true);
       expect(groups.every(({ to }) => to <= 9)).toBe(true);
       expect(grown(structuredClone(limited))).toEqual(groups);
-      // If a Pod's reason is that it waits for another group, that group must be growing.
+      // If the autoscaler says that a Pod waits for another node group, that group must be growing.
       const awaited = decideAutoscaling(limited).waiting.flatMap(({ groups: reasons }) =>
         Object.values(reasons).flatMap((reason) => (reason.code === 'NotChosen' ? [reason.chosen] : [])),
       );

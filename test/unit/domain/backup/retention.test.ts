@@ -28,7 +28,8 @@ describe('decideRetention', () => {
     expect(keep.length + remove.length).toBe(all.length);
     const kept = hours(keep, all).map((age) => Math.round(age * 6));
     expect(kept.slice(0, 4)).toEqual([0, 1, 2, 3]);
-    // Two of the 24 hourly backups are among the newest four. The daily backups of today and yesterday are also hourly ones.
+    // The retention rules overlap: two of the 24 hourly backups are among the newest four. The daily backups of today and yesterday are
+    // also hourly ones.
     expect(keep).toHaveLength(4 + 22 + 5);
     expect(keep.at(-1)?.reasons).toEqual(['the newest backup of its day']);
   });

@@ -32,7 +32,7 @@ describe('configuration files of a load balancer host', () => {
     await expect(renderKeepalivedConfig({ ...request, own: { address: '10.0.0.11', interface: 'eth0' } })).toMatchFileSnapshot(
       `${golden}/keepalived-first.conf`,
     );
-    // Other hosts reach this one in one network; the virtual address is in another.
+    // The host has two networks: other hosts reach it in one, and the virtual IP address is in the other.
     await expect(renderKeepalivedConfig({ ...request, own: { address: '10.0.0.12', interface: 'eth1' } })).toMatchFileSnapshot(
       `${golden}/keepalived-second.conf`,
     );

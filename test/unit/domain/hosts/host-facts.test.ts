@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseHostFacts, summarizeFacts, type HostFacts } from '../../../../domain/hosts/host-facts.ts';
 import { lookScript } from '../../../../domain/hosts/look-script.ts';
 
-/** Output of the look script on an Ubuntu control plane whose login script prints a greeting first. */
+/** Output of the script that collects a host's facts, on an Ubuntu control plane whose login script prints a greeting first. */
 const controlPlane = `Welcome back!
 kernel-name=Linux
 system-id=ubuntu

@@ -31,7 +31,7 @@ function applyOne(state: SlotState, what: string): SlotState {
     case 'state maint':
       return { ...state, admin: 'maintenance', health: 'down' };
     case 'state drain':
-      // After maintenance, HAProxy considers a checked server up.
+      // When a server with health checks leaves maintenance mode, HAProxy considers it up.
       return { ...state, admin: 'drained', health: state.admin === 'maintenance' ? 'up' : state.health };
     case 'health down':
       return { ...state, health: 'down' };
@@ -42,7 +42,7 @@ function applyOne(state: SlotState, what: string): SlotState {
   }
 }
 
-/** True for a wanted server in service, whose sessions must not be interrupted. */
+/** True for a backend server that is in service and is to stay, whose sessions must not be interrupted. */
 function isKept(state: SlotState, wanted: readonly HaproxyBackend[]): boolean {
   const isWanted = wanted.some(({ address }) => address === state.address);
   return isWanted && (state.admin === 'ready' || (state.admin === 'drained' && state.health === 'up'));

@@ -132,7 +132,7 @@ function keepQuorum(world: FailingWorld, { kind }: PlannedStep, machine: Machine
   const voters = state.machines.filter(({ role, phase }) => role === 'control-plane' && (phase === 'Running' || phase === 'Deleting'));
   const left = voters.filter(({ name }) => !faults.has(name) && name !== machine.name).length;
   const needed = quorumOf(kind === 'RemoveMachine' ? voters.length - 1 : voters.length);
-  // Removing a Machine that has already failed costs etcd nothing.
+  // Removing a control plane that has already failed does not reduce etcd's healthy members.
   expect(faults.has(machine.name) || !hasJoined(machine) || left >= needed).toBe(true);
 }
 

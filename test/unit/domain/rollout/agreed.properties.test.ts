@@ -67,7 +67,7 @@ function agreeTo(state: ClusterState, plan: NonNullable<ReturnType<typeof curren
   return operation === undefined || plan === undefined ? state : withOperation(state, { ...operation, plan });
 }
 
-/** Returns `state` with each operation's agreed plan taken from the second state. */
+/** Returns `state` with the plan that the user approved for each operation copied from the second state. */
 function keepAgreed(state: ClusterState, { operations }: ClusterState): ClusterState {
   return {
     ...state,

@@ -92,7 +92,7 @@ describe('what new Machines are made from', () => {
     expect(workerOf([cp1, cp2])).toBe(older);
     expect(workerOf([{ ...cp1, phase: 'Deleting' }, cp2])).toBe(older);
     expect(workerOf([cp2])).toBe(newer);
-    // A control plane that has not joined yet serves no worker, so its version does not count.
+    // A control plane that has not joined yet serves no worker, so its Kubernetes version does not limit the workers' version.
     expect(workerOf([cp2, machine('cp-3', 'Provisioned', { version: older })])).toBe(newer);
     expect(workerOf([])).toBe(newer);
     expect(workerOf([cp2], withControlPlane({ version: newer })(cluster))).toBe(older);

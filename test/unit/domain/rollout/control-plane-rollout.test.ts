@@ -446,7 +446,7 @@ describe('order of a rollout, pauses and gates', () => {
     expect(gateReasons(approved, 'control-plane')).toEqual([]);
     const other = also(approved, { kind: 'want', what: '', desired: withPools(image('z')) });
     expect(gateReasons(other, 'control-plane')).not.toEqual([]);
-    // A change of replicas needs no approval.
+    // Unlike a rollout, a change of replicas needs no user's approval.
     expect(gateReasons(also(approved, { kind: 'want', what: '', desired: withPools({ replicas: 7 }) }), 'control-plane')).toEqual([]);
   });
 
@@ -487,7 +487,7 @@ test('places a new control plane as if the outdated ones were already gone', () 
     what: '',
     desired: withControlPlane(image('b')),
   }).state;
-  // cp-4 has replaced cp-1 in domain a, so the next one goes to b, although a, b and c have one each.
+  // cp-4 has replaced cp-1 in failure domain a, so the next one goes to b, although a, b and c have one each.
   const state = change(joined(without(start, 'cp-1'), 'cp-4'), 'cp-4', { failureDomain: 'a' });
   let count = 0;
   const newUid = (): string => String((count += 1)).padStart(32, '0');

@@ -68,7 +68,7 @@ const applying = (state: ClusterState, desired: DesiredCluster) =>
   apply(state, { desired, placement: { ...state.identity, host: state.host }, actor, onFailure: 'block' }, later);
 const upgraded = (state: ClusterState, change: Shape = {}) => accepted(applying(state, changed(withVersion(state.desired, to), change)));
 
-/** Facts of a healthy cluster with this many free hosts. */
+/** The planner's observations of a healthy cluster with this many free hosts. */
 function factsOf(state: ClusterState, free = 0): PlanFacts {
   const facts = projectFacts(nothingObserved, { before: state, now: state });
   const value = Object.fromEntries(ownersIn(state.desired).map((owner) => [describeOwner(owner), free]));

@@ -104,7 +104,7 @@ describe('approval of a gate', () => {
     });
     const back = rollTo(approved, asking(whole, 'control-plane').desired);
     expect(gateReasons(back, 'control-plane')).toHaveLength(1);
-    // The same change requested a second time needs a new approval.
+    // A rollout of the same change, requested a second time, needs the user's approval again.
     expect(gateReasons(rollTo(back, waiting.desired), 'control-plane')).toHaveLength(1);
   });
 

@@ -76,7 +76,7 @@ test("a missing control plane joins although another one's controller manager is
   });
 });
 
-/** A view of these Machines in which cp-3 leads etcd. */
+/** The observed state of a control plane of these Machines, in which cp-3 leads etcd. */
 const led = (machines: readonly ControlPlaneMachine[]) =>
   view(machines, {
     members: machines.filter(({ phase }) => phase === 'Running').map(({ name }) => member(name, { leader: name === 'cp-3' })),

@@ -19,7 +19,7 @@ const asked: Readonly<Record<string, readonly Happening[]>> = {
   ],
 };
 
-/** Returns a cluster for each step of the operation, in which this step is Blocked. */
+/** Returns one cluster state for each step of the operation, in which that step has failed and the operation is Blocked. */
 function blockedStates(happenings: readonly Happening[]): readonly { readonly world: World; readonly what: string }[] {
   const states: { readonly world: World; readonly what: string }[] = [];
   let world = happenings.reduce((before, happening) => settle(happen(before, happening)), worldOf(wanted(3, [{ replicas: 3 }])));
@@ -32,7 +32,7 @@ function blockedStates(happenings: readonly Happening[]): readonly { readonly wo
   return states;
 }
 
-/** Changes the error as if the step's machine were down. */
+/** Changes a Blocked operation's error as if the step's machine were down. */
 function withMachineDown({ evidence, ...operation }: Operation): Operation {
   return evidence === undefined ? operation : { ...operation, evidence: { ...evidence, error: machineDownError } };
 }

@@ -37,7 +37,7 @@ export type Watchers = {
 /** Runs the loop of the cluster's workflow until the state no longer changes without a new event. */
 export function settle(before: ClusterState, now: number, { onPass, onChange }: Watchers = {}): ClusterState {
   let state = before;
-  // A few passes are enough. A plan that still changes after 20 passes is a bug.
+  // The workflow's loop settles within a few passes. A plan that still changes after 20 passes is a bug.
   for (let count = 0; count < 20; count += 1) {
     const passed = pass(state, now);
     onPass?.(passed, state);

@@ -83,7 +83,7 @@ test('returns the newest known release of a minor version', () => {
   expect(newestOf({ major: 1, minor: 32 }, REAL)).toBeUndefined();
 });
 
-/** Matches a reason by a part of its text. */
+/** Matches the reason given for a decision about a version change by a part of its text. */
 const says = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 const cluster = (

@@ -280,7 +280,7 @@ const upgrades = fc
     const start = `v1.${from}.${patch}`;
     const wanted = compareVersions(readVersion(to), readVersion(start)) < 0 ? start : to;
     const had = pools.map(({ behind }) => worker(behind, start));
-    // The wanted version of a pool is never older than its current one.
+    // The generated target version of a MachineDeployment is never older than its current one.
     const asked = pools.map(({ stays }, index) => {
       const later = worker(stays, wanted);
       return compareVersions(readVersion(later), readVersion(had[index] ?? start)) < 0 ? wanted : later;

@@ -56,7 +56,7 @@ export type FailingWorld = {
   readonly made: Readonly<Record<string, number>>;
   /** Faults by name of the Machine. */
   readonly faults: ReadonlyMap<string, Trouble>;
-  /** What happens to the next new Machines, in this order. */
+  /** Whether each of the next new Machines joins, hangs or dies, in the order of their creation. */
   readonly fates: readonly Fate[];
   /** Time in epoch milliseconds until which the API server does not answer. */
   readonly blindUntil?: number;

@@ -30,13 +30,13 @@ export type Happening =
   | { readonly kind: 'ready' | 'unready'; readonly pick: number }
   | { readonly kind: 'time'; readonly seconds: number }
   | { readonly kind: 'want'; readonly what: string; readonly desired: (desired: DesiredCluster) => DesiredCluster }
-  /** Restores the specification from before the last change. */
+  /** An event that restores the cluster's specification from before its last change. */
   | { readonly kind: 'undo' }
   | { readonly kind: 'replace'; readonly pick: number }
   | { readonly kind: 'pause' | 'unpause'; readonly owner: string }
   | { readonly kind: 'approve'; readonly gate: ApprovalGate }
   | { readonly kind: 'retry' }
-  /** Cancels one of the running operations. */
+  /** An event that cancels one of the running operations. */
   | { readonly kind: 'cancel'; readonly pick: number };
 
 /** One pass of the workflow: the state before it, its plan, and the state after it. */

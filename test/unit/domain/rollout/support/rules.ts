@@ -17,7 +17,7 @@ const stayingOf = ({ state }: World, owner: string): readonly Machine[] =>
   state.machines.filter((machine) => machine.owner === owner && isStaying(machine));
 const started = ({ plan, before }: Look, kind: string): readonly Machine[] =>
   plan.start.filter((step) => step.kind === kind).flatMap(({ machine }) => before.state.machines.filter(({ name }) => name === machine));
-/** True for a member of etcd whose API server can be used. */
+/** True for a control-plane Machine that is an etcd member and whose API server can be used. */
 const isServing =
   ({ nodes }: World) =>
   ({ name }: Machine): boolean =>

@@ -14,7 +14,7 @@ export type Story = {
   readonly cluster: DesiredCluster;
   /** The command that begins the rollout. */
   readonly first: Happening;
-  /** Events that follow when a line of the log matches `at`, each once and in this order. */
+  /** Events to inject into the rollout when a line of the log matches `at`, each once and in this order. */
   readonly later?: readonly { readonly at: RegExp; readonly happens: Happening }[];
   /** Random seed that decides in which order steps end, and how long they take. */
   readonly seed: number;
@@ -25,7 +25,7 @@ export type Story = {
 
 const longest = 400;
 
-/** The last lines written to the log, so that they are not repeated. */
+/** The last lines written to the rollout's log, so that they are not repeated. */
 type Said = { waits: string; counts: string; machines: ReadonlySet<string> };
 
 export function tell({ cluster, first, later = [], seed, badImages = [], etcd }: Story): string {

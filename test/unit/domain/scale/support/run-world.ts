@@ -60,7 +60,7 @@ function nameMissing(world: World): World {
   return { ...world, made: world.made + named.length, machines: [...world.machines, ...named] };
 }
 
-/** Initializes the cluster on the first Machine, which needs no decision about the quorum. */
+/** Initializes the cluster on the first Machine, which needs no check of etcd's quorum. */
 function initialize(world: World): World {
   const first = world.machines.find(({ phase, power }) => phase === 'Provisioned' && power === 'on');
   if (first === undefined) return world;

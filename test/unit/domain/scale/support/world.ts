@@ -20,7 +20,7 @@ export type World = {
   readonly initialized: boolean;
   /** Number of Machines and members ever created, so that no name is used twice. */
   readonly made: number;
-  /** If true, the next check cannot observe etcd. */
+  /** If true, Slipway's next observation of the simulated etcd gets no answer. */
   readonly blind: boolean;
   /** If true, a member lists the others even without a majority, as serializable reads do. */
   readonly listsAlone: boolean;
@@ -36,7 +36,7 @@ export type WorldMachine = {
   readonly prepared?: boolean;
 };
 
-/** `started` is true once the member has reported its name. */
+/** `started` is true once the etcd member has reported its name. */
 export type WorldMember = { readonly id: string; readonly machine: string; readonly started: boolean; readonly learner: boolean };
 
 export type RunningStep = {
