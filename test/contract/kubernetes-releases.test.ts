@@ -45,7 +45,7 @@ const flagsOf = (release: string, program: string): readonly string[] =>
 describe.each(releases)('Kubernetes %s', (release) => {
   const row = kubernetesMinors[release.replace(/\.\d+$/, '')];
 
-  test('kubeadm uses the versions of CoreDNS, pause and etcd in the table', () => {
+  test("kubeadm uses the versions of CoreDNS, pause and etcd that Slipway's table of releases lists", () => {
     const images = run(release, `kubeadm config images list --kubernetes-version ${release} 2>/dev/null`);
     const tagOf = (image: string): string | undefined => new RegExp(`/${image}:(\\S+)`).exec(images)?.[1];
     expect([tagOf('coredns'), tagOf('pause'), tagOf('etcd')]).toEqual([row?.coredns, row?.pause, `${row?.kubeadmEtcd.slice(1)}-0`]);
@@ -67,7 +67,7 @@ describe.each(releases)('Kubernetes %s', (release) => {
     expect(run(release, validate, configurationFor(release, name))).toContain('ok');
   });
 
-  test('kubeadm refuses a misspelt configuration, so the check above can fail', () => {
+  test('kubeadm refuses a misspelt configuration, so its validation can catch mistakes', () => {
     const misspelt = configurationFor(release, 'init-plain.yaml').replace('podSubnet:', 'podSubnets:');
     expect(() => run(release, validate, misspelt)).toThrow('Command failed');
   });
@@ -77,10 +77,13 @@ describe.each(releases)('Kubernetes %s', (release) => {
   });
 });
 
-describe.each(releases.slice(1).map((release, index) => [releases[index] ?? '', release] as const))('from %s to %s', (before, release) => {
-  test.each(['kubelet'])('%s has dropped exactly the flags in the table', (program) => {
-    const after = new Set(flagsOf(release, program));
-    const dropped = kubernetesMinors[release.replace(/\.\d+$/, '')]?.dropped.flags?.[program] ?? [];
-    expect(flagsOf(before, program).filter((flag) => !after.has(flag))).toEqual(dropped);
-  });
-});
+describe.each(releases.slice(1).map((release, index) => [releases[index] ?? '', release] as const))(
+  'from Kubernetes %s to %s',
+  (before, release) => {
+    test.each(['kubelet'])('%s has dropped exactly the flags that Slipway lists as dropped', (program) => {
+      const after = new Set(flagsOf(release, program));
+      const dropped = kubernetesMinors[release.replace(/\.\d+$/, '')]?.dropped.flags?.[program] ?? [];
+      expect(flagsOf(before, program).filter((flag) => !after.has(flag))).toEqual(dropped);
+    });
+  },
+);

@@ -58,7 +58,7 @@ const workerConfig = {
   ],
 };
 
-test('three control planes and a worker are created although the worker process is killed: three voters behind three HAProxy servers', async () => {
+test('three control planes and a worker Node are created although the Temporal worker is killed, and all three vote and are in HAProxy', async () => {
   const installation = installed();
   cluster = installation.clusterName('c31');
   const shared = join(installation.home.root, 'shared');
@@ -141,7 +141,7 @@ test('every option of the manifest takes effect on the machines that it is for',
   expect(await kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].spec.podCIDR}')).toMatch(/^(10\.200\.\d+\.0\/24 ?){4}$/);
 });
 
-test('3 → 1 while a client writes: no acknowledged write is lost', async () => {
+test('scaling the control planes from 3 to 1 while a client writes loses no acknowledged write', async () => {
   const installation = installed();
   const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`));
   onTestFinished(() => writer.abort());

@@ -58,7 +58,7 @@ test('applying the example starts the simulator and creates 3 + 3 Machines witho
   expect(await installationObjects(await installation.storeId())).toEqual(noObjects);
 });
 
-test('commands show the cluster', async () => {
+test('the get and describe commands show a simulated cluster, its Machines and its operations', async () => {
   const installation = installed();
   const [machine = ''] = await machines();
   expect(await installation.succeed(['get', 'clusters'])).toMatch(new RegExp(`^${cluster} +Provisioned .*v1\\.`, 'm'));
@@ -89,7 +89,7 @@ test('applying the same manifest again changes nothing, and an impossible change
   expect(await machines()).toEqual(before);
 });
 
-test('apply adds workers and scale removes them, and apply overrides a scale only with --force', async () => {
+test('apply adds workers and scale removes them, and apply overrides the replicas set by scale only with --force', async () => {
   const installation = installed();
   const more = await changed('more', 'replicas: 3\n  selector', 'replicas: 4\n  selector');
   const plan = await installation.run(['plan', '-f', more]);
@@ -115,7 +115,7 @@ test('apply adds workers and scale removes them, and apply overrides a scale onl
   expect(await machines()).toEqual(shrunk);
 });
 
-test('a failed operation is Blocked until resume continues it, and a cancelled one leaves what exists', async () => {
+test('a failed operation is Blocked until resume continues it, and a cancelled one leaves the existing Machines', async () => {
   const installation = installed();
   await disturbJoins({ kind: 'fail', message: 'the licence server said no' });
   const blocked = await installation.run(['scale', workers, '--replicas', '2', '--yes']);
@@ -143,7 +143,7 @@ test('a failed operation is Blocked until resume continues it, and a cancelled o
   expect(await machines()).toHaveLength(6);
 });
 
-test('after down and up, the cluster has the same Machines and can still be scaled', async () => {
+test('after slipway down and slipway up, the cluster has the same Machines and can still be scaled', async () => {
   const installation = installed();
   const before = await machines();
   const [server, worker] = [requireProcess(installation.home, 'temporal'), requireProcess(installation.home, 'worker')];
@@ -165,7 +165,7 @@ test('after down and up, the cluster has the same Machines and can still be scal
   }
 });
 
-test('delete leaves nothing, and down stops the simulator', async () => {
+test('delete leaves nothing of the cluster, and slipway down stops the simulator', async () => {
   const installation = installed();
   const unconfirmed = await installation.run(['delete', 'cluster', cluster]);
   expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringContaining('--yes')]);

@@ -31,7 +31,7 @@ afterAll(() => installation?.remove());
 
 const slipway = (args: readonly string[], stdin = ''): Promise<CliResult> => installation.run(args, { ...options, stdin });
 
-test('the installed command shows its version, its commands and its set-up', async () => {
+test('the installed slipway command prints its version and its help, and runs setup --check', async () => {
   const { version } = z
     .object({ version: z.string() })
     .parse(JSON.parse(await readFile(new URL('../../package.json', import.meta.url), 'utf8')));

@@ -234,7 +234,7 @@ async function failWithSecrets(canaries: Canaries, cluster: string): Promise<voi
   await installation.succeed(['describe', 'cluster', `${cluster}-f`]);
 }
 
-test('the search finds a secret in each encoding, whatever is around it', () => {
+test('the search for leaked secrets finds a secret in each encoding, whatever text surrounds it', () => {
   const value = 'p@ss "wörd" 100% \\o/ a+b & c?';
   const wanted = needle('it', value);
   const texts = {

@@ -31,7 +31,7 @@ afterEach(async ({ task }) => {
  * this version. A new release needs a row in `releases`, an archive of its SLIPWAY_HOME after `slipway down`, and a test for each
  * new kind of cluster.
  */
-describe.each(releases)('an installation of release %s', (release, clusters, schedule, machinesBeforeBlocked) => {
+describe.each(releases)('upgrading Slipway over an installation of release %s', (release, clusters, schedule, machinesBeforeBlocked) => {
   let told = '';
 
   beforeAll(async () => {
@@ -45,7 +45,7 @@ describe.each(releases)('an installation of release %s', (release, clusters, sch
     await installation.remove();
   }, 180_000);
 
-  test('`slipway up` alone takes the clusters over, and names them', () => {
+  test('`slipway up` alone takes over the clusters of the older release, and prints their names', () => {
     const names = clusters
       .map((name) => `cluster ${name}`)
       .toSorted()
@@ -54,7 +54,7 @@ describe.each(releases)('an installation of release %s', (release, clusters, sch
     expect(told).not.toContain('was not taken over');
   });
 
-  test('a cluster at rest keeps its replicas, backups and schedule, and can be scaled', async () => {
+  test('an idle cluster keeps its replicas, backups and backup schedule, and can be scaled', async () => {
     expect(await machines('rested')).toHaveLength(7);
     expect(await succeed('backup', 'verify', 'cluster/rested')).toContain('all checksums correct');
     expect(await succeed('backup', 'schedule', 'cluster/rested')).toContain(schedule);
@@ -92,7 +92,7 @@ describe.each(releases)('an installation of release %s', (release, clusters, sch
   });
 
   test.each(clusters.filter((name) => name === 'mended'))(
-    'a Machine set aside for a person and a restarted one are still listed, and the first can be retired',
+    'a Machine set aside for manual repair and a restarted Machine are still listed, and the first can be retired',
     async () => {
       expect(await succeed('get', 'breakfix')).toMatch(/mended-\S+ .*KernelDeadlock/);
       expect(await succeed('get', 'remediations')).toContain('mended-');

@@ -117,7 +117,7 @@ test('a backup that is corrupted, incomplete or of another cluster is refused wi
   await installation.succeed(['backup', 'verify', cluster, newest]);
 });
 
-test('a backup whose worker was killed is never listed, and the next one succeeds', async () => {
+test('a backup during which the Temporal worker was killed is never listed, and the next backup succeeds', async () => {
   const installation = installed();
   const before = (await list()).items.map(({ id }) => id);
   const location = (await list()).location;

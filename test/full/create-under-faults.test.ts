@@ -84,7 +84,7 @@ function nonEmpty<T>(list: readonly T[]): readonly T[] | undefined {
   return list.length > 0 ? list : undefined;
 }
 
-test('commands show the cluster, and reach its machines', async () => {
+test('the CLI describes a cluster that was created under faults, and reaches its machines', async () => {
   const installation = installed();
   const { machines } = created();
   const [controlPlane, worker] = machines.map(({ name }) => name);
@@ -110,7 +110,7 @@ test('Pods on both machines reach each other by name', async () => {
   expect(proof.answeredBy).toEqual([controlPlane, worker].toSorted());
 });
 
-test('a plan finds no drift, and a version without an image is refused', async () => {
+test('planning an unchanged cluster finds no drift, and a Kubernetes version without a machine image is refused', async () => {
   const installation = installed();
   expect((await installation.run(['plan', '-f', manifest])).code).toBe(0);
 
@@ -137,7 +137,7 @@ test('apply and scale add and remove workers with their Nodes', async () => {
   expect(nodes.toSorted()).toEqual(shrunk.map(({ name }) => `node/${name}`).toSorted());
 });
 
-test('delete removes everything of the cluster, and nothing of others', async () => {
+test('delete removes all resources of the cluster, and none of other clusters', async () => {
   const installation = installed();
   const storeId = await installation.storeId();
   const foreign = await describeForeignObjects(storeId);

@@ -50,7 +50,7 @@ async function listOpenSteps(cluster: string): Promise<readonly string[]> {
   return open.filter((id) => id !== `cluster/${cluster}`);
 }
 
-test('block: the operation waits with its error, and another apply continues where it stopped', async () => {
+test('with --on-failure block, a failed create waits with its error, and another apply continues where it stopped', async () => {
   const installation = installed();
   const cluster = installation.clusterName('blk');
   const manifest = await writeGated(cluster, gateCommands.fails);
@@ -94,7 +94,7 @@ test('block: the operation waits with its error, and another apply continues whe
   await expectNothingLeft(cluster, uid);
 });
 
-test('undo, the default without a terminal: gives the reason, and leaves only the journal', async () => {
+test('with --on-failure undo, the default without a terminal, a failed create gives the reason and leaves only its journal', async () => {
   const installation = installed();
   const cluster = installation.clusterName('und');
   const apply = installation.start(['apply', '--yes', '-f', await writeGated(cluster, gateCommands.fails)]);
@@ -111,7 +111,7 @@ test('undo, the default without a terminal: gives the reason, and leaves only th
   ]);
 });
 
-test('retain: the operation is Failed, and everything stays until the cluster is deleted', async () => {
+test('with --on-failure retain, a failed create is Failed, and its resources stay until the cluster is deleted', async () => {
   const installation = installed();
   const cluster = installation.clusterName('ret');
   const apply = await installation.run(['apply', '--yes', '-f', await writeGated(cluster, gateCommands.fails), '--on-failure', 'retain']);
@@ -126,7 +126,7 @@ test('retain: the operation is Failed, and everything stays until the cluster is
   await expectNothingLeft(cluster, uid);
 });
 
-test('delete during a create succeeds at every moment, and the name is free at once', async () => {
+test("a delete succeeds at every moment of a create, and the cluster's name is free at once", async () => {
   const installation = installed();
   const cluster = installation.clusterName('del');
   const manifest = await writeGated(cluster);
@@ -154,7 +154,7 @@ test('delete during a create succeeds at every moment, and the name is free at o
   expect(uids.size).toBe(2);
 });
 
-test('cancel stops the steps but not the kubeadm on the machine, which another apply continues', async () => {
+test('cancelling a create stops its steps but lets kubeadm run on, and another apply continues from there', async () => {
   const installation = installed();
   const cluster = installation.clusterName('cnc');
   const manifest = await writeGated(cluster, gateCommands.waits);

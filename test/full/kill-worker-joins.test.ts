@@ -20,7 +20,7 @@ const kills: readonly Interruption[] = [
   { ...inJoins, type: 'waitForNode', place: 'during', afterMs: 200 },
 ];
 
-test('control planes join although the worker is killed in every activity of a join', async () => {
+test('control planes join although the Temporal worker is killed in every activity of a join', async () => {
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   const cluster = installation.clusterName('kj');

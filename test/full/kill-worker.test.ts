@@ -31,7 +31,7 @@ const inEveryCreate = [
   'waitForNode',
 ];
 
-test('a create completes although its worker is killed in every type of activity that it runs', async () => {
+test('a create completes although its Temporal worker is killed in every type of activity that it runs', async () => {
   const installation = installed();
   const size = { controlPlanes: 3, workers: 1 };
   const cluster = installation.clusterName('ref');
@@ -45,7 +45,7 @@ test('a create completes although its worker is killed in every type of activity
   expect(await createUnderKills(installation, size, kills)).toEqual(expect.arrayContaining([...types]));
 });
 
-test('a worker that continues after its cluster was deleted creates nothing', async () => {
+test('a Temporal worker that resumes its work after the cluster was deleted creates nothing', async () => {
   const installation = installed();
   const cluster = installation.clusterName('late');
   const manifest = await writeManifest(installation, { cluster, controlPlanes: 1, workers: 0 });

@@ -43,7 +43,7 @@ const nodesSchema = z.object({
   ),
 });
 
-test('every option of the example takes effect on its machines and in its cluster', async () => {
+test('every option of the example manifest takes effect on the machines and in the cluster', async () => {
   const installation = installed();
   const cluster = installation.clusterName('fields');
   const file = join(installation.home.root, `${cluster}.yaml`);

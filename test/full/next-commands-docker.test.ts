@@ -61,7 +61,7 @@ test.each(['customImage', 'preLoadImages'])('the suggested docker pull provides 
   expect(await installed().run(plan)).toMatchObject({ code: 1, stdout: expect.stringContaining('pulled') });
 });
 
-test('the commands suggested after a create work, and so do those for control planes that are lost without a backup', async () => {
+test('the commands that the CLI suggests work after a create, and after control planes were lost without a backup', async () => {
   const installation = installed();
   const cluster = installation.clusterName('next');
   const created = await installation.run([
@@ -99,7 +99,7 @@ test('the commands suggested after a create work, and so do those for control pl
   await installation.succeed([...remove.split(' '), '--yes']);
 });
 
-test('on a host without Temporal, kubectl and images, the suggested set-up provides each of them', async () => {
+test('on a host without Temporal, kubectl and images, the set-up command that the errors suggest provides each of them', async () => {
   const installation = await createInstallation('next-setup');
   const { root } = installation.home;
   const env = { SLIPWAY_CACHE: join(root, 'cache'), DOCKER_HOST: `unix://${root}/docker.sock` };

@@ -70,16 +70,16 @@ test.each([
   'scale kubeadmcontrolplane/in-memory-control-plane --replicas 2 --yes',
   'host describe nope',
   'host remove nope',
-])('the commands succeed that are suggested after: %s', async (line) => {
+])('the commands that the CLI suggests after "%s" succeed', async (line) => {
   expect(await follow(line)).not.toEqual([]);
 });
 
-test('a simulated Machine has no shell, and the suggested command describes it', async () => {
+test('for a shell on a simulated Machine, which has none, the CLI suggests a command that describes the Machine', async () => {
   const [machine] = await getMachines(installed(), 'in-memory');
   expect(await follow(`ssh ${machine?.name}`)).toEqual([`describe machine ${machine?.name}`]);
 });
 
-test('the commands succeed that are suggested after a cancelled scale', async () => {
+test('the commands that the CLI suggests after a cancelled scale succeed', async () => {
   await holdDrains(true);
   for (const [index, replicas] of [2, 1].entries()) {
     await succeed(`scale ${pool} --replicas ${replicas} --yes --detach`);
@@ -97,7 +97,7 @@ test('the commands succeed that are suggested after a cancelled scale', async ()
 test.each([
   ['its --timeout', '--timeout 1s'],
   ['Ctrl-C', ''],
-])('a command that stops following after %s suggests how to watch and how to cancel', async (_how, flag) => {
+])('a command that stops following its operation after %s suggests how to watch and how to cancel it', async (_how, flag) => {
   const cli = installed().start(wordsOf(`scale ${pool} --replicas 1 --yes ${flag}`));
   await untilDraining();
   if (flag === '') cli.kill('SIGINT');
@@ -110,7 +110,7 @@ test.each([
   await succeed('resume cluster in-memory --abort --yes');
 });
 
-test('a command whose operation is superseded suggests watching the newer one', async () => {
+test('a command whose operation is superseded suggests watching the newer operation', async () => {
   const first = installed().run(wordsOf(`scale ${pool} --replicas 1 --yes`));
   await untilDraining();
   await succeed(`scale ${pool} --replicas 2 --yes --detach`);
@@ -148,7 +148,7 @@ test('a recovery that is refused suggests commands that succeed', async () => {
   await succeed('delete cluster second --yes');
 });
 
-test('the suggested commands schedule backups and export their key', async () => {
+test('the commands that the CLI suggests schedule backups and export the backup key', async () => {
   await paste(installed(), await run('backup schedule cluster/in-memory'), slipway('backup schedule cluster/in-memory --cron'));
   await succeed('backup schedule cluster/in-memory --remove');
   await paste(installed(), await run('backup create cluster/in-memory'), slipway('backup key export'));
@@ -175,14 +175,14 @@ test('the commands that describe suggests end a pause, and recover a cluster wit
 test.each([
   ['store/data', 0o777, /chmod go-w \S+/],
   ['keys/store.json', 0o644, /chmod 600 \S+/],
-])('the worker starts after the suggested chmod of %s', async (path, mode, command) => {
+])('the Temporal worker starts after the user runs the chmod that the error suggests for %s', async (path, mode, command) => {
   await killProcess(requireProcess(installed().home, 'worker'));
   await chmod(join(installed().home.root, path), mode);
   await paste(installed(), await run('up'), command);
   expect(await run('up')).toMatchObject({ code: 0 });
 });
 
-test('the suggested kill frees a port whose process has lost its folder', async () => {
+test("the kill command that the CLI suggests frees Temporal's port from a process whose working directory was deleted", async () => {
   const [, port] = requireProcess(installed().home, 'temporal').address.split(':');
   await succeed('down');
   const cwd = join(installed().home.root, 'gone');
@@ -197,13 +197,16 @@ test('the suggested kill frees a port whose process has lost its folder', async 
   expect(await run('up')).toMatchObject({ code: 0 });
 });
 
-test.each(['worker', 'temporal'] as const)('without the process "%s", the suggested commands bring it back', async (name) => {
-  await killProcess(requireProcess(installed().home, name));
-  expect((await follow('backup list cluster/in-memory'))[0]).toBe('up');
-  await succeed('backup list cluster/in-memory');
-});
+test.each(['worker', 'temporal'] as const)(
+  'if the process "%s" has ended, the commands that the CLI suggests start it again',
+  async (name) => {
+    await killProcess(requireProcess(installed().home, name));
+    expect((await follow('backup list cluster/in-memory'))[0]).toBe('up');
+    await succeed('backup list cluster/in-memory');
+  },
+);
 
-test('a port that is in use is replaced by the suggested one', async () => {
+test('if a port is in use, Slipway starts with the other port that the error suggests', async () => {
   const [, port] = requireProcess(installed().home, 'temporal').address.split(':');
   await succeed('down');
   const holder = createServer().listen(Number(port), '127.0.0.1');
@@ -212,19 +215,19 @@ test('a port that is in use is replaced by the suggested one', async () => {
   expect(await follow('up')).toEqual([expect.stringMatching(/^up --port \d+$/)]);
 });
 
-test('a delete without a terminal suggests the command that deletes', async () => {
+test('a delete without a terminal to confirm on suggests a command that does delete the cluster', async () => {
   const [command = ''] = await suggestedBy('delete cluster in-memory');
   await succeed(command);
   expect(await succeed('get machines -o name')).toBe('');
 });
 
-test('the command that status suggests starts a simulator that has ended', async () => {
+test('the command that slipway status suggests restarts a simulator that has ended', async () => {
   await killProcess(requireProcess(installed().home, 'simulator'));
   await paste(installed(), await run('status'), slipway('up --simulator'));
   expect(await succeed('status')).toMatch(/^simulator +yes/m);
 });
 
-test('a worker of another store is replaced by the suggested commands', async () => {
+test('the commands that the CLI suggests replace a Temporal worker that uses another store', async () => {
   const env = { SLIPWAY_STORE: join(installed().home.root, 'other-store') };
   expect(await follow(`store copy --to ${env.SLIPWAY_STORE}`)).toEqual(['down']);
   await succeed(`store copy --to ${env.SLIPWAY_STORE}`);

@@ -200,7 +200,7 @@ const moments: readonly Omit<Interruption, 'signal' | 'afterMs'>[] = [
 ];
 const kills = moments.map((moment, index): Interruption => ({ ...moment, signal: 'SIGKILL', afterMs: 20 + ((seed >> index) % 1500) }));
 
-test('a new cluster replaces the lost one although workers are killed meanwhile, with the same data and keys and new Machines', async () => {
+test('a new cluster from a backup replaces the lost one with the same data and keys, although Temporal workers are killed meanwhile', async () => {
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   const lost = await namesOf(old);

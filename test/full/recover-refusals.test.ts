@@ -42,7 +42,7 @@ async function folderOf(cluster: string): Promise<string> {
   return join(installation.home.root, 'backups', cluster, (await getCluster(installation, cluster)).uid);
 }
 
-test('refuses a backup that cannot be restored, and leaves the cluster unchanged', async () => {
+test('a recovery refuses a backup that cannot be restored, and leaves the cluster unchanged', async () => {
   const installation = installed();
   const [cluster, other] = [installation.clusterName('ref'), installation.clusterName('oth')];
   const [good, foreign] = [await create(cluster), await create(other)];

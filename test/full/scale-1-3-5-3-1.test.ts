@@ -58,7 +58,7 @@ function killsOf(phases: readonly Phase[], turn: number): readonly Interruption[
   });
 }
 
-test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write of a client despite killed workers, removed etcd leaders and a Machine removed by force', async () => {
+test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write despite killed Temporal workers, removed etcd leaders and a lost Machine', async () => {
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   const cluster = installation.clusterName('full');

@@ -38,7 +38,7 @@ async function change(...args: string[]): Promise<SoundCluster> {
   return sound;
 }
 
-test("1 → 3 → 1 while a client writes and the etcd leader's machine is replaced: no acknowledged write is lost", async () => {
+test("scaling the control planes 1 → 3 → 1 and replacing the etcd leader's machine loses no acknowledged write of a client", async () => {
   const installation = installed();
   cluster = installation.clusterName('sc');
   const manifest = await writeManifest(installation, {

@@ -70,14 +70,14 @@ async function countContainers(cluster: string): Promise<readonly number[]> {
   return lists.map(({ length }) => length);
 }
 
-test('a second host joins with one command, but not under a used name or with backups of its own', async () => {
+test('a second provider host joins the installation with one command, but not under a used name or with a separate backup destination', async () => {
   expect(await onB('up', { SLIPWAY_HOST: 'a' })).toEqual(saying(22, /provider host a has the Docker engine .* is second\//));
   expect(await onB('up', { SLIPWAY_BACKUPS: '' })).toEqual(saying(22, /provider host a keeps backups in .*shared, and does not see/));
   expect(await onB('up')).toEqual(saying(0, 'provider host b, one of a, b'));
   expect(await onA('status')).toEqual(saying(0, /host\/a +yes[^]*host\/b +yes/));
 });
 
-test("each host's clusters are seen and changed from both, and only those of a host that is away wait", async () => {
+test("two provider hosts can each see and change the other's clusters, and only the clusters of an offline host wait", async () => {
   const [one, two, copy] = [first.clusterName('one'), first.clusterName('two'), first.clusterName('copy')];
   const alone = '--worker-machine-count 0';
   expect(await onA(`create cluster ${one} ${alone} --host c`)).toEqual(saying(12, 'there is no provider host c, only a, b'));
@@ -124,7 +124,7 @@ test("each host's clusters are seen and changed from both, and only those of a h
   ]);
 });
 
-test('a cluster over SSH continues on another host when the host that admitted it is away', async () => {
+test('another provider host continues a cluster of SSH hosts when the provider host that admitted it is offline', async () => {
   const lent = await startTestHosts({ count: 1, label: 'engines' });
   onTestFinished(lent.remove);
   const [cluster, keyFile, file] = [first.clusterName('ssh'), join(first.home.root, 'owner-key'), join(first.home.root, 'file')];

@@ -51,7 +51,7 @@ const touchesMachines = [
 ];
 const touched = (world: FakeWorld) => world.calls.filter((call) => touchesMachines.includes(call.activity));
 
-describe('adoption', () => {
+describe('adopting a cluster again after its workflow was lost', () => {
   test('brings a cluster back under management and touches no Machine', async () => {
     await using world = await startWorld();
     world.adoptable = await loseCluster(world, 'lost');
@@ -71,7 +71,7 @@ describe('adoption', () => {
     expect(touched(world)).toEqual([]);
   });
 
-  test('finishes a create that the loss has interrupted', async () => {
+  test('finishes a create that the loss of the workflow has interrupted', async () => {
     await using world = await startWorld();
     const found = await loseCluster(world, 'half');
     const machines = found.machines.map(

@@ -12,7 +12,7 @@ const attemptsOf = (world: FakeWorld, action: string): readonly (number | undefi
   world.recorded.journal.filter((entry: JournalEntry) => entry.action === action).map(({ attempts }) => attempts);
 
 describe('the journal records the attempts of a step', () => {
-  test('as many attempts as the worker reports for an activity', async () => {
+  test("a step's entry has as many attempts as the worker reports for its activity", async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     await apply(desiredCluster('patient', 1, 0));
@@ -28,7 +28,7 @@ describe('the journal records the attempts of a step', () => {
     await expect.poll(() => attemptsOf(world, 'ProvisionMachine')).toEqual([4]);
   });
 
-  test('the attempts that the real worker reports for an activity that failed twice, and one attempt with its phases if nothing failed', async () => {
+  test('with a real worker, an activity that failed twice counts three attempts, and a step without failures counts one', async () => {
     const world = createFakeWorld();
     world.failing.set('waitForSsh', ({ attempt }) => (attempt < 3 ? new Error('connection refused') : undefined));
     const interceptors = {

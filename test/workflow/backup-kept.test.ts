@@ -31,7 +31,7 @@ const asking = {
   },
 };
 
-test('a backup succeeds and gives a warning if older ones may not be removed', async () => {
+test('a backup succeeds with a warning if the destination does not allow older backups to be removed', async () => {
   await using _world = await startWorld(createFakeWorld({ control: asking, host: taking }));
   const input: BackupInput = { cluster: 'kept', origin: 'scheduled', actor: 'schedule often', keep: { last: 1, hourly: 0, daily: 0 } };
   const result = await env().client.workflow.execute<(input: BackupInput) => Promise<BackupResult>>(workflowTypes.backup, {

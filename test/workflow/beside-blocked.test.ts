@@ -9,7 +9,7 @@ const { startSimulation, send, until, untilEnded } = useClusters();
 const of = ({ machines }: ClusterState, owner: string) => machines.filter((machine) => machine.owner === owner);
 const namesOf = (state: ClusterState, owner: string) => of(state, owner).map(({ name }) => name);
 
-test('while a canary is Blocked, lost Machines of other owners are replaced, and a later retry resumes the rollout', async () => {
+test('while a rollout is Blocked at its first new Machine, lost Machines of other pools are replaced, and a retry resumes the rollout', async () => {
   const name = 'sim-repair';
   await using world = await startSimulation(50);
   const created = await world.create(twoPools(name, 3, 2));

@@ -11,10 +11,10 @@ const findBackupSource = (): never => {
 };
 const lack = (message: string) => () => ApplicationFailure.create({ type: 'NoHostError', message });
 
-describe.each(everyPassToo)('a failure that stays, continued as new at every pass: %s', (continueAsNewEveryPass) => {
+describe.each(everyPassToo)('a permanent failure of a step (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
-  test('blocks the operation with its evidence, and another apply resumes it', async () => {
+  test('blocks the operation with its error report, and another apply resumes it', async () => {
     await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
     const name = `blocked${suffix}`;
@@ -83,7 +83,7 @@ describe.each(everyPassToo)('a failure that stays, continued as new at every pas
   });
 });
 
-describe('failures that pass by themselves', () => {
+describe('transient failures', () => {
   test('an API server or a Docker engine that is unavailable for a while does not block a create', async () => {
     await using world = await startWorld();
     const failures = { waitForNode: 6, ensureNetwork: 9 };
@@ -131,7 +131,7 @@ describe('failures that pass by themselves', () => {
   });
 });
 
-describe('evidence of a Blocked operation', () => {
+describe('the error report of a Blocked operation', () => {
   test('a failed allocation of addresses blocks the create before anything exists', async () => {
     await using world = await startWorld();
     world.failing.set('allocateCluster', () =>

@@ -5,10 +5,10 @@ import { useClusters } from './use-clusters.ts';
 const { startWorld, apply, send, untilEnded, handleOf } = useClusters();
 const cancel = (name: string, operationId: string) => send(name, 'cancel', { operationId });
 
-describe.each([false, true])('cancel, continued as new at every pass: %s', (continueAsNewEveryPass) => {
+describe.each([false, true])('cancelling a create (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
-  test('leaves what exists, and another apply continues from there', async () => {
+  test('leaves the existing resources, and another apply continues from there', async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     const name = `stopped${suffix}`;

@@ -42,7 +42,7 @@ async function newNamespace() {
   };
 }
 
-test('only workers with the same host and store can serve a namespace', async () => {
+test('only Temporal workers with the same host name and store can serve a Temporal namespace', async () => {
   const { claim } = await newNamespace();
   await claim({ host: 'local' });
   await claim({ host: 'local', clusterHosts: ['local'] });
@@ -75,13 +75,13 @@ test('a worker needs the newest key with which a worker has encrypted payloads',
   await expect(claim({ host: 'local', keys: [one] })).rejects.toThrow(PayloadKeyError);
 });
 
-test('a namespace without a recorded host belongs to the host that has clusters in it', async () => {
+test('a Temporal namespace without a recorded host belongs to the host that has clusters in it', async () => {
   const { claim } = await newNamespace();
   await expect(claim({ host: 'other', clusterHosts: ['local'] })).rejects.toThrow(/belong to provider host local, .* SLIPWAY_HOST=local;/);
   await claim({ host: 'local', clusterHosts: ['local'] });
 });
 
-test('a worker of another host refuses to start, and says why', async ({ signal }) => {
+test('a Temporal worker of another host refuses to start in the namespace, and says why', async ({ signal }) => {
   const { namespace, claim } = await newNamespace();
   const home = await temporaryDirectory();
   const { id } = await openFileStore(join(home, 'store'));

@@ -7,7 +7,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { env, startWorld, apply, create, send, untilEnded } = useClusters();
 
-describe('apply', () => {
+describe("applying a manifest to a cluster's workflow", () => {
   test('the same manifest changes nothing, an older version is refused, and other replicas start an operation', async () => {
     await using _world = await startWorld();
     await create(desiredCluster('same', 1, 1));
@@ -35,7 +35,7 @@ describe('apply', () => {
     expect(countCalls(world, 'allocateCluster')).toBe(1);
   });
 
-  test('an apply without a worker of the host is accepted, and the create continues when the worker starts', async () => {
+  test("an apply is accepted while the provider host's Temporal worker is down, and the create continues when it starts", async () => {
     const world = createFakeWorld();
     world.hanging.add('allocateCluster');
     await withWorkers(env(), world, async () => {

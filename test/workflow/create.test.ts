@@ -5,7 +5,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { startWorld, apply, create, until, untilEnded } = useClusters();
 
-describe.each(everyPassToo)('create, continued as new at every pass: %s', (continueAsNewEveryPass) => {
+describe.each(everyPassToo)('creating a cluster (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
   test('three control planes join one after the other, and workers join beside them', async () => {

@@ -6,7 +6,7 @@ import { useClusters } from './use-clusters.ts';
 const { startWorld, apply, create, send, until, handleOf } = useClusters();
 const remove = (name: string) => send(name, 'delete', {});
 
-describe.each(everyPassToo)('delete, continued as new at every pass: %s', (continueAsNewEveryPass) => {
+describe.each(everyPassToo)('deleting a cluster (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
   test('during a create, stops its steps, then removes record, infrastructure and secrets in this order', async () => {

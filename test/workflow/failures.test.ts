@@ -47,7 +47,7 @@ test('a cluster that cannot be observed reports this, accepts commands, and cont
   expect(managed(state)).toBeUndefined();
 });
 
-test('a run that cannot look up the outcome of steps retries until it can', async () => {
+test("a cluster's workflow that cannot look up the outcome of its steps retries until it can", async () => {
   await using world = await startWorld();
   world.failing.set('lookUpSteps', final);
   world.hanging.add('runKubeadm init');

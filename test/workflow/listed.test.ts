@@ -29,7 +29,7 @@ async function untilResting(name: string): Promise<void> {
   await expect.poll(() => listed(name)).toEqual(summary);
 }
 
-test('a cluster at rest is listed without a query to its workflow, and never with its state from before a command', async () => {
+test('an idle cluster is listed without a query to its workflow, and never with its state from before a command', async () => {
   await withWorkers(env(), createFakeWorld(), async () => {
     for (const name of ['quiet', 'other']) await apply(desiredCluster(name, 1, 1));
     for (const name of ['quiet', 'other']) await untilResting(name);
@@ -55,7 +55,7 @@ test('a cluster at rest is listed without a query to its workflow, and never wit
   expect(await findOwnerCluster(sessionOf(env()), poolOf('quiet'), undefined)).toBe('quiet');
 });
 
-test("an operation adds two events for the list to the workflow's history, however many steps it has", async () => {
+test("an operation updates the workflow's memo only twice, however many steps it has", async () => {
   await using _world = await startWorld();
   await apply(desiredCluster('counted', 1, 1));
   await untilResting('counted');

@@ -6,7 +6,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { startWorld, apply, until, untilEnded } = useClusters();
 
-describe.each(everyPassToo)('notices, continued as new at every pass: %s', (continueAsNewEveryPass) => {
+describe.each(everyPassToo)('notifications (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
   test('a Blocked operation causes one notice, and another one when it is Blocked again', async () => {

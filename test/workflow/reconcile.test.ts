@@ -36,7 +36,7 @@ async function wasAskedToTell(stepId: string): Promise<boolean> {
   return events?.some(({ workflowExecutionSignaledEventAttributes: signal }) => signal?.signalName === followSignal.name) === true;
 }
 
-describe('a step whose report was lost', () => {
+describe("a step whose result never reached the cluster's workflow", () => {
   test('does not run again if it has succeeded', async () => {
     await using world = await startWorld();
     const { state, stepId } = await loseEntityDuring(world, 'deaf', 'waitForApiServer');
@@ -49,7 +49,7 @@ describe('a step whose report was lost', () => {
     expect(countCalls(world, 'waitForApiServer')).toBe(1);
   });
 
-  test('is found with its evidence if it was Blocked', async () => {
+  test('is found with its error report if it was Blocked', async () => {
     await using world = await startWorld();
     world.failing.set('waitForNode', kubeadmFailure);
     const { state, stepId } = await loseEntityDuring(world, 'sad', 'waitForApiServer');

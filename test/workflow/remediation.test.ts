@@ -48,7 +48,7 @@ test('a failed Machine is restarted, and replaced by the same operation if that 
   await world.lookUntil(name, ({ health }) => health === undefined);
 });
 
-test('a Machine that is back stays, whether its removal or the watch sees that first', async () => {
+test('a Machine that recovers is kept, whether its removal step or the health watch notices that first', async () => {
   const name = 'sim-back';
   await using world = await startSimulation(50);
   const created = await world.create({
@@ -91,7 +91,7 @@ test('a cluster recovers after all its machines were switched off at the same ti
   expect(new Set(story(back).map(String))).toEqual(new Set(['MachineStopped,restart,Recovered']));
 });
 
-test('a Machine can be set aside for a person, and returns to service on command', async () => {
+test('a Machine can be set aside for manual repair, and returns to service on command', async () => {
   const name = 'sim-set-aside';
   await using world = await startSimulation(50);
   const created = await world.create(atOnce(simulatedDesired(name, 1, 2)));

@@ -71,14 +71,17 @@ const requests: readonly Request[] = [
   },
 ];
 
-test.each(requests)('$type returns the answer of its activity', async ({ type, input, answer, activity = type, calls = 1 }) => {
-  await using world = await startWorld();
-  const options = { workflowId: `request/${type}/${activity}`, taskQueue: controlTaskQueue, args: [input] };
-  expect((await env().client.workflow.execute(type, options)) ?? {}).toMatchObject(answer);
-  expect(countCalls(world, activity)).toBe(calls);
-});
+test.each(requests)(
+  'the request workflow $type returns the answer of its activity',
+  async ({ type, input, answer, activity = type, calls = 1 }) => {
+    await using world = await startWorld();
+    const options = { workflowId: `request/${type}/${activity}`, taskQueue: controlTaskQueue, args: [input] };
+    expect((await env().client.workflow.execute(type, options)) ?? {}).toMatchObject(answer);
+    expect(countCalls(world, activity)).toBe(calls);
+  },
+);
 
-test('a request from a terminal fails quickly instead of retrying for long', async () => {
+test('a request from the CLI fails quickly instead of retrying for long', async () => {
   await using world = await startWorld();
   world.failing.set('observeCluster', () => new Error('the engine does not answer'));
   const options = { workflowId: 'request/patience', taskQueue: controlTaskQueue, args: [{ cluster }] };
@@ -88,7 +91,7 @@ test('a request from a terminal fails quickly instead of retrying for long', asy
   expect(countCalls(world, 'observeCluster')).toBe(2);
 });
 
-test('a request that changes something is in the list, and one that only reads is found by its division', async () => {
+test("Temporal's workflow list shows a request that changes something, and a read-only one only under its TemporalNamespaceDivision", async () => {
   await withWorkers(env(), createFakeWorld(), async () => {
     await runWorkflow(sessionOf(env()), { type: 'listHosts', idPrefix: 'divided/list', input: {} });
     await runWorkflow(sessionOf(env()), { type: 'removeHost', idPrefix: 'divided/remove', input: { name: 'one' } });
@@ -98,7 +101,7 @@ test('a request that changes something is in the list, and one that only reads i
   expect(await listTypes(`(${withRequests}) AND WorkflowId STARTS_WITH "divided/"`)).toEqual(['listHosts', 'removeHost']);
 });
 
-test('a server that refuses the division still answers the request, and lists it', async () => {
+test('if Temporal refuses the TemporalNamespaceDivision attribute, a read-only request is still answered, and is listed', async () => {
   // Provokes Temporal's refusal with the name of a search attribute that this Temporal server does not know.
   const { key } = requestsDivision;
   requestsDivision.key = { ...key, name: 'RefusedDivision' };

@@ -30,7 +30,7 @@ const scale = (name: string, owner: Owner, replicas: number, seenRevision?: numb
 const resume = (name: string, how: ResumeHow) => send(name, 'resume', { how, reason: 'looked at it' });
 const isAtRest = (verb: string) => (state: ClusterState) => operationEnded(state) && currentOperation(state)?.verb === verb;
 
-describe.each(everyPassToo)('scaling, continued as new at every pass: %s', (continueAsNewEveryPass) => {
+describe.each(everyPassToo)('scaling (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
   test('a removed worker is drained, then its container is removed, then its Node', async () => {
@@ -72,7 +72,7 @@ describe.each(everyPassToo)('scaling, continued as new at every pass: %s', (cont
   });
 });
 
-test('refuses a scale that is not allowed, names an unknown owner, or is based on another revision', async () => {
+test('a scale is refused if it is not allowed, names an unknown control plane or pool, or is based on another revision', async () => {
   const name = 'refused';
   await using world = await startWorld();
   const { revision } = await create(desiredCluster(name, 1, 1));
@@ -147,7 +147,7 @@ test('a Machine that is removed on command is replaced', async () => {
   expect(namesOf(after, 'worker')).not.toContain(victim);
 });
 
-describe('while a change would be unsafe', () => {
+describe("while a change of etcd's members would be unsafe", () => {
   test('nothing is removed while a member is unhealthy, and the scale continues when it has recovered', async () => {
     const name = 'unsafe';
     await using world = await startWorld();
@@ -329,7 +329,7 @@ test('a wait for a Node that never becomes Ready can be skipped', async () => {
 });
 
 describe('a removal that is Blocked', () => {
-  test.each(['retry', 'skip', 'abort'] as const)('continues after: %s', async (how) => {
+  test.each(['retry', 'skip', 'abort'] as const)('is unblocked by resuming with --%s', async (how) => {
     const name = `stuck-${how}`;
     await using world = await startWorld();
     await create(desiredCluster(name, 1, 2));

@@ -9,7 +9,7 @@ const { startSimulation, send, until, untilEnded } = useClusters();
 const of = ({ machines }: ClusterState, owner: string) => machines.filter((machine) => machine.owner === owner);
 const standing = ({ operations }: ClusterState) => operations.map(({ verb, phase }) => `${verb} ${phase}`);
 
-test('a Blocked operation does not prevent the scale of another owner, and each decision applies to the operation that it names', async () => {
+test('a Blocked operation does not prevent the scale of another pool, and each decision applies to the operation that it names', async () => {
   const name = 'sim-beside';
   await using world = await startSimulation(50);
   const { identity } = await world.create(twoPools(name));

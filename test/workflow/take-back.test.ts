@@ -17,7 +17,7 @@ const deployment = {
   graceSeconds: 1,
 };
 
-test('an abort cancels a removal whose drain can never end, and a later removal succeeds', async () => {
+test('an abort cancels the removal of a Machine whose drain can never end, and a later removal succeeds', async () => {
   await using world = await startSimulation();
   const name = 'sim-back';
   const desired = simulatedDesired(name, 1, 3);

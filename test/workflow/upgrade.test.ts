@@ -9,7 +9,7 @@ import { startWriting } from './write-sequence.ts';
 
 const { env, startSimulation, until, untilEnded } = useClusters();
 
-test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no acknowledged write is lost', async () => {
+test('an upgrade of 3 + 2 Machines follows exactly the plan that the user confirmed, and no acknowledged write is lost', async () => {
   await using world = await startSimulation(50);
   const before = ofVersion(simulatedDesired('sim-up', 3, 2), 'v1.33.13');
   const created = await world.create(before);
@@ -52,7 +52,7 @@ test('an upgrade of 3 + 2 Machines follows exactly the agreed plan, and no ackno
   expect(acknowledged.filter((key) => atRest.values[key] !== key)).toEqual([]);
 });
 
-test('a plan that has changed since it was agreed to is not carried out until a person has seen the difference', async () => {
+test('a plan that has changed since the user confirmed it is not carried out until the user has seen the difference', async () => {
   await using world = await startSimulation(100);
   const before = ofVersion(simulatedDesired('sim-other', 1, 1), 'v1.33.13');
   await world.create(before);

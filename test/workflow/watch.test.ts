@@ -7,7 +7,7 @@ const { startSimulation, send, until, handleOf } = useClusters();
 const name = 'watched';
 const kinds = (state: ClusterState) => (state.notices ?? []).map(({ kind, subject }) => `${kind} ${subject}`);
 
-test('a lost Machine and a lost quorum in a cluster at rest are found by the watch and reported once', async () => {
+test('the health watch finds a lost Machine and a lost quorum in an idle cluster, and reports them once', async () => {
   await using world = await startSimulation(50);
   // Automatic remediation is off, so that the faults last until they are reported.
   const { identity, machines } = await world.create({ ...simulatedDesired(name, 3, 1), remediation: { off: true } });

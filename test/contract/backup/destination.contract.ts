@@ -29,7 +29,7 @@ const keys = async (destination: BackupDestination, prefix: string) => (await de
 
 /** Contract tests that every backup destination must pass. */
 export function describeDestination(create: () => Promise<BackupDestination>): void {
-  test.for([1, 200_000, 40_000_000])('a stored object of %i bytes is listed and can be read unchanged', async (bytes) => {
+  test.for([1, 200_000, 40_000_000])('a backup destination lists a stored object of %i bytes and returns it unchanged', async (bytes) => {
     const destination = await create();
     const content = randomBytes(bytes);
     const progress: number[] = [];
@@ -41,7 +41,7 @@ export function describeDestination(create: () => Promise<BackupDestination>): v
     expect(progress.at(-1)).toBe(bytes);
   });
 
-  test('objects are listed by cluster and sorted by key, and can be deleted twice', async () => {
+  test('a backup destination lists objects by cluster and sorted by key, and deleting one twice is harmless', async () => {
     const destination = await create();
     for (const key of ['order/b/2', 'order/a/1', 'order-of-others/a/1', 'order/a/3']) {
       await destination.put(key, Readable.from(pieces(randomBytes(10))), quiet);
@@ -52,13 +52,13 @@ export function describeDestination(create: () => Promise<BackupDestination>): v
     expect(await keys(destination, 'nobody/')).toEqual([]);
   });
 
-  test('reading an object that does not exist returns undefined', async () => {
+  test('reading an object that the backup destination does not have returns undefined', async () => {
     const destination = await create();
     expect(await destination.open('missing/a/1', signal)).toBeUndefined();
     expect(await destination.readBeginning('missing/a/1', 10, signal)).toBeUndefined();
   });
 
-  test("an existing object is never replaced, and the second upload's stream is closed", async () => {
+  test('a backup destination never replaces an existing object, and closes the stream of the second upload', async () => {
     const destination = await create();
     const [first, second] = [randomBytes(1000), Readable.from(pieces(randomBytes(1000)))];
     expect(await destination.put('once/a/1', Readable.from(pieces(first)), quiet)).toBe(true);
@@ -68,7 +68,7 @@ export function describeDestination(create: () => Promise<BackupDestination>): v
   });
 
   test.for([1000, 40_000_000])(
-    "an upload whose source fails after %i bytes leaves no object, and returns the source's error",
+    "a backup upload whose source fails after %i bytes leaves no object, and returns the source's error",
     async (bytes) => {
       const destination = await create();
       await expect(destination.put(`failed/a/${bytes}`, Readable.from(thenFail(randomBytes(bytes))), quiet)).rejects.toThrow(
@@ -78,7 +78,7 @@ export function describeDestination(create: () => Promise<BackupDestination>): v
     },
   );
 
-  test('an aborted upload leaves no object, and closes its source', async () => {
+  test('an aborted backup upload leaves no object, and closes its source', async () => {
     const destination = await create();
     const abort = new AbortController();
     const body = Readable.from(endless());

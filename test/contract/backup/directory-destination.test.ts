@@ -52,7 +52,7 @@ describe('backups in a directory', () => {
     expect((await destination.list('', signal)).map(({ key }) => key)).toEqual(['demo/uid/1']);
   });
 
-  test('fail on a full disk without leaving a part, and keep the backup before', async () => {
+  test('fail on a full disk without leaving a partial file, and the previous backup stays', async () => {
     const path = join(root, 'small');
     mkdirSync(path);
     mount(['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', path]);

@@ -5,12 +5,12 @@ import type { ContractWorld } from '../seams/world.ts';
 
 /** Tests what the Addresses of every provider must do. */
 export function describeAddresses(create: () => Promise<ContractWorld>): void {
-  describe('Addresses', () => {
+  describe("a provider's allocation of addresses", () => {
     let world: ContractWorld;
     beforeAll(async () => void (world = await create()));
     afterAll(() => world.remove());
 
-    test('repeated requests return the same allocation and places, and no two Machines share one', async () => {
+    test('repeated requests return the same addresses and ports, and no two Machines share them', async () => {
       const { addresses, cluster, allocation, desired, signal } = world;
       const { podCIDR, serviceCIDR, apiServerPort } = desired.network;
       expect(
@@ -26,7 +26,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
       expect(new Set(used).size).toBe(3);
     });
 
-    test('places of Machines that were never created can be released without affecting others', async () => {
+    test('addresses of Machines that were never created can be released without affecting other Machines', async () => {
       const { addresses, cluster } = world;
       const places = await addresses.claimPlaces({ cluster, names: ['a', 'b'] });
       await addresses.claimPlaces({ cluster, names: ['c'] });
@@ -34,7 +34,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
       expect(await addresses.claimPlaces({ cluster, names: ['a', 'b', 'd'] })).toEqual({ ...places, d });
     });
 
-    test("claims can be restored from the cluster's data, and a conflicting one is refused", async () => {
+    test("claims of addresses can be restored from the cluster's record, and a conflicting claim is refused", async () => {
       const { addresses, cluster, scope, allocation, signal } = world;
       const places = await addresses.claimPlaces({ cluster, names: ['a', 'b'] });
       for (let time = 0; time < 2; time += 1) await addresses.restoreClaims({ ...scope, places }, signal);
@@ -44,7 +44,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
       ).rejects.toBeInstanceOf(Error);
     });
 
-    test('ensureNetwork can be called twice', async () => {
+    test("ensuring the cluster's network twice succeeds", async () => {
       const { addresses, scope, signal } = world;
       for (let time = 0; time < 2; time += 1) await expect(addresses.ensureNetwork(scope, signal)).resolves.toBeUndefined();
     });

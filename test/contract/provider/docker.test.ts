@@ -11,7 +11,7 @@ import { describeMachines } from './machines.contract.ts';
  * Runs the suites that test/integration/simulator/seams.test.ts runs for the simulator. test/full/seams.test.ts has
  * the others.
  */
-describe('Docker', () => {
+describe('the Docker provider', () => {
   describeAddresses(createDockerWorld);
   describeEndpoint(createDockerWorld);
   describeMachines(createDockerWorld);
@@ -21,7 +21,7 @@ describe('Docker', () => {
     beforeAll(async () => void (world = await createDockerWorld()));
     afterAll(() => world.remove());
 
-    test('has no backends while it is stopped, and the same ones as before when it runs again', async () => {
+    test('has no backends while it is stopped, and the same backends as before when it runs again', async () => {
       const { endpoint, scope, apiServerPort, name, signal } = world;
       const machine = await name('a', 'control-plane');
       await endpoint.ensure({ ...scope, apiServerPort }, signal);

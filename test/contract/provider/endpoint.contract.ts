@@ -3,7 +3,7 @@ import type { ContractWorld } from '../seams/world.ts';
 
 /** Tests what the Endpoint of every provider must do. */
 export function describeEndpoint(create: () => Promise<ContractWorld>): void {
-  describe('Endpoint', () => {
+  describe("a provider's control-plane endpoint", () => {
     let world: ContractWorld;
     beforeAll(async () => void (world = await create()));
     afterAll(() => world.remove());

@@ -12,7 +12,7 @@ export function describeImages(
   create: () => Promise<ContractWorld>,
   { image, carried }: { readonly image: string; readonly carried: readonly string[] },
 ): void {
-  describe('Images', () => {
+  describe("a provider's images", () => {
     let world: ContractWorld;
     beforeAll(async () => void (world = await create()));
     afterAll(() => world.remove());

@@ -6,7 +6,7 @@ import type { ContractWorld } from '../seams/world.ts';
 
 /** Tests what the Machines of every provider must do, from the creation of a Machine to the deletion of its cluster. */
 export function describeMachines(create: () => Promise<ContractWorld>): void {
-  describe('Machines', () => {
+  describe("a provider's Machines", () => {
     let world: ContractWorld;
     let machine: Machine;
     beforeAll(async () => {
@@ -53,7 +53,7 @@ export function describeMachines(create: () => Promise<ContractWorld>): void {
       expect(await list()).toEqual([]);
     });
 
-    test('deleting a cluster removes everything, lists it, and prevents that anything is created again', async () => {
+    test('deleting a cluster removes and reports all its resources, and no Machine can be provisioned for it afterwards', async () => {
       const left = await world.name('w-2', 'worker');
       await world.provision(left);
       await world.markDeleted();

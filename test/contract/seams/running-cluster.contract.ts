@@ -116,7 +116,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     return pod === undefined ? undefined : world.maintenance.evict(world.access, pod, world.signal);
   };
 
-  describe('Bootstrapper', () => {
+  describe('bootstrapping a Machine with kubeadm', () => {
     test('kubeadm fails without bootstrap data, and a repeated request returns the same failure', async () => {
       await serve(first);
       const failed = await run(first, 'init', 11_001);
@@ -135,7 +135,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
   });
 
-  describe('WorkloadCluster', () => {
+  describe('access to the workload cluster', () => {
     test("without a network add-on, the first Node is not Ready, and the kubelet's reason is shown", async () => {
       const said: string[] = [];
       const patience = AbortSignal.any([world.signal, AbortSignal.timeout(5000)]);
@@ -160,7 +160,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await world.workload.hasKubeadmConfig(world.access, world.signal)).toBe(true);
     });
 
-    test('labels and manifests can be applied twice', async () => {
+    test('labels and manifests can be applied to the cluster twice', async () => {
       const metadata = { labels: { 'example.com/a': 'b' }, annotations: { 'example.com/c': 'd' } };
       for (let time = 0; time < 2; time += 1) {
         expect(await world.workload.updateNode(world.access, first.name, metadata, world.signal)).toBe(true);
@@ -169,7 +169,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await world.workload.listNodes(world.access, world.signal)).toHaveLength(1);
     });
 
-    test("an update of a Node sets its Machine's values, removes earlier ones, and keeps those of other origin", async () => {
+    test("an update of a Node sets its Machine's labels and other values, removes those set earlier, and keeps those that others have set", async () => {
       const { workload, access, signal } = world;
       const taint = { key: 'example.com/own', value: 'yes', effect: 'PreferNoSchedule' } as const;
       const wanted = {
@@ -198,7 +198,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
   });
 
-  describe('EtcdMembers', () => {
+  describe("managing etcd's members", () => {
     test("the first control plane is the only voter, healthy and leading, with its Machine's name and address", async () => {
       const member = {
         id: expect.stringMatching(/^[0-9a-f]{1,16}$/),
@@ -242,7 +242,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect((await observe()).find(({ leader }) => leader === true)?.name).toBe(first.name);
     });
 
-    test('one of two voters cannot reach a majority while the other one is down', async () => {
+    test("reading etcd's members fails while one of two voters is down, and succeeds when it is back", async () => {
       await world.powerOff(second);
       await expect(observe()).rejects.toMatchObject({ name: 'EtcdctlError' });
       await world.provision(second);
@@ -275,7 +275,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     );
     return Buffer.concat(chunks);
   };
-  describe('EtcdSnapshots', () => {
+  describe('taking etcd snapshots', () => {
     const id = '20261121-144055-x7k2p9';
 
     test('a snapshot is taken once, has the reported size and hash, and can be read twice', async () => {
@@ -298,8 +298,8 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
   });
 
-  describe('NodeMaintenance', () => {
-    test('a worker that was reset joins again only after its old Node was deleted', async () => {
+  describe('draining and deleting Nodes', () => {
+    test('a worker Machine that was reset with kubeadm joins again only after its old Node was deleted', async () => {
       await join(worker, 'join-worker', ['join']);
       await world.workload.waitForNodeReady(world.access, worker.name, { signal: world.signal, onProgress: quiet });
       expect(await reset(worker, 11)).toMatchObject({ exitCode: 0 });
@@ -390,11 +390,11 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
   const write = (word: string) =>
     world.workload.updateNode(world.access, first.name, { labels: { 'example.com/written': word }, annotations: {} }, world.signal);
 
-  describe('Recovery', () => {
+  describe('the steps of a recovery from a snapshot', () => {
     const id = '20261121-150000-q1w2e3';
     let third: Machine;
 
-    test('a snapshot is copied to another Machine once, and stopping a control plane twice leaves no API server', async () => {
+    test('an etcd snapshot is copied to another Machine once, and stopping a control plane twice leaves no API server', async () => {
       third = await world.name('cp-3', 'control-plane');
       await world.provision(third);
       await write('before');
@@ -434,7 +434,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       });
     });
 
-    test('another Machine restores the cluster from the snapshot, with one etcd member and all Nodes of that time', async () => {
+    test('another Machine restores the cluster from the snapshot, with one etcd member and the Nodes that the snapshot has', async () => {
       await serve(third);
       await world.writeBootstrapData(third, 'init');
       const restore = (generation: number) =>
@@ -473,7 +473,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
 
     test.each(['kept', 'own'] as const)(
-      "components that use the API's address get the new one, which can be repeated, with %s keys",
+      'moving the API endpoint can be repeated and leaves the API server ready, with %s cluster keys',
       async (keys) => {
         const move = { from: `https://${world.allocation.loadBalancerAddress}:${world.apiServerPort}`, to: 'https://192.0.2.1:6443', keys };
         for (let time = 0; time < 2; time += 1) await world.workload.moveEndpoint(world.access, move, world.signal);

@@ -59,8 +59,8 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
     return Object.fromEntries(members.map(({ name, version }) => [name, version]));
   };
 
-  describe('from one minor version to the next', () => {
-    test('the configuration can be uploaded with the older kubeadm, and with the newer one on a Machine that has not joined', async () => {
+  describe('an upgrade from one minor version of Kubernetes to the next', () => {
+    test("kubeadm's configuration can be uploaded with the older kubeadm, and with the newer one on a Machine that has not joined", async () => {
       for (const [machine, step] of [
         [old, 1],
         [next, 2],

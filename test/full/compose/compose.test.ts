@@ -94,7 +94,7 @@ async function noteMemory(when: string): Promise<void> {
   note(`${when}:\n${await sh(`docker stats --no-stream --format '{{.Name}} {{.MemUsage}} {{.CPUPerc}}' $(docker compose ps --quiet)`)}`);
 }
 
-test('starts with two healthy workers and 512 shards after one command has made its passwords', async () => {
+test('the Docker Compose installation starts with two healthy Temporal workers and 512 shards once its passwords are generated', async () => {
   for (const { version } of Object.values(temporalModules)) expect(composeFile).toContain(`:${version.slice(1)}\n`);
   await expect(sh('docker compose up --detach --wait')).rejects.toThrow(/SLIPWAY_\w+_PASSWORD/);
   await sh(/^# {3}(\(umask.*)$/m.exec(composeFile)?.[1] ?? 'false');
@@ -110,7 +110,7 @@ test('starts with two healthy workers and 512 shards after one command has made 
   await noteMemory('without clusters');
 });
 
-test('encrypts payloads with the commands of docs/production.md', async () => {
+test('the Docker Compose installation encrypts Temporal payloads after the commands of docs/production.md', async () => {
   await sh(
     /^\(umask 077; openssl rand -base64 32 > payload-keys\)$[^`]+/m.exec(readFileSync(at('clone/docs/production.md'), 'utf8'))?.[0] ??
       'false',
@@ -122,7 +122,7 @@ test('encrypts payloads with the commands of docs/production.md', async () => {
   expect(described).toMatch(/"slipway-payload-key": *"\w+"/);
 });
 
-test('creates a sound cluster although one worker is killed in the middle of kubeadm', async () => {
+test('the Docker Compose installation creates a healthy cluster although one Temporal worker is killed while kubeadm runs', async () => {
   const manifest = await writeManifest(installation, { cluster, controlPlanes: 1, workers: 1 });
   const applied = installation.succeed(['apply', '--yes', '-f', manifest, '--reason', 'a trial']);
   const { workflowService } = connect();
@@ -145,13 +145,13 @@ test('creates a sound cluster although one worker is killed in the middle of kub
   await noteMemory('with one cluster');
 });
 
-test("restores a cluster's backup into an etcd inside a worker's container", async () => {
+test("the Docker Compose installation restores a cluster's backup into an etcd inside a Temporal worker's container", async () => {
   await installation.succeed(['backup', 'create', cluster]);
   const verified = await installation.succeed(['backup', 'verify', cluster, '--restore', '-o', 'json']);
   expect(verified).toContain('"totalKeys"');
 });
 
-test("a reader's query returns the journal of a real machine", async () => {
+test('a user with the read-only role can query the systemd journal of a real machine', async () => {
   const { publicKey, privateKey } = createSealingKeyPair();
   const input = {
     cluster: { identity: { name: cluster } },

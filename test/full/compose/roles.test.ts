@@ -63,16 +63,16 @@ test.each([
   ['backup schedule in-memory', 'has no schedule'],
   ['backup key list', 'never'],
   ['host list', 'host'],
-])('a reader may run: slipway %s', async (command, shown) => {
+])('a user with the read-only role may run: slipway %s', async (command, shown) => {
   const { code, stdout, stderr } = await installation.run(wordsOf(command), as('read'));
   expect({ code, output: stdout + stderr }).toEqual({ code: 0, output: expect.stringMatching(shown) });
 });
 
-test("a reader's request for logs reaches the machine, which is simulated and has none", async () => {
+test("a read-only user's request for logs reaches the machine, which is simulated and has no logs", async () => {
   expect((await installation.run(wordsOf('logs MACHINE'), as('read'))).stderr).toContain('is simulated');
 });
 
-test("a reader's support bundle lacks only what a writer's lacks", async () => {
+test('a support bundle has as many files for a read-only user as for a user who may write', async () => {
   const [read, write] = await Promise.all(
     ['read', 'write'].map((role) => installation.run(['support-bundle', 'in-memory', '-f', `${names['FILE']}-${role}`], as(role))),
   );
@@ -80,7 +80,7 @@ test("a reader's support bundle lacks only what a writer's lacks", async () => {
   expect(/\d+ files/.exec(read?.stderr ?? '')?.[0]).toBe(/\d+ files/.exec(write?.stderr ?? '')?.[0] ?? 'a count');
 });
 
-test('a reader is told what the role forbids, and changes nothing', async () => {
+test('a read-only user is told which action the role forbids, and nothing changes', async () => {
   const before = await snapshot();
   for (const command of [
     'apply -f examples/in-memory.yaml --yes',
@@ -119,7 +119,7 @@ function connect(role: string): WorkflowClient {
   return new WorkflowClient({ connection, namespace: 'slipway' });
 }
 
-test('a worker runs only reads for a reader, and ignores the addresses in them', async () => {
+test('for a read-only user, the Temporal worker refuses requests that change something, and ignores addresses supplied in a request', async () => {
   const client = connect('read');
   const ask = async (type: string, input: unknown): Promise<unknown> => {
     const read = { nonce: type, type, input, actor: 'anna' };
@@ -131,7 +131,7 @@ test('a worker runs only reads for a reader, and ignores the addresses in them',
   expect(JSON.stringify(observed)).toContain(names['MACHINE']);
 });
 
-test("a request outside a cluster's journal records who sent it and why", async () => {
+test("a CLI request that no cluster's journal covers still records who sent it and why", async () => {
   await installation.succeed(['backup', 'key', 'rotate', '--yes', '--reason', 'a leak'], as('write'));
   const { workflowService } = connect('read');
   const query = 'WorkflowType="rotateBackupKey"';

@@ -20,7 +20,7 @@ async function listEngine(): Promise<ReadonlySet<string>> {
   return new Set(stdout.split('\n'));
 }
 
-test('deleting a cluster removes everything of it, and nothing else', async () => {
+test('deleting a cluster removes all its Docker objects, and no others', async () => {
   const testCluster = await createTestCluster();
   const { provider, signal, wantMachine, cluster, allocation, store } = testCluster;
   await provider.addresses.ensureNetwork({ cluster, allocation }, signal);
@@ -60,7 +60,7 @@ test('two installations see and delete only their own clusters, even if the UIDs
   expect(await docker.listNetworks({ filters: { name: [`slipway-${cluster.name}`] } })).toHaveLength(1);
 });
 
-test('a worker that continues after the cluster was deleted leaves nothing', async () => {
+test('a Temporal worker that resumes its work after the cluster was deleted leaves nothing behind in Docker', async () => {
   const testCluster = await createTestCluster();
   const { docker, store, provider, signal, wantMachine, cluster, allocation } = testCluster;
   const request = await wantMachine('a');
@@ -105,7 +105,7 @@ test('the same cluster always gets the same subnet and ports, and another cluste
   expect(await provider.addresses.claimPlaces({ cluster, names: ['b', 'c', 'a'] })).toMatchObject(ports);
 });
 
-test('the routes of an engine on another host are read from that host', async () => {
+test("the network routes of a remote Docker engine are read from that engine's host", async () => {
   const { docker, cluster, allocation, provider, signal } = await createTestCluster();
   await provider.addresses.ensureNetwork({ cluster, allocation }, signal);
   const distant = new Docker();
@@ -116,7 +116,7 @@ test('the routes of an engine on another host are read from that host', async ()
   expect(networks).toContain(subnetOf(allocation));
 });
 
-test('does not allocate a port that is in use, nor a subnet that another network has', async () => {
+test('the Docker provider allocates neither a port that is in use nor a subnet that another network has', async () => {
   const { docker, store, cluster, allocation, provider, signal } = await createTestCluster();
   await provider.deleteCluster(cluster, signal);
   const server = createServer().listen(allocation.apiServerHostPort, '127.0.0.1');
@@ -135,7 +135,7 @@ test('does not allocate a port that is in use, nor a subnet that another network
   expect(await store.list('claims/ports/local/')).toEqual([`claims/ports/local/${other.apiServerHostPort}`]);
 });
 
-test('names a subnet or port that was taken after its allocation, and succeeds once it is free', async () => {
+test('the Docker provider names a subnet or port that was taken after its allocation, and succeeds once it is free', async () => {
   const { docker, cluster, allocation, provider, signal, wantMachine } = await createTestCluster();
   const scope = { cluster, allocation };
   const network = await docker.createNetwork({
@@ -156,7 +156,7 @@ test('names a subnet or port that was taken after its allocation, and succeeds o
   expect(await provider.machines.ensure(request, signal)).toMatchObject({ state: 'running' });
 });
 
-test('refuses a version without an image, with the available ones and the command to build it', async () => {
+test('the Docker provider refuses a Kubernetes version without a machine image, and names the available ones and the build command', async () => {
   const { provider } = await createTestCluster();
   const infrastructure = { extraMounts: [] };
   await expect(provider.images.check({ version: newestRelease, infrastructure })).resolves.toBeUndefined();
@@ -177,7 +177,7 @@ test('refuses a version without an image, with the available ones and the comman
   ).rejects.toThrow('docker pull nowhere/none:1');
 });
 
-test('a missing engine and an abort signal each cause their own error at once', async () => {
+test('a missing Docker engine and an abort signal each cause their own error at once', async () => {
   const { docker, store, cluster, allocation, wantMachine } = await createTestCluster();
   const silent = createDockerInfrastructure({
     docker: new Docker({ socketPath: '/nonexistent/docker.sock' }),

@@ -64,7 +64,7 @@ async function untilBackends(at: Awaited<ReturnType<typeof withApiServers>>, sta
     .toEqual(states);
 }
 
-test('without API servers, the endpoint exists and refuses connections', async () => {
+test('without API servers, the load balancer exists and refuses connections', async () => {
   const at = await withApiServers();
   await expect(ask(at)).rejects.toThrow(refused);
   expect(await at.provider.endpoint.listBackends(at.scope, at.signal)).toEqual([]);
@@ -91,7 +91,7 @@ test('an API server gets requests only while its /readyz answers', async () => {
   await expect(ask(at)).rejects.toThrow(refused);
 });
 
-test('an API server that does not answer for some seconds keeps its sessions', async () => {
+test('the load balancer keeps the sessions of an API server that does not answer for some seconds', async () => {
   const at = await withApiServers('a');
   const [a] = at.servers;
   if (a === undefined) throw new Error('no server');
@@ -147,7 +147,7 @@ test('no request fails while API servers are added and removed, and sessions of 
   expect([...answers.keys()].sort()).toEqual(['a', 'b', 'c']);
 });
 
-test('setting the same backends changes nothing, and a restarted HAProxy has them again and waits for their checks', async () => {
+test('setting the same backends again changes nothing, and a restarted HAProxy has the same backends and waits for their checks', async () => {
   const at = await withApiServers('a', 'b');
   const [a, b] = at.servers;
   if (a === undefined || b === undefined) throw new Error('no servers');

@@ -64,7 +64,7 @@ test('several requests for a Machine, also at the same time, create one containe
   expect(await provider.machines.list(cluster, signal)).toHaveLength(1);
 });
 
-test('completes a container that an interrupted attempt has left without its keys', async () => {
+test("provisioning completes a Machine's container that an interrupted attempt has left without its SSH keys", async () => {
   const { docker, provider, signal, wantMachine } = await createTestCluster();
   const request = await wantMachine('w-1');
   await provider.machines.ensure(request, signal);
@@ -105,7 +105,7 @@ test.each(['stop', 'pause'] as const)(
   },
 );
 
-test('refuses a container with the same name that has another UID or was created by hand, and does not touch it', async () => {
+test('provisioning refuses a container of the same name that has another UID or was created by hand, and does not touch it', async () => {
   const { docker, provider, signal, wantMachine } = await createTestCluster();
   const request = await wantMachine('w-1');
   const stranger = await docker.createContainer({ name: request.machine, Image: 'slipway/haproxy:2.6' });
@@ -149,7 +149,7 @@ test('deleting a Machine also removes its volume if its container was removed by
   expect(await listObjects(testCluster)).toEqual([`network slipway-${cluster.name}`]);
 });
 
-test('mounts the folders of the manifest, and names a missing source', async () => {
+test("a Machine's container mounts the folders that the manifest lists, and the error names a missing source folder", async () => {
   const { docker, provider, signal, wantMachine } = await createTestCluster();
   const request = await wantMachine('w-1');
   const mount = { hostPath: '/usr/share', containerPath: '/var/local/shared', readOnly: true };
@@ -174,7 +174,7 @@ const podNetworkSchema = z.object({
   ]),
 });
 
-test('Pods cannot start before flannel has a subnet, and again after a restart', async () => {
+test('a Machine has no Pod network configuration until flannel has a subnet, also after a restart', async () => {
   const { docker, provider, signal, wantMachine } = await createTestCluster();
   const { machine } = await provider.machines.ensure(await wantMachine('w-1'), signal);
   expect(await lookInside(docker, machine, podNetworkOnce('slipway-pod-network.path'))).toBe('');

@@ -68,7 +68,7 @@ const expectInstalled = async (): Promise<void> => {
 };
 
 describe('packages that a host lacks', () => {
-  test('come only from the repository of its pool', async () => {
+  test("are installed only from the package repository of the host's pool", async () => {
     const ownSources = 'find /etc/apt -type f -exec sha256sum {} + | sort -k 2';
     const before = await inHost(ownSources);
     const otherKey = readSigningKey(await readFile(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8')) ?? '';

@@ -59,7 +59,7 @@ describe('a load balancer of two hosts', () => {
     return held.flatMap(({ host, has }) => (has ? [host] : []));
   };
 
-  test('a client is interrupted for at most five seconds when the host with the address fails, and not when it returns', async () => {
+  test('a client is interrupted for at most five seconds when the host with the virtual address fails, and not at all when it returns', async () => {
     const { endpoint, scope, apiServerPort, signal, remove } = await create();
     const [server] = lent.hosts;
     if (server === undefined) throw new Error('no hosts');
@@ -112,7 +112,9 @@ systemd-run --quiet --unit=api-server openssl s_server -quiet -www -accept 6443 
   });
 });
 
-test('a load balancer of one host holds its address without keepalived, gets it back, and gives it up', async ({ onTestFinished }) => {
+test('a load balancer on a single host holds its virtual address without keepalived, restores it if lost, and releases it on removal', async ({
+  onTestFinished,
+}) => {
   const lent = await startTestHosts({ count: 1, label: 'slipway-alone' });
   onTestFinished(() => lent.remove());
   const [name, address] = [lent.hosts[0]?.name ?? '', lent.hosts[0]?.address.replace(/\d+$/, '200') ?? ''];

@@ -25,7 +25,7 @@ const add = (index: number, name: string) =>
   `host add ${lent.hosts[index]?.address} --name ${name} --user ${lent.user} --key-file ${keyFile()}`;
 const onFirstHost = (script: string) => readInside(lent.hosts[0]?.name ?? '', script);
 
-test('a host that is not known is added with the suggested fingerprint', async () => {
+test('an unknown SSH host can be added with the fingerprint that the error suggests', async () => {
   const { stderr } = await installed().run(wordsOf(add(0, 'old')));
   const [, compare = ''] = /on the host itself: (.*)/.exec(stderr) ?? [];
   const [, fingerprint = ''] = /again with --fingerprint (\S+)/.exec(stderr) ?? [];
@@ -34,19 +34,19 @@ test('a host that is not known is added with the suggested fingerprint', async (
   expect(await follow('host check')).toEqual(['host check --all']);
 });
 
-test('a host gets another name after the suggested removal', async () => {
+test('an SSH host can be added under another name after the remove command that the error suggests', async () => {
   expect(await follow(`${add(0, 'a')} --trust-on-first-use`)).toEqual(['host remove old']);
   await succeed(`${add(0, 'a')} --trust-on-first-use`);
 });
 
-test('a host that was installed anew is added again after the suggested removal', async () => {
+test('a reinstalled SSH host can be added again after the remove command that the error suggests', async () => {
   await onFirstHost('rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh');
   expect(suggestionsOf(await installed().run(wordsOf('host check a')))).toEqual(['host remove a']);
   expect(await follow(add(0, 'a'))).toEqual(['host remove a']);
   await succeed(`${add(0, 'a')} --trust-on-first-use`);
 });
 
-test("another cluster's network is removed by the suggested command", async () => {
+test("the command that the host check suggests removes another cluster's network from the host", async () => {
   await onFirstHost(`mkdir -p /etc/cni/net.d; echo '{"name":"old","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
   const commands = suggestionsOf(await installed().run(wordsOf('host check a')));
   expect(commands).toEqual(['host check a --clean']);
@@ -54,7 +54,7 @@ test("another cluster's network is removed by the suggested command", async () =
   await succeed('host check a');
 });
 
-test('a cluster that lacks a host, and a host that is in use, suggest commands that succeed', async () => {
+test('the errors for a cluster without a free host and for a host in use suggest commands that succeed', async () => {
   const cluster = installed().clusterName('next');
   const manifest = join(installed().home.root, 'cluster.yaml');
   await writeFile(manifest, await succeed(`generate cluster ${cluster} --infrastructure ssh --worker-machine-count 0`));

@@ -11,7 +11,7 @@ import { startTestHosts } from './test-hosts.ts';
 
 const installed = useInstallation('patch');
 
-test('a patch updates and reboots the only control plane, and does not drain a worker that has no updates', async () => {
+test('an OS patch updates and reboots the only control plane, and does not drain a worker that has no updates', async () => {
   const installation = installed();
   const cluster = installation.clusterName('home');
   const lent = await startTestHosts({ count: 2, label: 'patch' });

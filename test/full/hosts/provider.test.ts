@@ -10,7 +10,7 @@ import { lendHosts } from './lend-hosts.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
 /** Runs the suites for all providers on hosts that only SSH reaches. */
-describe('hosts', () => {
+describe('the provider for SSH hosts', () => {
   let lent: TestHosts;
   beforeAll(async () => void (lent = await startTestHosts({ count: 4, label: 'provider' })));
   afterAll(() => lent.remove());

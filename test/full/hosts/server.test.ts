@@ -60,7 +60,7 @@ echo "# own" | tee -a /root/.kube/config /var/lib/etcd/default/own /etc/containe
 });
 afterAll(() => lent.remove());
 
-test('nothing of an inventory with a jump host is taken', async () => {
+test('importing an Ansible inventory that uses a jump host adds none of its hosts', async () => {
   const gate = lent.hosts[0]?.address ?? '';
   await writeFile(
     pathOf('hosts.ini'),
@@ -79,7 +79,7 @@ test('the output of ansible-inventory is imported with the address for SSH, and 
   expect(await slipway('host', 'describe', 'vm-1')).toContain(address);
 });
 
-test("the check finds a missing default route, an old containerd, and another cluster's network, which a clean removes", async () => {
+test("the host check finds a missing default route, an old containerd, and another cluster's network, which cleaning removes", async () => {
   const route = await vm.run(`ip route show default; ip route delete default; mkdir -p /etc/cni/net.d
 printf '#!/bin/sh\\necho containerd 1.5.9\\n' >/usr/local/bin/containerd; chmod +x /usr/local/bin/containerd
 echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
@@ -92,7 +92,7 @@ echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/c
   expect(await vm.run('ls /etc/cni/net.d')).toBe('');
 });
 
-test("a create shows apt's last words, and ends in a cluster that is Available without a load balancer", async () => {
+test("a create on SSH hosts shows apt's last error lines, and ends in a cluster that is Available without a load balancer", async () => {
   const spec = { clusterName: cluster, nodeProblemDetector: {}, rules: [{ signal: 'ReadonlyFilesystem', action: 'ignore' }] };
   const policy = { apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name: cluster }, spec };
   const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
@@ -123,7 +123,7 @@ test('AppArmor confines Pods, whether or not they ask for it', async () => {
   expect(profiles.split('\n')).toEqual(['cri-containerd.apparmor.d (enforce)', 'cri-containerd.apparmor.d (enforce)']);
 });
 
-test('a patch asks first, and stops at a host whose apt fails', async () => {
+test('an OS patch asks for confirmation first, and stops at a host on which apt fails', async () => {
   expect(await slipway('host', 'patch', cluster, '--dry-run')).toMatch(
     new RegExp(`${worker} .*drain[^]*control-plane.*interrupts the API`),
   );
@@ -133,14 +133,14 @@ test('a patch asks first, and stops at a host whose apt fails', async () => {
   await slipway('resume', 'cluster', cluster, '--abort');
 });
 
-test('a schedule for patches is set, shown and removed', async () => {
+test('a schedule for OS patches can be set, shown and removed', async () => {
   await slipway('host', 'patch-schedule', cluster, '--cron', '0 3 29 2 *', '--time-zone', 'europe/berlin');
   expect(await slipway('host', 'patch-schedule', cluster)).toMatch(/0 3 29 2 \* \(Europe\/Berlin\)\nNext: .*-02-29/);
   await slipway('host', 'patch-schedule', cluster, '--remove');
   expect(await slipway('host', 'patch-schedule', cluster)).toBe('');
 });
 
-test('a patch drains the Node, updates containerd and runc but not Kubernetes, reboots for a new kernel, and uncordons', async () => {
+test('an OS patch drains the Node, updates containerd and runc but not Kubernetes, reboots for a new kernel, and uncordons', async () => {
   const repository = await startPackageRepository({ network: lent.network, packages: ['containerd', 'runc'], change: asUpdates });
   onTestFinished(repository.remove);
   await vm.run(`${useOnly(repository)}
@@ -186,7 +186,7 @@ test('unattended-upgrades and needrestart leave containerd alone', async () => {
   expect(await vm.run('pgrep -x containerd')).toBe(before);
 });
 
-test('only the Machine of a host that hangs is unknown', async () => {
+test("if one host hangs, only that host's Machine has an unknown status", async () => {
   const tree = await vm.whileFrozen(describeCluster);
   expect(tree).toContain('host vm-1 did not answer SSH within 5 s');
   expect(tree).toMatch(/InfrastructureReady +True +Running/);
@@ -226,7 +226,7 @@ test('a host that comes back with another address stays the same Machine', async
   expect(await slipway('ssh', worker, '--', 'hostname')).toBe('vm-1\n');
 });
 
-test("a delete leaves the owner's files as they were, and nothing of the cluster", async () => {
+test("deleting a cluster leaves the host's own files as they were, and nothing of the cluster on the host", async () => {
   await slipway('delete', 'cluster', cluster, '--yes');
   expect(await listHosts()).toEqual(['free', 'free']);
   await slipway('host', 'remove', 'vm-1');

@@ -19,7 +19,7 @@ afterEach(() => runner.close());
 const run = (script: string, timeoutMs = 20_000): Promise<CommandResult> =>
   runner.run(machine.target, script, { signal: new AbortController().signal, timeoutMs });
 
-describe('a machine that is starting', () => {
+describe('connecting over SSH to a machine that is starting', () => {
   it('waits until SSH, systemd and containerd are ready', async () => {
     const waitedFor: string[] = [];
     await machine.waitUntilUp((what) => waitedFor.push(what));
@@ -28,7 +28,7 @@ describe('a machine that is starting', () => {
     expect((await run('systemctl is-active containerd')).stdout).toBe('active\n');
   });
 
-  it('the error after the timeout names what is missing', async () => {
+  it('times out with an error that names the service that is not ready', async () => {
     await machine.look('systemctl stop containerd');
     const { waitForSsh } = await import('../../../activities/ssh/wait-for-ssh.ts');
     const { signal } = new AbortController();
@@ -39,7 +39,7 @@ describe('a machine that is starting', () => {
 });
 
 describe('a machine that stops responding', () => {
-  it('is noticed during a command', async () => {
+  it('is noticed while an SSH command runs', async () => {
     await run('true');
     const running = run('touch /run/started; sleep 60', 60_000);
     running.catch(() => undefined);
@@ -70,8 +70,8 @@ describe('a machine that stops responding', () => {
   });
 });
 
-describe('a connection that drops at any moment', () => {
-  it('does not make a durable command run twice', async () => {
+describe('an SSH connection that drops at any moment', () => {
+  it('does not make a durable (reconnectable) command run twice', async () => {
     const trials = 12;
     let cuts = 0;
     for (let trial = 0; trial < trials; trial += 1) {
@@ -103,7 +103,7 @@ describe('a connection that drops at any moment', () => {
     expect(cuts).toBeGreaterThan(trials / 4);
   });
 
-  it('causes an error if the answer was lost', async () => {
+  it("causes an error if the command's result was lost", async () => {
     const lost = run('touch /run/on-its-way; sleep 30', 60_000);
     lost.catch(() => undefined);
     await eventually(() => machine.look('cat /run/on-its-way'));

@@ -41,7 +41,7 @@ const running = (generation: number): Promise<void> =>
     expect(state.trim()).toBe('active');
   });
 
-describe('a durable command', () => {
+describe('a durable command, which runs on a Machine independently of its SSH connection', () => {
   it('returns its result, and returns it again without a second execution', async () => {
     const lines: string[] = [];
     const script = counting('echo one; echo two >&2; printf "%s" three');
@@ -53,7 +53,7 @@ describe('a durable command', () => {
     expect(await executions()).toBe(1);
   });
 
-  it('fails, and starts again only with the next generation', async () => {
+  it('returns its failure, and starts again only for a higher generation number', async () => {
     const script = counting(`[ -e /root/${operation}.mended ] || { echo no >&2; exit 9; }`);
     await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9, stderr: 'no\n' });
     await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9 });
@@ -64,7 +64,7 @@ describe('a durable command', () => {
     expect(await executions()).toBe(2);
   });
 
-  it('runs again after a command that undoes it, but an attempt that was refused before stays refused', async () => {
+  it('runs again after another command has undone it, but an outdated attempt is still refused', async () => {
     const script = counting('true');
     await attempt({ script, generation: 1001 });
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation, 'never-run'] });

@@ -43,7 +43,7 @@ describe('a command with input over SSH', () => {
     expect(await send('wc -c', pieces(0))).toMatchObject({ exitCode: 0, stdout: '0\n' });
   });
 
-  it('gets no more data than it reads', async () => {
+  it('is sent no more data than it reads', async () => {
     let asked = 0;
     const sent = send(
       'head -c 1000000 >/dev/null; sleep 2; echo waited; cat >/dev/null',

@@ -112,13 +112,13 @@ describe('adding a host to the inventory', () => {
     expect(await listed(open)).toEqual([{ name: 'web-1', state: 'free' }]);
   });
 
-  test('twice at the same time under different names gives only one free host', async () => {
+  test('leaves at most one free host if the same host is added under two names at once', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await Promise.all([add(open, host, { name: 'one' }), add(open, host, { name: 'two', address: 'localhost' })]);
     expect((await listed(open)).filter(({ state }) => state === 'free').length).toBeLessThan(2);
   });
 
-  test('that is in use does not change the address by which its cluster reaches it', async () => {
+  test('refuses another address for a host that a cluster uses, but updates its labels', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await add(open, host, { name: 'web-1' });
     await open.inventory.claim('web-1', { cluster, machine: 'demo-md-0-x' });

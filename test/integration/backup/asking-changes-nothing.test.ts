@@ -54,7 +54,7 @@ test('listing backups creates no backup key, so a key imported later seals the n
   expect(await keys.ensureCurrent()).toEqual(given);
 });
 
-test("a backup request from an old cluster's schedule does not change the new cluster's schedule", async () => {
+test("a backup request from the schedule of an earlier cluster with the same name does not change the new cluster's schedule", async () => {
   const { activities, schedules, identity } = await setUp();
   await expect(run(() => activities.findBackupSource({ cluster: identity.name, uid: 'uid-before' }))).rejects.toMatchObject({
     name: 'ClusterNotFoundError',

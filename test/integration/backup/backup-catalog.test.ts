@@ -28,7 +28,7 @@ beforeEach(async () => {
 });
 
 describe('the catalog of backups', () => {
-  test('lists the backups of a cluster name with the newest first, including those of earlier clusters', async () => {
+  test('lists the backups of a cluster name, newest first, including those of earlier clusters with that name', async () => {
     await put('20261121-100000-aaaaaa', 1);
     await put('20261121-120000-aaaaaa', 3);
     await put('20261121-110000-aaaaaa', 2, { ...demo, uid: 'uid-before' });

@@ -38,7 +38,7 @@ describe('the format of backups', () => {
     expect(object.includes('in the clear nowhere')).toBe(false);
   });
 
-  test('shows only the header in clear text', async () => {
+  test('leaves only the header unencrypted', async () => {
     const object = await sampleObject(key);
     const opened = await openBackup({ object: streamOf(object), where, keys: [key] });
     expect(opened.header).toMatchObject({
@@ -107,7 +107,7 @@ describe('the format of backups', () => {
     await expect(readAll(Buffer.concat([split(other).header, split(one).content]))).rejects.toMatchObject({ name: 'BackupDamagedError' });
   });
 
-  test('refuses a backup without its key, and names both keys', async () => {
+  test('refuses a backup that was encrypted for another key, and names both keys', async () => {
     const object = await sampleObject(key);
     const stranger = createBackupKey(0);
     await expect(readAll(object, { keys: [stranger] })).rejects.toMatchObject({
@@ -147,7 +147,7 @@ describe('writing a backup', () => {
     expect(done).toMatchObject({ status: 'rejected', reason: { message: expect.stringMatching(message) } });
   });
 
-  test('stops its sources when the reader stops, and slows them down for a slow reader', async () => {
+  test('stops reading its sources when the consumer stops, and slows them down for a slow consumer', async () => {
     const parts = sampleParts(60_000_000);
     let given = 0;
     const packed = packBackup({

@@ -25,7 +25,7 @@ test('simultaneous requests for the first backup key get the same one, and a rot
   expect((await keys.list()).map(({ keyId }) => keyId)).toEqual([next.keyId, asked[0]?.keyId]);
 });
 
-test('an export contains all backup keys, which count as exported only when that is confirmed', async () => {
+test('an export contains all backup keys, which count as exported only after the export is confirmed', async () => {
   const first = await keys.ensureCurrent();
   const exported = await keys.export();
   expect(exported.keys).toEqual([first]);

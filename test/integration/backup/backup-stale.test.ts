@@ -8,7 +8,7 @@ const key = { keyId: 'k', exportedAt: now };
 const hour = 3_600_000;
 const schedule = { cron: '*/10 * * * *', maxAgeMs: hour, paused: false, since: now };
 
-describe('notices about backups', () => {
+describe('notifications about backups', () => {
   test('report backups that are too old, missing or unreachable, but not a key that was never exported', () => {
     const stale = (facts: Parameters<typeof backupCondition>[1]) => staleOf(backupCondition('demo', facts, now + 3 * hour), now + 3 * hour);
     expect(stale({ count: 1, key, schedule, newest: { id: 'b', createdAt: now } })).toEqual({

@@ -29,8 +29,8 @@ async function leaveBehind(uid: string) {
   return { store, seeds, records, secrets, clear };
 }
 
-describe('data of a terminated attempt to create a cluster from a backup', () => {
-  test('is removed, and nothing can be stored under its UID any more', async () => {
+describe('stored data of a terminated attempt to create a cluster from a backup', () => {
+  test("is removed, and nothing can be stored under that cluster's UID any more", async () => {
     const { store, seeds, records, secrets, clear } = await leaveBehind('uid-1');
     await clear(nobody);
     expect(await store.list('clusters/uid-1/secrets/')).toEqual([]);
@@ -49,7 +49,7 @@ describe('data of a terminated attempt to create a cluster from a backup', () =>
     expect(await seeds.list()).toMatchObject([{ uid: 'uid-1', name: 'demo' }]);
   });
 
-  test('is kept if its cluster exists, recorded or not', async () => {
+  test('is kept if the cluster exists, whether or not the store has its record yet', async () => {
     for (const { uid, clusters, isRecorded } of [
       { uid: 'uid-1', clusters: nobody, isRecorded: true },
       { uid: 'uid-demo', clusters: demo, isRecorded: false },

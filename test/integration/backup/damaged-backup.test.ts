@@ -69,7 +69,7 @@ async function setUp() {
   };
 }
 
-test('a backup that a check has found damaged does not count until another check succeeds', async () => {
+test('a backup that a verification has found damaged does not count as usable until another verification succeeds', async () => {
   const { path, verify, observe, list, remove, choose } = await setUp();
   expect(await observe()).toMatchObject({ count: 2, newest: { id: newest } });
   const whole = await readFile(path);
@@ -96,7 +96,7 @@ test('a backup that a check has found damaged does not count until another check
   expect(await readdir(dirname(path))).toEqual([`${older}.slipway-backup`]);
 });
 
-test('a backup that the host could not test keeps its earlier result', async () => {
+test('a backup stays usable if its test restore could not even be started on the host', async () => {
   const { verify, observe, choose } = await setUp();
   await expect(verify(true)).rejects.toMatchObject({ name: 'RestoreNotTriedError' });
   vi.stubEnv('TMPDIR', join(folder, 'not-there'));
@@ -105,7 +105,7 @@ test('a backup that the host could not test keeps its earlier result', async () 
   expect(await choose()).toMatchObject({ id: newest });
 });
 
-test("a backup's file is closed if the host has no folder to restore it in", async () => {
+test('verifying a backup closes its file if the host has no temporary folder for the test restore', async () => {
   vi.stubEnv('TMPDIR', join(folder, 'not-there'));
   const object = Readable.from([]);
   const request = { object, where: 'the backup', keys: [], bytes: 0, signal: new AbortController().signal, onPhase: () => undefined };

@@ -41,14 +41,14 @@ async function setUp() {
   return { keys, check };
 }
 
-test('a key that opens the backup is stored, and seals later backups', async () => {
+test('a key that the user supplies and that decrypts the backup is stored, and encrypts later backups', async () => {
   const { keys, check } = await setUp();
   await expect(check(mine)).resolves.toMatchObject({ id: sampleId });
   expect(await keys.view()).toMatchObject([{ keyId: mine.keyId, isCurrent: true, exported: { actor: 'somebody' } }]);
   await expect(check()).resolves.toMatchObject({ id: sampleId });
 });
 
-test('a key that does not open the backup is named in the error and not stored', async () => {
+test('a key that the user supplies and that does not decrypt the backup is named in the error and not stored', async () => {
   const { keys, check } = await setUp();
   await expect(check(anothers)).rejects.toMatchObject({
     name: 'BackupKeyError',

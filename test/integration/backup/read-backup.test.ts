@@ -7,8 +7,8 @@ import { etcdSnapshot, sampleObject, sampleSecrets, streamOf, wholeParts, type S
 const key = createBackupKey(0);
 const where = 'the backup';
 
-describe('readBackup', () => {
-  test("returns the store's data and passes snapshot and files on", async () => {
+describe('reading a backup', () => {
+  test("returns the cluster's records from the backup, and passes its etcd snapshot and files on", async () => {
     const parts = wholeParts(etcdSnapshot(randomBytes(512 * 700)));
     const [snapshot, files]: [Buffer[], Buffer[]] = [[], []];
     const read = await readBackup({

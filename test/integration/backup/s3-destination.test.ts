@@ -111,12 +111,12 @@ describe('a bucket in another region', () => {
   });
 });
 
-test('the beginning of an empty object is empty', async () => {
+test('reading the first bytes of an empty S3 object returns no bytes', async () => {
   const { destination } = await serve(({ method }) => (method === 'GET' ? s3Error(416, 'InvalidRange') : { status: 200 }));
   expect(await destination.readBeginning('demo/a/1', 100, signal)).toEqual(Buffer.alloc(0));
 });
 
-test('a failed upload returns its own error, even if its parts cannot be removed', async () => {
+test('a failed S3 upload returns its own error, even if its parts cannot be removed', async () => {
   const { destination } = await serve(({ method, query }) => {
     if (method === 'HEAD') return { status: 404 };
     if (method === 'POST') {
@@ -129,12 +129,12 @@ test('a failed upload returns its own error, even if its parts cannot be removed
   });
 });
 
-test('a refusal without a message is reported with its status', async () => {
+test('an S3 error response without a message is reported with its HTTP status', async () => {
   const { destination } = await serve(({ method }) => (method === 'HEAD' ? { status: 403 } : noObjects));
   await expect(destination.put('demo/a/1', Readable.from([randomBytes(10)]), quiet)).rejects.toThrow(/HTTP status 403.*s3:PutObject/);
 });
 
-test('stops reading an answer that is too large for S3', async () => {
+test('the S3 client stops reading a response that is larger than any real S3 response', async () => {
   const { destination } = await serve(({ method }) => ({
     status: 200,
     body: method === 'GET' ? '<ListBucketResult>'.padEnd(17 * 1024 * 1024) : '',
@@ -145,7 +145,7 @@ test('stops reading an answer that is too large for S3', async () => {
   });
 });
 
-test('reads only the beginning of an object even if the server does not support ranges', async () => {
+test('the S3 client reads only the first bytes of an object even if the server does not support ranges', async () => {
   const { destination } = await serve(({ method }) => ({
     status: 200,
     body: method === 'GET' ? 'beginning and all the rest'.repeat(1000) : '',

@@ -39,21 +39,21 @@ const collect = (standing: ClusterRecord['standing'], machines?: ClusterRecord['
 
 const paused = { actor: 'ada@laptop', at: 1, reason: 'the audit' };
 
-test('a backup contains pauses and other decisions of people, but not what Slipway has published', async () => {
+test("a backup contains users' pauses and other decisions, but not Slipway's record of the configuration uploaded to the cluster", async () => {
   const { manifest: made } = await collect({ paused, published: { config: 'a', addons: 'b', nodes: 'c' } });
   expect(made.sayings).toEqual({ paused });
   const read: unknown = JSON.parse(JSON.stringify(made));
   expect(isBackupManifest(read)).toBe(true);
 });
 
-test('a backup of a cluster without such decisions has the same format as in older versions', async () => {
+test('a backup of a cluster without pauses or other user decisions has the same format as in older versions', async () => {
   const { manifest: made } = await collect(undefined);
   expect(made).not.toHaveProperty('sayings');
   expect(isBackupManifest(JSON.parse(JSON.stringify(made)))).toBe(true);
   expect(isBackupManifest({ ...made, sayings: 'no object' })).toBe(false);
 });
 
-test('a backup taken during an upgrade has the version that has written its data, not the wanted one', async () => {
+test('a backup taken during an upgrade records the Kubernetes version that wrote its data, not the desired one', async () => {
   const machines = [
     machine('cp-1', 'Running', { version: 'v1.35.12' }),
     machine('cp-2', 'Running', { version: 'v1.36.8' }),

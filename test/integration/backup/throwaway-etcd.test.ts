@@ -59,7 +59,7 @@ test('a snapshot is valid if a temporary etcd can serve it', async () => {
   expect(await restore({})).toMatchObject({ etcdVersion: expected.version, revision: expected.revision, totalKeys: 7 });
 });
 
-test("without etcd, the error suggests set-up for the backup's version, which may not be the default", async () => {
+test("if etcd is not installed, the error suggests running set-up for the backup's Kubernetes version, not for the default one", async () => {
   await expect(restore({ tools: { etcd: '/absent/etcd' } })).rejects.toThrow(/Run: slipway setup --kubernetes-version v1\.34\.4$/);
 });
 
@@ -88,7 +88,7 @@ test.for<readonly [string, Answers, RegExp]>([
     { restore: fail('panic: freepages: failed to get all reachable pages (key[1] on leaf page(4))', 2) },
     /reachable pages/,
   ],
-])('reports a damaged backup for %s', async ([, answers, reason]) => {
+])('a test restore reports a damaged backup for %s', async ([, answers, reason]) => {
   await expect(restore(answers)).rejects.toMatchObject({ name: 'BackupDamagedError', message: expect.stringMatching(reason) });
 });
 
@@ -109,7 +109,7 @@ test.for<readonly [string, Answers, RegExp]>([
   ],
   ['an etcd that is killed', { etcd: 'kill -9 $$', endpoint: 'exit 1' }, /ended \(SIGKILL\)/],
   ['a key query that times out', { get: fail('Error: context deadline exceeded') }, /deadline exceeded/],
-])('reports that the backup could not be tested for %s', async ([, answers, reason]) => {
+])('a test restore reports that the backup could not be tested after %s', async ([, answers, reason]) => {
   await expect(restore(answers)).rejects.toMatchObject({ name: 'RestoreNotTriedError', message: expect.stringMatching(reason) });
 });
 

@@ -85,7 +85,7 @@ test('the hosts of a manifest are added to the inventory once, before their clus
 
 const repository = async () => (await open.inventory.find('one')).host.packageRepository;
 
-test("hosts follow a change of their pool's package repository, and its removal", async () => {
+test("hosts in the inventory follow a change of their pool's package repository, and its removal", async () => {
   const host = await lendHost();
   const hosts = [{ host, name: 'one', more: { hostKey: host.hostKey.publicKey.trim() } }];
   const packageRepository = { uri: 'http://mirror.lab.example/debian', suites: ['lab'] };
@@ -122,7 +122,7 @@ test('a host with another key than in the manifest prevents any change of the cl
   expect({ code, told, names: await names() }).toEqual({ code: 70, told: [], names: [] });
 });
 
-test('without a terminal and without --yes, no host is added', async () => {
+test('without a terminal and without --yes, apply adds no host of the manifest to the inventory', async () => {
   const host = await lendHost();
   expect((await apply([{ host, name: 'one', more: { hostKey: host.hostKey.publicKey.trim() } }])).code).toBe(2);
   expect(await names()).toEqual([]);

@@ -23,18 +23,18 @@ async function later(write: () => void): Promise<void> {
   write();
 }
 
-test('code that existed when the worker started does not count as changed', async () => {
+test('source files that existed when the Temporal worker started do not count as changed code', async () => {
   expect(hasCodeChangedSince(root, started)).toBe(false);
   await later(() => writeFileSync(join(root, 'README.md'), 'no code'));
   expect(hasCodeChangedSince(root, started)).toBe(false);
 });
 
-test.each(folders)('a file written to %s later counts as changed code', async (folder) => {
+test.each(folders)('a file written to %s/ after the Temporal worker started counts as changed code', async (folder) => {
   await later(() => writeFileSync(join(root, folder, 'deeper', 'file.ts'), 'after'));
   expect(hasCodeChangedSince(root, started)).toBe(true);
 });
 
-test('a package installed later counts as changed code, even if its files have an old date', async () => {
+test('a package installed after the Temporal worker started counts as changed code, even if its files have an old date', async () => {
   await later(() => {
     cpSync(join(root, 'domain', 'deeper', 'file.ts'), join(root, 'domain', 'new.ts'));
     utimesSync(join(root, 'domain', 'new.ts'), new Date('1985-10-26'), new Date('1985-10-26'));

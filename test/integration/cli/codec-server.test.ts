@@ -20,7 +20,7 @@ async function start() {
     fetch(`http://127.0.0.1:${port}${path}`, { method, body: body ?? null, headers: { origin, 'x-namespace': 'default' } });
 }
 
-test('decodes what it has encrypted and compressed, and leaves other payloads as they are', async () => {
+test('the codec server decodes payloads that it has encrypted and compressed, and leaves other payloads as they are', async () => {
   const call = await start();
   const payloads = [plain({ name: 'demo' }), plain('x'.repeat(300_000)), { metadata: { encoding: btoa('binary/null') } }];
   const encoded = await (await call('/encode', JSON.stringify({ payloads }))).text();
@@ -32,7 +32,7 @@ test('decodes what it has encrypted and compressed, and leaves other payloads as
   expect([withOtherKey.status, await withOtherKey.text()]).toEqual([400, expect.stringContaining('lacks that key')]);
 });
 
-test('only pages of the Web UI may call it', async () => {
+test("only pages of Temporal's Web UI may call the codec server", async () => {
   const call = await start();
   const preflight = await call('/decode', undefined, { method: 'OPTIONS' });
   expect([preflight.status, preflight.headers.get('access-control-allow-origin')]).toEqual([204, webUi]);
@@ -44,7 +44,7 @@ test.each([
   ['/decode', 'no JSON', 400],
   ['/decode', '{"payloads":[{"data":"no base64"}]}', 400],
   ['/other', '{"payloads":[]}', 404],
-])('answers %s with the body %s by status %d', async (path, body, status) => {
+])('the codec server answers a request to %s with the body %s with status %d', async (path, body, status) => {
   expect((await (await start())(path, body)).status).toBe(status);
 });
 
@@ -53,7 +53,7 @@ test.each([
   [['codec-server'], { SLIPWAY_PAYLOAD_KEYS_FILE: 'canary' }, 22, 'must be the absolute path of a file'],
   [['codec-server'], { SLIPWAY_PAYLOAD_KEYS_FILE: '/canary' }, 22, 'cannot be read: ENOENT'],
   [['get', 'clusters'], { SLIPWAY_TEMPORAL_TOKEN_FILE: '/canary' }, 22, 'SLIPWAY_TEMPORAL_TOKEN_FILE names cannot be read'],
-])('slipway %j with %j is refused', async (args, env, code, message) => {
+])('slipway %j with the environment %j is refused', async (args, env, code, message) => {
   const ended = await slipwayIn(await temporaryDirectory())(args, { env });
   expect(ended).toMatchObject({ code, stderr: expect.stringContaining(message) });
   expect(ended.stderr).not.toContain('canary');

@@ -57,7 +57,7 @@ async function add(host: LentHost, name: string, ...flags: readonly string[]): P
 }
 
 describe('slipway host add', () => {
-  test("first asks for the host's fingerprint, and adds the host when it is given", async () => {
+  test("first asks for the host's SSH fingerprint, and adds the host when it is given", async () => {
     const host = await lendHost();
     const { fingerprint } = parsePinnedHostKey(host.hostKey.publicKey);
     const refused = await add(host, 'web-1');
@@ -287,7 +287,7 @@ describe('taking a host out of use', () => {
   const machine = 'demo-md-0-aaaaa';
   const use = { cluster: { installation: 'i', name: 'demo', uid: 'uid-demo' }, machine };
 
-  test('cordons it before its Machine is replaced on another host', async () => {
+  test('cordons the host before its Machine is replaced on another host', async () => {
     await add(await lendHost(), 'one', '--trust-on-first-use');
     await inventory.inventory.claim('one', use);
     const told: unknown[] = [];

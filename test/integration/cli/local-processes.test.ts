@@ -55,7 +55,7 @@ async function until(condition: () => boolean): Promise<void> {
   }
 }
 
-describe('localHome', () => {
+describe("Slipway's home folder", () => {
   it('makes the path of the store absolute, because the worker runs in another folder, but keeps a URL', () => {
     expect(localHome({ SLIPWAY_HOME: '/h' }).store).toBe('/h/store');
     expect(localHome({ SLIPWAY_HOME: '/h', SLIPWAY_STORE: 'mine' }).store).toBe(join(process.cwd(), 'mine'));
@@ -67,7 +67,7 @@ describe('localHome', () => {
   });
 });
 
-describe('a recorded process', () => {
+describe('a background process that the CLI has recorded', () => {
   it('is found again, and stopped with SIGTERM', async () => {
     const record = await run(
       'process.on("SIGTERM", () => { console.log("bye"); process.exit(0); }); console.log("up"); setInterval(() => {}, 1000)',
@@ -104,7 +104,7 @@ describe('a recorded process', () => {
   });
 });
 
-describe('startProcess', () => {
+describe('starting a background process', () => {
   it('reports a process that ends early', async () => {
     const child = await startProcess({
       command: process.execPath,
@@ -158,7 +158,7 @@ describe("ports of Temporal's server", () => {
   });
 
   it.runIf(process.platform === 'linux')(
-    'the error for a port in use names the process, and says how to end what a removed installation has left',
+    'the error for a port in use names the process, and says how to end a process left by a removed installation',
     async () => {
       const folder = mkdtempSync(join(tmpdir(), 'slipway-left-'));
       const listener = "require('node:net').createServer().listen(0, '127.0.0.1', function () { console.log(this.address().port); });";
@@ -190,7 +190,7 @@ describe("ports of Temporal's server", () => {
   });
 });
 
-describe('withHomeLock', () => {
+describe("the lock on Slipway's home folder", () => {
   it('lets only one process work at a time', async () => {
     const events: string[] = [];
     const work = async (name: string): Promise<void> => {

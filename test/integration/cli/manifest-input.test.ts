@@ -39,7 +39,7 @@ test.for([
   ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${TEXT}`)],
   ['UTF-16, as Windows PowerShell redirects', littleEndian],
   ['UTF-16, big-endian', Buffer.from(littleEndian).swap16()],
-] as const)('reads a manifest in %s', async ([name, bytes]) => {
+] as const)('the CLI reads a manifest encoded in %s', async ([name, bytes]) => {
   const path = await write(`${name}.yaml`, bytes);
   expect(await readManifests({ paths: [path] })).toEqual([{ text: TEXT, source: path }]);
 });
@@ -51,14 +51,14 @@ const documents = generateManifest({
   workerMachineCount: 1,
 }).split('---\n');
 
-test('several files give the same cluster as one file, in any order', async () => {
+test('a manifest split into several files gives the same cluster as one file, in any order', async () => {
   const paths = await Promise.all(documents.map(async (text, index) => write(`parts-${index}.yaml`, text)));
   const whole = parseOrExplain([{ text: documents.join('---\n'), source: 'prod.yaml' }]);
   expect(parseOrExplain(await readManifests({ paths }))).toEqual(whole);
   expect(parseOrExplain(await readManifests({ paths: paths.toReversed() }))).toEqual(whole);
 });
 
-test('a folder stands for its manifests sorted by name, without the temporary files of editors', async () => {
+test('-f with a folder reads its manifests sorted by name, without the temporary files of editors', async () => {
   for (const name of ['b.yml', 'a.yaml', 'c.json', 'README.md', 'a.yaml~', '.a.yaml.swp', '._a.yaml', 'more/d.yaml']) {
     await write(`folder/${name}`, TEXT);
   }
@@ -75,7 +75,7 @@ test('the error for a missing file or a folder without manifests names it', asyn
   await expect(readManifests({ paths: [join(folder, 'absent.yaml')] })).rejects.toThrow(UsageError);
 });
 
-test('each problem names its file, and problems are grouped by file', async () => {
+test('each problem in a manifest names its file, and problems are grouped by file', async () => {
   const [cluster = '', ...others] = documents;
   const files = [
     { text: cluster.replace('metadata:', '\n\nmetadata:').replace('name: prod', 'name: Prod_1'), source: 'b.yaml' },
@@ -89,7 +89,7 @@ test('each problem names its file, and problems are grouped by file', async () =
   expect(places).toEqual(places.toSorted(([file, line], [other, otherLine]) => file.localeCompare(other) || line - otherLine));
 });
 
-test('an object in two files is reported in the second one, with the name of the first', async () => {
+test('an object defined in two manifest files is reported in the second one, with the name of the first', async () => {
   const [cluster = '', infrastructure = '', ...others] = documents;
   const files = [
     { text: [cluster, infrastructure, ...others].join('---\n'), source: 'prod.yaml' },
@@ -99,7 +99,7 @@ test('an object in two files is reported in the second one, with the name of the
   expect(said).toMatch(/shared\.yaml:\d+:\d+ .*Duplicate value: "prod": document 2 of prod\.yaml is a DevCluster of this name already/);
 });
 
-test('files that are too large together are refused at the one that exceeds the limit', async () => {
+test('manifest files that are too large together are refused at the one that exceeds the limit', async () => {
   const half = `# ${'x'.repeat(1_200_000)}\n`;
   const paths = [await write('first.yaml', half), await write('second.yaml', half), await write('third.yaml', half)];
   const { said, error } = await explained(async () => readManifests({ paths }));
@@ -125,7 +125,7 @@ test('-R reads the folders inside a folder, and -f takes patterns and lists with
   expect(await read(`${tree}/*.yml,${tree}/pools`)).toEqual(['b.yml', 'pools/c.yaml']);
 });
 
-test('reads a URL with redirect and login, and keeps its password and query out of messages', async () => {
+test('-f reads a manifest from a URL with redirect and login, and keeps its password and query out of messages', async () => {
   const server = createServer(({ url = '', headers }, response) => {
     if (url.startsWith('/moved')) response.writeHead(302, { location: '/a.yaml' }).end();
     else if (url === '/a.yaml' && headers.authorization === `Basic ${btoa('me:p@ss')}`) response.end(TEXT);

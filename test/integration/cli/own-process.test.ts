@@ -21,12 +21,12 @@ it('the command line ends with the right exit code, and writes errors to standar
   expect(stderr).toContain('does not take the kind "pods"');
 });
 
-it('other users cannot read what the command line writes', () => {
+it('other users cannot read the files that the CLI writes', () => {
   spawnSync(process.execPath, [bin, 'down'], { env: environment() });
   expect(statSync(join(home, 'run')).mode & 0o077).toBe(0);
 });
 
-it('the command line ends without an error when its reader closes the pipe', async () => {
+it('the CLI ends without an error when the reader of its output closes the pipe', async () => {
   const child = spawn(process.execPath, [bin, 'help', 'exit-codes'], { env: environment(), stdio: ['ignore', 'pipe', 'pipe'] });
   child.stdout.destroy();
   let stderr = '';

@@ -41,7 +41,7 @@ it.each([
   [['generate', 'cluster', 'demo', '--worker-machine-count', '1.5']],
   [['__complete', '']],
   [['__complete', 'get', 'clusters', '--']],
-])('%j loads no large package', (args) => {
+])('slipway %j loads no large npm package, so that it starts quickly', (args) => {
   const modules = join(scratch, `${args.join('-').replaceAll('/', '_')}.txt`);
   spawnSync(process.execPath, ['--import', recorder, program, ...args], {
     env: { ...process.env, SLIPWAY_HOME: scratch, SLIPWAY_TEST_MODULES: modules },

@@ -27,10 +27,10 @@ test.each([
   ['each time', [interrupted], true],
   ['once, because a request was cancelled', [interrupted, other], false],
   ['never', [other], false],
-])('recognizes a stuck database if Temporal reports an interruption %s', async (_when, errors, expected) => {
+])("the CLI decides whether Temporal's database is stuck if Temporal reports an interruption %s", async (_when, errors, expected) => {
   expect(await hasStuckDatabase(await serve(errors))).toBe(expected);
 });
 
-test('a server that cannot be reached has no stuck database', async () => {
+test('a Temporal server that cannot be reached is not reported as having a stuck database', async () => {
   expect(await hasStuckDatabase('127.0.0.1:1')).toBe(false);
 });

@@ -6,11 +6,11 @@ const status = (bounding: string): string =>
 
 test.each([
   ['a process with all capabilities', '000001ffffffffff', '40\n', []],
-  ['the reference machine', '000001fffeffffff', '40\n', ['CAP_SYS_RESOURCE']],
-  ['several', '000001fffedfffff', '40\n', ['CAP_SYS_ADMIN', 'CAP_SYS_RESOURCE']],
+  ['a host without CAP_SYS_RESOURCE', '000001fffeffffff', '40\n', ['CAP_SYS_RESOURCE']],
+  ['a host that lacks several', '000001fffedfffff', '40\n', ['CAP_SYS_ADMIN', 'CAP_SYS_RESOURCE']],
   ['an older kernel, which has no PERFMON, BPF and CHECKPOINT_RESTORE', '0000003fffffffff', '37\n', []],
   ['a kernel with capabilities that have no name yet', '000003ffffffffff', '41\n', []],
-])('reads the capability set of %s', (_, bounding, last, expected) => {
+])('finds the missing Linux capabilities in the bounding set of %s', (_, bounding, last, expected) => {
   expect(missingCapabilities(status(bounding), last)).toEqual(expected);
 });
 
@@ -18,6 +18,6 @@ test.each([
   ['', '40\n'],
   ['cat: /proc/0/status: No such file or directory\n', '40\n'],
   [status('000001ffffffffff'), ''],
-])('returns undefined for a text that is no capability set', (text, last) => {
+])('parsing a text that is no Linux capability set returns undefined', (text, last) => {
   expect(missingCapabilities(text, last)).toBeUndefined();
 });

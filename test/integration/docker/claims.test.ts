@@ -10,7 +10,7 @@ async function ports(): Promise<ClaimScope> {
   return { store: await openFileStore(await temporaryDirectory()), kind: 'ports', host: 'local' };
 }
 
-test('of many simultaneous claims for one value, exactly one succeeds', async () => {
+test('of many simultaneous claims for one subnet or port, exactly one succeeds', async () => {
   const scope = await ports();
   const claimants = Array.from({ length: 20 }, (_, index) => ({
     cluster: { ...cluster, uid: `cluster-${index}` },
@@ -26,7 +26,7 @@ test('of many simultaneous claims for one value, exactly one succeeds', async ()
   expect(await listClaims(scope)).toEqual([{ value: '22000', clusterUid: winner.cluster.uid, cluster: 'demo', name: 'apiServer' }]);
 });
 
-test('only the cluster that has claimed a value can release it', async () => {
+test('only the cluster that has claimed a subnet or port can release it', async () => {
   const scope = await ports();
   await claimValue(scope, { cluster, name: 'a', value: '22000' });
   await claimValue(scope, { cluster, name: 'b', value: '22001' });
@@ -36,7 +36,7 @@ test('only the cluster that has claimed a value can release it', async () => {
   expect((await listClaims(scope)).map(({ value }) => value)).toEqual(['22002']);
 });
 
-test('claims of different hosts and kinds are independent, and a subnet keeps its slash', async () => {
+test('claims of subnets and ports on different hosts are independent, and a claimed subnet keeps its slash', async () => {
   const scope = await ports();
   const subnets = { ...scope, kind: 'subnets' as const };
   await claimValue(subnets, { cluster, name: 'network', value: '172.30.4.0/24' });
@@ -45,7 +45,7 @@ test('claims of different hosts and kinds are independent, and a subnet keeps it
   expect((await listClaims(subnets)).map(({ value }) => value)).toEqual(['172.30.4.0/24']);
 });
 
-test('a host is listed once while any cluster has a subnet on it', async () => {
+test('a Docker host is listed once as long as any cluster has claimed a subnet on it', async () => {
   const subnets = { ...(await ports()), kind: 'subnets' as const };
   expect(await listClaimedHosts(subnets.store)).toEqual([]);
   await claimValue(subnets, { cluster, name: 'network', value: '172.30.4.0/24' });
@@ -55,7 +55,7 @@ test('a host is listed once while any cluster has a subnet on it', async () => {
   expect(await listClaimedHosts(subnets.store)).toEqual([]);
 });
 
-test('an invalid claim is named in the error and not changed', async () => {
+test('an invalid stored claim of a subnet or port is named in the error and not changed', async () => {
   const scope = await ports();
   await scope.store.put('claims/ports/local/22000', Buffer.from('not JSON'));
   await expect(listClaims(scope)).rejects.toThrow(/claims\/ports\/local\/22000 does not contain a valid claim/);

@@ -17,7 +17,7 @@ test('the specifications of the containers match the golden files', async () => 
   await expect(json(loadBalancer)).toMatchFileSnapshot(`${golden}/load-balancer-container.json`);
 });
 
-test('the specification leaves out what the host does not have', () => {
+test("a container's specification leaves out features that the Docker host does not have", () => {
   const spec = buildMachineContainer(machineRequest(), {
     missingCapabilities: [],
     kernelModules: false,
@@ -45,7 +45,7 @@ test('the specification of a container contains no keys', () => {
   expect(shown).not.toContain(request.sshAuthorizedKey);
 });
 
-test('only root can read the keys and their folder, and each file ends with a newline', () => {
+test('only root can read the SSH keys copied into a container and their folder, and each file ends with a newline', () => {
   expect(machineFiles(machineRequest({ serviceSubnets: ['10.96.0.0/12'] }))).toEqual([
     { path: '/root/.ssh', mode: 0o700 },
     { path: '/root/.ssh/authorized_keys', mode: 0o600, content: 'ssh-ed25519 AAAA cluster\n' },

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { describeEngine } from '../../../activities/docker/describe-engine.ts';
 import { listen } from '../../listen.ts';
 
-it('returns the reason why no Docker engine answers instead of failing, because simulated clusters need none', async () => {
+it('describing a Docker engine that does not answer returns the reason instead of failing, because simulated clusters need none', async () => {
   const description = await describeEngine(new Docker({ socketPath: '/nowhere/docker.sock' }));
   expect(description).toEqual({
     dockerProblem: expect.stringMatching(/no Docker engine answers .*nowhere.*DOCKER_HOST/),
@@ -12,7 +12,7 @@ it('returns the reason why no Docker engine answers instead of failing, because 
   });
 });
 
-it('does not wait long for a Docker engine that hangs', async () => {
+it('describing a Docker engine that hangs gives up soon', async () => {
   const silent = createServer(() => undefined);
   const port = await listen(silent);
   onTestFinished(() => void silent.close());

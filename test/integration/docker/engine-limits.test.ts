@@ -22,7 +22,7 @@ const refuseMissing: Refuse = ({ HostConfig }) => {
   return hasAll ? { at: 'start', message: refusals.capabilities } : undefined;
 };
 
-test('a Docker engine that grants everything is tested once, even for several callers', async () => {
+test('a Docker engine without restrictions is probed only once, even for several callers', async () => {
   const { docker, containers, started } = await startFakeEngine({ refuse: () => undefined });
   const limitsOf = createEngineLimits(docker);
   expect(await Promise.all([limitsOf(request()), limitsOf(request()), limitsOf(request())])).toEqual([all, all, all]);
@@ -30,7 +30,7 @@ test('a Docker engine that grants everything is tested once, even for several ca
   expect(containers.size).toBe(0);
 });
 
-test("finds out what the host lacks from the engine's refusals, and removes its test containers", async () => {
+test("probing a Docker engine infers the host's missing features from its refusals, and removes the test containers", async () => {
   const { docker, containers } = await startFakeEngine({ refuse: refuseMissing, output: status('000001fffeffffff') });
   expect(await createEngineLimits(docker)(request())).toEqual({
     missingCapabilities: ['CAP_SYS_RESOURCE'],
@@ -49,14 +49,14 @@ test('recognizes a Docker engine that remaps users by its security options', asy
 test.each([
   ['the missing capabilities cannot be determined', 'cat: /proc/0/status: No such file or directory\r\n', /cannot find out which/],
   ['a required capability is missing', status('000001ffffdfefff'), /CAP_SYS_ADMIN and CAP_NET_ADMIN/],
-])('refuses a host where %s', async (_, output, message) => {
+])('probing a Docker engine refuses a host where %s', async (_, output, message) => {
   const { docker } = await startFakeEngine({ refuse: refuseMissing, output });
   await expect(createEngineLimits(docker)(request())).rejects.toThrow(
     expect.objectContaining({ name: 'EngineNotSuitableError', message: expect.stringMatching(message) }),
   );
 });
 
-test('passes other refusals on, and tests the engine again the next time', async () => {
+test('probing a Docker engine passes unexpected refusals on, and probes again the next time', async () => {
   let full = true;
   const { docker, containers } = await startFakeEngine({
     refuse: () => (full ? { at: 'start', message: 'no space left on device' } : undefined),
@@ -68,7 +68,7 @@ test('passes other refusals on, and tests the engine again the next time', async
   expect(await limitsOf(request())).toEqual(all);
 });
 
-test('a cancelled caller returns at once, and the others still get their answer', async () => {
+test('a caller that cancels the probe of a Docker engine returns at once, and the other callers still get the result', async () => {
   const { docker } = await startFakeEngine({ refuse: () => undefined });
   const limitsOf = createEngineLimits(docker);
   const controller = new AbortController();

@@ -38,7 +38,7 @@ describe('a request to the Docker engine', () => {
   });
 });
 
-describe('repeatUntil', () => {
+describe('repeating a Docker request until it is done', () => {
   const request = { what: 'remove cluster demo', timeoutMs: 60_000, signal: new AbortController().signal };
 
   test('ends when the work is done', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseRouteTable } from '../../../activities/docker/host-networks.ts';
 
-test('reads routes as networks, without the default route', () => {
+test("the host's routing table is read as a list of networks, without the default route", () => {
   const table = [
     'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
     'eth0\t00000000\t010011AC\t0003\t0\t0\t0\t00000000\t0\t0\t0',
@@ -13,6 +13,6 @@ test('reads routes as networks, without the default route', () => {
   expect(parseRouteTable(table)).toEqual(['172.17.0.0/16', '10.0.0.0/8', '192.168.4.2/32']);
 });
 
-test.each(['', 'Iface\tDestination\n', 'header\nnonsense\n'])('finds no route in %j', (text) => {
+test.each(['', 'Iface\tDestination\n', 'header\nnonsense\n'])('finds no route in the routing table %j', (text) => {
   expect(parseRouteTable(text)).toEqual([]);
 });

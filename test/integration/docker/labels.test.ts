@@ -29,7 +29,7 @@ test('a load balancer is no Machine', () => {
   expect(readMachineLabels({ ...clusterLabels(request.cluster), 'dev.slipway.role': 'load-balancer' })).toBeUndefined();
 });
 
-test('containers are found by installation and UID, never by name', () => {
+test("a cluster's containers are found by the labels for installation and UID, never by name", () => {
   const own = ['dev.slipway.installation=installation-1', 'dev.slipway.cluster-uid=cluster-1'];
   expect(ownedBy(request.cluster)).toEqual({ label: own });
   expect(ownedBy(request.cluster, 'machine-1')).toEqual({ label: [...own, 'dev.slipway.machine-uid=machine-1'] });
@@ -50,7 +50,7 @@ describe('ownership of containers', () => {
     expect(check({ ...labels, [`dev.slipway.${name}`]: 'other' })).toThrow(OwnedByAnotherError);
   });
 
-  test('the error lists the labels, and says that nothing was changed', () => {
+  test('the error for a foreign container lists its labels, and says that nothing was changed', () => {
     expect(check({ maintainer: 'somebody' })).toThrow(/^container demo-x .*no label of Slipway.*not touched, and nothing was created/);
     expect(check({ 'dev.slipway.cluster-uid': 'theirs' })).toThrow(/dev\.slipway\.cluster-uid=theirs.*wanted .*cluster-uid=cluster-1/);
   });

@@ -25,7 +25,7 @@ async function take(sent: Buffer, pieceBytes: number) {
   return { content, said: Buffer.concat(said).toString('utf8') };
 }
 
-test('separates output and errors, wherever the stream is divided', async () => {
+test('reading a Docker exec stream separates standard output and standard error, wherever the stream is split', async () => {
   const [first, second] = [randomBytes(300), randomBytes(40)];
   const sent = Buffer.concat([
     frame(output, first),
@@ -40,20 +40,20 @@ test('separates output and errors, wherever the stream is divided', async () => 
   }
 });
 
-test.for([1, 8, 20])('an output that ends %s bytes into a piece causes an error', async (bytes) => {
+test.for([1, 8, 20])('a Docker exec stream that ends %s bytes into a frame causes an error', async (bytes) => {
   await expect(take(frame(output, randomBytes(30)).subarray(0, bytes), 1000)).rejects.toMatchObject({
     name: 'DockerRequestError',
     message: 'copy: the output was cut off',
   });
 });
 
-test('a stream in another format causes an error', async () => {
+test("a stream that does not have Docker's frame format causes an error", async () => {
   await expect(take(Buffer.from('plain text of a terminal'), 1000)).rejects.toMatchObject({
     message: expect.stringContaining('unknown kind'),
   });
 });
 
-test('reads no more of the stream than its reader takes', async () => {
+test('a Docker exec stream is read no faster than its consumer takes the output', async () => {
   const pieces = 1000;
   let sent = 0;
   const source = Readable.from(

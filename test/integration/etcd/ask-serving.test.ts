@@ -13,7 +13,7 @@ function asking(answers: Readonly<Record<string, () => Promise<string>>>) {
   );
 }
 
-describe('askFirstServing', () => {
+describe('asking the first control-plane Machine that answers', () => {
   test('returns the answer of the first Machine, and asks no other', async () => {
     const asked: string[] = [];
     const answer = await askFirstServing({ cluster, machines, signal: AbortSignal.timeout(1000) }, async ({ machine: name }) => {

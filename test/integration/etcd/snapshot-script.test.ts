@@ -33,7 +33,7 @@ function take(failing = 'nothing') {
   return { ended: status === 0 ? 'well' : 'badly', taken: parseSnapshotFacts(stdout, 'cp-1') };
 }
 
-test('a snapshot is taken once, and a repeated request returns the same one', () => {
+test('an etcd snapshot is taken once, and a repeated request returns the same one', () => {
   const first = take();
   expect(first).toMatchObject({
     ended: 'well',
@@ -43,7 +43,7 @@ test('a snapshot is taken once, and a repeated request returns the same one', ()
 });
 
 test.for(['snapshot save', 'endpoint status', 'snapshot status', 'sha256sum'])(
-  'if "%s" fails, the whole snapshot fails and the next attempt starts again',
+  'if "%s" fails, the whole etcd snapshot fails and the next attempt starts again',
   (command) => {
     expect(take(command)).toEqual({ ended: 'badly', taken: undefined });
     expect(take()).toMatchObject({ ended: 'well', taken: { etcd: { revision: 61 } } });

@@ -32,7 +32,7 @@ test('if two Machines want the last free host, one gets it and the other one wai
   expect(Object.keys(await again())).toEqual([`${loser}-1`]);
 });
 
-test('a request that cannot get all its hosts releases those it has claimed', async () => {
+test('a request for SSH hosts that cannot get all of them releases those it has claimed', async () => {
   const inventory = await withHosts('h1', 'h2');
   const isQuicker: Inventory['claim'] = async (host, claimant) => {
     if (host === 'h2') await inventory.claim('h2', { cluster: cluster('other'), machine: 'other-1' });

@@ -116,7 +116,7 @@ test.each<Fault>([
   },
   { name: 'has a full disk', check: 'disk', strike: (host) => host.become({ 'disk-kib': '0' }) },
   { name: 'has a sudo that asks for a password', check: 'sudo', strike: (host) => host.lockSudo() },
-])('the check of a free host finds that it $name, and no Machine gets it', async ({ check, strike }) => {
+])('the check of a free host finds that it $name, and the host is given to no Machine', async ({ check, strike }) => {
   const { inventory, host, run, runner, claim, state } = await open();
   await strike(host, inventory);
   expect(await run((activities) => activities.checkHosts({ names: ['one'] }))).toMatchObject([
@@ -141,7 +141,7 @@ test('a host whose key has changed since it was claimed receives no commands', a
   await runner.close();
 });
 
-test('a host that is silent beyond the timeout, or whose power command fails, is the only one that is unknown', async () => {
+test('a host that does not answer in time, or whose power command fails, is listed as unknown without affecting other hosts', async () => {
   const { inventory, host, runner } = await open();
   const { host: one } = await inventory.find('one');
   await inventory.save({ ...one, name: 'slow' }, host.clientKey.privateKey);

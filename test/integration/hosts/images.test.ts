@@ -74,14 +74,14 @@ async function open() {
   return { machines, asked, images: createHostImages({ inventory, runner, software }) };
 }
 
-test("copies an image of the worker's Docker engine to all Machines, and reads it only once", async () => {
+test('the SSH provider copies an image from the local Docker engine to all Machines, and reads it only once', async () => {
   const { machines, asked, images } = await open();
   await Promise.all(['a', 'b'].map((name) => images.load({ ...scope, ...own(name), images: ['web:1'] }, signal)));
   for (const { images: folder } of machines) expect((await readFile(join(folder, 'web:1'))).equals(saved)).toBe(true);
   expect(asked.filter((verb) => verb === 'get')).toHaveLength(1);
 });
 
-test('refuses images that do not exist before any Machine is created', async () => {
+test('the SSH provider refuses images that do not exist before any Machine is created', async () => {
   const { images } = await open();
   const check = (...preLoadImages: readonly string[]) =>
     images.check({ version: 'v1.34.4', infrastructure: { ssh: {}, extraMounts: [], preLoadImages } });
@@ -97,7 +97,7 @@ test('refuses images that do not exist before any Machine is created', async () 
   await expect(check()).resolves.toBeUndefined();
 });
 
-test('copies an image once from one Machine to another that lacks it, and none to a Machine that is off', async () => {
+test('the SSH provider copies an image once from one Machine to another that lacks it, and none to a Machine that is off', async () => {
   const {
     machines: [a, b],
     images,

@@ -89,13 +89,13 @@ const note = { at: 0, actor: 'anna', reason: 'new disk' };
 test.each<[string, Partial<Host>, RegExp]>([
   ['is cordoned', { cordoned: note }, /^cluster demo: host lb-2 cannot carry its endpoint: it is cordoned\. Nothing was changed\./],
   ['was not clean', { quarantined: note }, /it is in quarantine/],
-])("claims no host if one of the load balancer's hosts %s", async (_, change, expected) => {
+])('a load balancer claims none of its hosts if one of them %s', async (_, change, expected) => {
   const { endpoint, hosts, claims } = await start({ change });
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(expected);
   expect([await claims(), hosts.get('lb-1').log]).toEqual([{}, []]);
 });
 
-test('claims no host if one belongs to another cluster or is not in the inventory, or the cluster was deleted', async () => {
+test('a load balancer claims no host if one belongs to another cluster or is not in the inventory, or the cluster was deleted', async () => {
   const { endpoint, inventory, claims, hosts } = await start();
   await inventory.claim('lb-2', { cluster: other });
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(/^host lb-2 is the endpoint of cluster other\. Nothing was changed\./);
@@ -108,7 +108,7 @@ test('claims no host if one belongs to another cluster or is not in the inventor
   expect(await deleted.claims()).toEqual({});
 });
 
-test('refuses a virtual address that is in use or in another network before anything is started', async () => {
+test("a load balancer's virtual address that is in use or in another network is refused before anything is started", async () => {
   const { endpoint, hosts } = await start();
   hosts.get('lb-1').neighbour = '02:42:ac:1c:4d:15\n';
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(
@@ -121,7 +121,7 @@ test('refuses a virtual address that is in use or in another network before anyt
   expect([hosts.get('lb-1').isRunning, hosts.get('lb-2').isRunning]).toEqual([false, false]);
 });
 
-test('reports two hosts that both have the virtual address, during the set-up and later', async () => {
+test('two load balancer hosts that both hold the virtual address are reported, during the set-up and later', async () => {
   const { endpoint, hosts } = await start();
   hosts.get('lb-2').holds = true;
   hosts.get('lb-1').holds = true;
@@ -131,7 +131,7 @@ test('reports two hosts that both have the virtual address, during the set-up an
   await expect(endpoint.listBackends(scope, signal)).rejects.toThrow(/^lb-1 and lb-2 have the address/);
 });
 
-test('all hosts must answer during the set-up; later, changes continue without one, which is updated when it returns', async () => {
+test('all load balancer hosts must answer during the set-up; later changes skip a silent host, which is updated when it returns', async () => {
   const { endpoint, hosts } = await start();
   hosts.get('lb-2').isOff = true;
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(/lb-2.*cannot be reached/);
@@ -156,7 +156,7 @@ test('all hosts must answer during the set-up; later, changes continue without o
   await expect(endpoint.setBackends(scope, [backend(22)], signal)).rejects.toThrow(/lb-1.*cannot be reached/);
 });
 
-test('after the cluster was deleted the hosts are free, and one that could not be cleaned is in quarantine', async () => {
+test("after the cluster was deleted, its load balancer's hosts are free, and one that could not be cleaned is in quarantine", async () => {
   const { endpoint, deleteCluster, inventory, hosts, claims } = await start();
   await endpoint.ensure(request, signal);
   hosts.get('lb-2').left = 'the address 10.0.0.100';
@@ -168,7 +168,7 @@ test('after the cluster was deleted the hosts are free, and one that could not b
   );
 });
 
-test('an external endpoint is not changed, and nothing is reported about its backends', async () => {
+test('an external control-plane endpoint is not changed, and nothing is reported about its backends', async () => {
   const { endpoint, claims } = await start();
   const { loadBalancer: _none, ...owners } = allocation;
   await endpoint.ensure({ ...request, allocation: owners }, signal);

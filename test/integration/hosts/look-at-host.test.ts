@@ -48,7 +48,7 @@ async function look({
   }
 }
 
-test('returns the facts of this machine to a user with sudo', async () => {
+test("inspecting a host as a user with sudo returns the host's facts", async () => {
   const before = Date.now();
   const seen = await look({ env: await putOnPath({ sudo: '[ "$1" = -n ] && shift && exec "$@"' }) });
   if ('failure' in seen) throw new Error(seen.failure.message);
@@ -81,13 +81,13 @@ test.each([
     { sudo: 'echo "Sorry, user admin is not allowed to execute \'/usr/bin/timeout 32 sh\' as root on rack-1." >&2; exit 1' },
     /^sudo does not let admin .*not allowed/,
   ],
-])('reports a sudo that %s', async (_, commands, message) => {
+])('inspecting a host reports a sudo that %s', async (_, commands, message) => {
   expect(await look({ env: await putOnPath(commands) })).toEqual({
     failure: { check: 'sudo', severity: 'failure', message: expect.stringMatching(message), next: expect.stringContaining('NOPASSWD') },
   });
 });
 
-test('distinguishes a missing sudo from one that refuses the user', async () => {
+test('inspecting a host distinguishes a missing sudo from one that refuses the user', async () => {
   expect(await look({ env: await putOnPath({ sudo: 'echo "sh: 1: exec: sudo: not found" >&2; exit 127' }) })).toMatchObject({
     failure: { check: 'sudo', message: 'it has no sudo' },
   });
@@ -118,7 +118,7 @@ test.each([
   expect(await look({ env })).toMatchObject({ failure: { check, severity: 'failure', message } });
 });
 
-test('the finding says why SSH does not work', async () => {
+test('the check of a host says why SSH does not work', async () => {
   expect(await look({ key: createKeyPair().privateKey })).toMatchObject({
     failure: { check: 'ssh', message: expect.stringMatching(/^admin cannot log in at 127\.0\.0\.1:\d+ with the key that was given/) },
   });
@@ -132,7 +132,7 @@ test('the finding says why SSH does not work', async () => {
   });
 });
 
-test('a cancelled check ends with the reason of its signal', async () => {
+test('a cancelled host check ends with the reason of its abort signal', async () => {
   const server = await startInProcessServer();
   servers.push(server);
   const runner = createSshCommandRunner({

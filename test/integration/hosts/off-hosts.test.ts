@@ -49,7 +49,7 @@ test('a host with a fault found before it was switched off stays in quarantine',
   expect(await check(open)).toMatchObject({ state: 'quarantined', reason: 'too small' });
 });
 
-test('a host that is on and does not answer is not available, nor is one in use that is off', async () => {
+test('a host is not available if it is on and does not answer, or if it is in use and off', async () => {
   expect(await check(await openWithSwitch('on'))).toMatchObject({
     state: 'quarantined',
     reason: expect.stringContaining('cannot be reached'),

@@ -28,19 +28,22 @@ async function pick(
   return { listed: execFileSync('tar', ['-tf', '-'], { input: picked, encoding: 'utf8' }), picked, read: seen.bytes };
 }
 
-test.each([100, 512, 700, 1_000_000])('extracts whole entries from an archive that arrives in pieces of %d bytes', async (size) => {
-  const { listed, picked } = await pick(['exact', 'last', 'empty'], size);
-  expect(listed).toBe('exact\nempty\nlast\n');
-  expect(execFileSync('tar', ['-xOf', '-', 'exact'], { input: picked, encoding: 'utf8' })).toBe(contents.exact);
-  expect(execFileSync('tar', ['-xOf', '-', 'last'], { input: picked, encoding: 'utf8' })).toBe(contents.last);
-});
+test.each([100, 512, 700, 1_000_000])(
+  'the tar filter extracts whole entries from an archive that arrives in pieces of %d bytes',
+  async (size) => {
+    const { listed, picked } = await pick(['exact', 'last', 'empty'], size);
+    expect(listed).toBe('exact\nempty\nlast\n');
+    expect(execFileSync('tar', ['-xOf', '-', 'exact'], { input: picked, encoding: 'utf8' })).toBe(contents.exact);
+    expect(execFileSync('tar', ['-xOf', '-', 'last'], { input: picked, encoding: 'utf8' })).toBe(contents.last);
+  },
+);
 
-test('stops reading after the last requested entry', async () => {
+test('the tar filter stops reading after the last requested entry', async () => {
   const { listed, read } = await pick(['first'], 100);
   expect(listed).toBe('first\n');
   expect(read).toBeLessThan(3000);
 });
 
-test('fails if a requested entry is missing', async () => {
+test('the tar filter fails if a requested entry is missing', async () => {
   await expect(pick(['first', 'other'], 512)).rejects.toThrow('before other was read');
 });

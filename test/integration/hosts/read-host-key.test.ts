@@ -7,7 +7,7 @@ import { createKeyPair, startInProcessServer } from '../ssh/in-process-server.ts
 
 const host = '127.0.0.1';
 
-test('returns a host key that can be pinned, without logging in', async () => {
+test("reading a host's SSH key returns a key that can be pinned, without logging in", async () => {
   const server = await startInProcessServer();
   try {
     const found = await readHostKey({ host, port: server.target.port, timeoutMs: 20_000 });
@@ -30,7 +30,7 @@ test('the error for a host without an ed25519 key says how to create one', async
   }
 });
 
-test('has separate errors for a closed port, a silent server and a server that is not SSH', async () => {
+test("reading a host's SSH key has separate errors for a closed port, a silent server and a server that is not SSH", async () => {
   const silent = createServer();
   const closing = createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const [silentPort, closingPort] = [await listen(silent), await listen(closing)];

@@ -37,7 +37,7 @@ service-accounts=5e88
 end=yes
 `;
 
-test("reads the Node's name, certificate authority, expiry dates and missing files of a control plane", () => {
+test('inspecting a kubeadm control plane reads its Node name, certificate authority, expiry dates and missing files', () => {
   const read = readKubeadmHost(controlPlane);
   expect(read).toEqual({
     caCertificate: ca.certificatePem,
@@ -63,11 +63,11 @@ test("reads the Node's name, certificate authority, expiry dates and missing fil
   });
 });
 
-test('returns undefined if the output was cut off', () => {
+test("inspecting a kubeadm host returns undefined if the script's output was cut off", () => {
   expect(readKubeadmHost(controlPlane.replace('end=yes', ''))).toBeUndefined();
 });
 
-test('the script reports a machine without a cluster', () => {
+test('the script that inspects a kubeadm host reports a machine without a cluster', () => {
   const stdout = execFileSync('sh', { input: lookForKubeadmScript, encoding: 'utf8' });
   expect(readKubeadmHost(stdout)).toEqual({ seen: { otherTools: [], kubeletFlags: {} } });
 });
@@ -118,7 +118,7 @@ const print = (all: Partial<typeof parts>): string =>
     .map(([name, text]) => `\n== ${name}\n${text}\n`)
     .join('');
 
-test('reads the configuration, Nodes and etcd members of a cluster', () => {
+test('inspecting a kubeadm cluster reads its configuration, Nodes and etcd members', () => {
   expect(readKubeadmCluster(print(parts))).toEqual({
     configuration: { clusterName: 'lab', networking: { podSubnet: '10.244.0.0/16' } },
     kubelet: { maxPods: 250 },
@@ -152,7 +152,7 @@ test('reads the configuration, Nodes and etcd members of a cluster', () => {
   });
 });
 
-test("accepts a cluster with external etcd or without kubeadm's ConfigMap, but no output that was cut off", () => {
+test('inspecting a kubeadm cluster accepts external etcd or a missing kubeadm ConfigMap, but no output that was cut off', () => {
   const { members: _members, health: _health, status: _status, ...external } = parts;
   expect(readKubeadmCluster(print({ ...external, kubeadm: '' }))).toMatchObject({ members: [], configuration: {} });
   const { end: _end, ...cut } = parts;

@@ -52,11 +52,11 @@ async function restartUnreachable(power?: HostPower, now = Date.now): Promise<vo
   }
 }
 
-test('reports a host at once that does not answer and has no power commands', async () => {
+test('restarting a host fails at once if the host does not answer and has no power commands', async () => {
   await expect(restartUnreachable()).rejects.toThrow(/^host rack-1 does not answer, and has no power commands/);
 });
 
-test('switches a host with power commands off and on, and reports a command that fails', async () => {
+test('restarting a host with power commands switches it off and on, and reports a command that fails', async () => {
   const log = join(await temporaryDirectory(), 'log');
   const power = { off: ['sh', '-c', `echo off >>${log}`], on: ['sh', '-c', `echo on >>${log}; exit 3`] };
   await expect(restartUnreachable(power)).rejects.toThrow(/^host rack-1: its power command "on" did not work: sh ended with status 3/);
@@ -94,7 +94,7 @@ test.each([
   expect(commands).toEqual(expected);
 });
 
-test('a restart that keeps the power waits for a host that is booting already', async () => {
+test('a restart without a power cycle waits for a host that is already booting', async () => {
   const { note, read } = await logOfPower();
   const { runner: booted, commands } = hostThatIsUp(3);
   const runner: Pick<CommandRunner, 'run'> = {
@@ -111,7 +111,7 @@ test('a restart that keeps the power waits for a host that is booting already', 
   await expect(read()).rejects.toThrow('ENOENT');
 });
 
-test("the script prints a machine's uptime in seconds", async () => {
+test("the uptime script prints a machine's uptime in seconds", async () => {
   const { stdout } = await promisify(execFile)('sh', ['-c', secondsUpScript]);
   expect(Number(stdout)).toBeGreaterThan(0);
 });

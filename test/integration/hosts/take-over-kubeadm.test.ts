@@ -120,7 +120,7 @@ async function createWorld(name: string) {
   };
 }
 
-test('a take-over stores all that the cluster needs, and leaves no work to do', async () => {
+test('taking over a kubeadm cluster stores everything needed to manage it, and leaves no steps to run', async () => {
   const { takeOver, records, secrets, inventory, cluster } = await createWorld('once');
   await takeOver();
   const record = await records.load(cluster.uid);
@@ -170,7 +170,7 @@ test('a take-over stores all that the cluster needs, and leaves no work to do', 
   expect(planSteps({ ...state, addonsReady: true })).toMatchObject({ action: 'finished' });
 });
 
-test('a take-over can be repeated after an interruption at any point', async () => {
+test('taking over a kubeadm cluster can be repeated after an interruption at any point', async () => {
   const whole = await createWorld('whole');
   const calls = await whole.takeOver();
   expect(calls).toBeGreaterThan(10);
@@ -186,7 +186,7 @@ test('a take-over can be repeated after an interruption at any point', async () 
   }
 });
 
-test('a host that another cluster has claimed meanwhile stays with it, and nothing is recorded', async () => {
+test('taking over a kubeadm cluster records nothing if another cluster has claimed one of its hosts meanwhile', async () => {
   const { takeOver, records, secrets, inventory, cluster } = await createWorld('taken');
   await inventory.claim('rack-4', { cluster: { installation: 'here', name: 'other', uid: 'other' }, machine: 'other-md-0-x' });
   await expect(takeOver()).rejects.toThrow('host rack-4 is Machine other-md-0-x of cluster other');

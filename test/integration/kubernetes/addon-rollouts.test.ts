@@ -36,7 +36,7 @@ function pod(text: string): V1Pod {
   };
 }
 
-describe('kube-proxy', () => {
+describe('the upgrade of kube-proxy', () => {
   test.each<readonly [name: string, pods: string, observed: number, counts: Pick<AddonRollout, 'wanted' | 'updated' | 'available'>]>([
     ['has not begun, because the controller has not seen the template', 'n1:2 n2:2 n3:2', 2, { wanted: 3, updated: 0, available: 0 }],
     ['has not begun', 'n1:2 n2:2 n3:2', 3, { wanted: 3, updated: 0, available: 0 }],
@@ -62,7 +62,7 @@ describe('kube-proxy', () => {
   });
 });
 
-describe('CoreDNS', () => {
+describe('the upgrade of CoreDNS', () => {
   type Status = V1Deployment['status'];
   test.each<readonly [name: string, status: Status, toCome: readonly string[]]>([
     ['has not begun', { observedGeneration: 1, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, ['coredns 0/2 updated']],
@@ -82,7 +82,7 @@ describe('CoreDNS', () => {
       ['coredns 1/2 available'],
     ],
     ['is complete', { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, []],
-  ])('%s', (_name, status, toCome) => {
+  ])('reports the progress of a rollout that %s', (_name, status, toCome) => {
     const deployment: V1Deployment = {
       metadata: { name: 'coredns', generation: 2 },
       spec: { replicas: 2, selector: {}, template: {} },
@@ -109,7 +109,7 @@ const wait = async (seen: readonly (readonly AddonRollout[])[], patienceMs: numb
   return said;
 };
 
-describe('waiting for both add-ons', () => {
+describe('waiting for the rollouts of kube-proxy and CoreDNS', () => {
   test('reports the remaining Pods, and ends when there are none', async () => {
     expect(await wait([[rollout(0)], [rollout(1)], [rollout(2)], [rollout(3)]], 100)).toEqual([
       'kube-proxy 0/3 updated',

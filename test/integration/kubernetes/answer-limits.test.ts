@@ -68,7 +68,7 @@ test.each([
     async () => createWorkloadCluster(clientsOf).apply(access, [{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }], signal),
     '/api/v1',
   ],
-])('an endless answer to %s is refused, and the error names server, limit and remedy', async (_what, ask, path) => {
+])('an endless API server response to %s is refused, and the error names server, limit and remedy', async (_what, ask, path) => {
   answer = endless('{"kind":');
   const refused = await ask().then(
     () => undefined,
@@ -81,7 +81,7 @@ test.each([
   expect(sent).toBeLessThan(2 * ANSWER_BYTES);
 });
 
-test('an endless error message is refused as well', async () => {
+test('an endless error message of the API server is refused', async () => {
   answer = (request, response) => {
     response.statusCode = 500;
     endless('no')(request, response);
@@ -104,7 +104,7 @@ test.each([
   await expect(asked).rejects.toMatchObject(isBusy ? busy : { name: 'Error', code });
 });
 
-test('reads long lists in pages', async () => {
+test('the Kubernetes client reads long lists in pages', async () => {
   const pods = Array.from({ length: 3 }, (_, index) => ({ metadata: { name: `pod-${index}` } }));
   const asked: string[] = [];
   answer = (request, response) => {
@@ -120,7 +120,7 @@ test('reads long lists in pages', async () => {
   expect(asked).toEqual(Array.from({ length: 3 }, () => `${PAGE_ITEMS} spec.nodeName=a`));
 });
 
-test('a table in several pages has the columns once and the rows of all pages', async () => {
+test('a table that the API server returns in several pages has the columns once and the rows of all pages', async () => {
   answer = (request, response) => {
     const next = new URL(request.url ?? '', access.server).searchParams.get('continue') === '' ? { continue: 'b' } : {};
     const name = 'continue' in next ? 'first' : 'second';

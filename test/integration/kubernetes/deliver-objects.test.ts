@@ -22,24 +22,24 @@ function apiThat(answers: Readonly<Record<string, Error>>) {
 
 const request = { signal: new AbortController().signal };
 
-test('creates namespaces and custom resource definitions first, and the others in their order', () => {
+test('applying a ClusterResourceSet creates namespaces and custom resource definitions first, and the other objects in their order', () => {
   const sorted = sortForCreate(objectsOf('Deployment', 'Secret', 'Namespace', 'Service', 'CustomResourceDefinition'));
   expect(sorted.map(({ kind }) => kind)).toEqual(['Namespace', 'CustomResourceDefinition', 'Secret', 'Deployment', 'Service']);
 });
 
-test('with ApplyOnce, existing objects are not changed', async () => {
+test('a ClusterResourceSet with ApplyOnce does not change existing objects', async () => {
   const { api, calls } = apiThat({ Service: refusal(409) });
   await deliverObjects({ ...request, api, objects: objectsOf('Service', 'Namespace'), strategy: 'ApplyOnce' });
   expect(calls).toEqual(['create Namespace', 'create Service']);
 });
 
-test('with Reconcile, existing objects are updated', async () => {
+test('a ClusterResourceSet with Reconcile updates existing objects', async () => {
   const { api, calls } = apiThat({});
   await deliverObjects({ ...request, api, objects: objectsOf('Service'), strategy: 'Reconcile' });
   expect(calls).toEqual(['apply Service']);
 });
 
-test('a failed object does not prevent the others, and the error names it without its content', async () => {
+test('a failed object of a ClusterResourceSet does not prevent the others, and the error names it without its content', async () => {
   const unknown = new UnknownKindError('v1', 'Canary');
   const { api, calls } = apiThat({ Namespace: refusal(422), Installation: unknown });
   const delivered = deliverObjects({ ...request, api, objects: objectsOf('Namespace', 'Installation', 'Service'), strategy: 'ApplyOnce' });
@@ -56,7 +56,7 @@ test.each([
   ['a namespace that an operator creates', { Service: refusal(404) }, 'ObjectsNotAcceptedError'],
   ['a field that is not valid', { Service: refusal(422) }, 'DeliveryError'],
   ['one temporary and one permanent error', { Service: refusal(422), Secret: webhookStarts }, 'DeliveryError'],
-])('the error says whether a later attempt can succeed: %s', async (_what, answers, name) => {
+])('the error for an object of a ClusterResourceSet says whether a later attempt can succeed: %s', async (_what, answers, name) => {
   const { api } = apiThat(answers);
   const delivered = deliverObjects({ ...request, api, objects: objectsOf('Service', 'Secret'), strategy: 'Reconcile' });
   await expect(delivered).rejects.toMatchObject({ name });
@@ -65,13 +65,13 @@ test.each([
 test.each([
   ['YAML documents', `# first\n---\n${texts('A', 'B')}---\n`, ['A', 'B']],
   ['a JSON list', JSON.stringify(objectsOf('A', 'B')), ['A', 'B']],
-  ['nothing', '# nothing\n', []],
-])('reads objects from %s', (_what, text, kinds) => {
+  ['an empty text', '# nothing\n', []],
+])('reads the Kubernetes objects of a ClusterResourceSet from %s', (_what, text, kinds) => {
   expect(readObjects(text)?.map(({ kind }) => kind)).toEqual(kinds);
 });
 
 test.each(['a: {', 'just text', 'kind: A\nmetadata: {name: a}', 'apiVersion: v1\nkind: A', `a: &a [x]\n${'b: [*a, *a]\n'.repeat(2)}`])(
-  'returns undefined for a text that contains anything else: %s',
+  'reading Kubernetes objects returns undefined for a text that contains anything else: %s',
   (text) => {
     expect(readObjects(text)).toBeUndefined();
   },

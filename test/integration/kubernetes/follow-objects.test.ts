@@ -55,7 +55,7 @@ afterAll(() => {
   server.close();
 });
 
-test('reports all objects, then each change, and deletions during an interruption of the watch', async () => {
+test('watching Kubernetes objects reports all of them, then each change, including deletions while the watch was interrupted', async () => {
   listed = ['a', 'b', 'c'];
   const stopped = new AbortController();
   const pods = new Set<string>();

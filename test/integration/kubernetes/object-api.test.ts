@@ -106,7 +106,7 @@ test.each([
   },
 );
 
-test('names a kind that the API server does not know yet, and sends nothing', async () => {
+test('applying an object of a kind that the API server does not know yet names the kind, and sends nothing', async () => {
   await expect(api.send({ apiVersion: 'networking.k8s.io/v1', kind: 'Gateway', metadata: { name: 'a' } }, 'create')).rejects.toThrow(
     UnknownKindError,
   );

@@ -27,11 +27,11 @@ const lost = async (target: SshTarget): Promise<CommandResult> =>
   Promise.reject(new SshConnectionLostError({ target, reason: 'reset', outcome: 'unknown' }));
 const gone = async (target: SshTarget): Promise<CommandResult> => Promise.reject(new SshUnreachableError(target, new Error('refused')));
 
-test('reports a Machine whose control plane has stopped', async () => {
+test('stopping an old control plane reports the Machine on which it has stopped', async () => {
   await expect(stop(1, ended(0))).resolves.toEqual({ stopped: true });
 });
 
-test('repeats the command for a reachable Machine, but only a few times, because a recovery waits for no Machine', async () => {
+test('stopping an old control plane is retried on a reachable Machine, but only a few times, so that the recovery is not held up', async () => {
   for (const attempt of [1, 2]) {
     await expect(stop(attempt, ended(1))).rejects.toMatchObject({
       name: 'ControlPlaneRunsOnError',
@@ -43,6 +43,6 @@ test('repeats the command for a reachable Machine, but only a few times, because
   await expect(stop(3, lost)).resolves.toEqual({ stopped: false });
 });
 
-test('asks a Machine only once if it cannot be reached', async () => {
+test('stopping an old control plane tries an unreachable Machine only once', async () => {
   await expect(stop(1, gone)).resolves.toEqual({ stopped: false });
 });

@@ -60,7 +60,7 @@ describe('whether set-up looks for a browser', () => {
     [['--for-tests'], { SLIPWAY_TEST_FULL: '1' }, true],
     [['--only', 'tools', '--for-tests'], { SLIPWAY_TEST_FULL: '1' }, true],
     [['--only', 'browser'], {}, true],
-  ])('with the arguments %j and the variables %j: %s', (argv, env, expected) => {
+  ])('with the arguments %j and the variables %j, it looks for one: %s', (argv, env, expected) => {
     expect(parseSetupArguments(argv, env).only.has('browser')).toBe(expected);
   });
 });
@@ -71,6 +71,6 @@ test.each([
   [['--for-tests', '--kubernetes-version', releaseBefore], {}, []],
   [['--for-tests', '--only', 'tools'], {}, []],
   [['--kubernetes-version', 'v1.35.12', '--kubernetes-version', 'v1.36.8'], {}, ['v1.36.8']],
-])('%j with the variables %j also prepares machines of the versions %j', (argv, env, expected) => {
+])('set-up with the arguments %j and the variables %j also prepares machine images of the versions %j', (argv, env, expected) => {
   expect(parseSetupArguments(argv, env).otherVersions).toEqual(expected);
 });

@@ -18,7 +18,7 @@ const debianRoot: Facts = {
   daemon: false,
 };
 
-describe('what set-up does about the Docker engine', () => {
+describe('what set-up does about the Docker engine on the host', () => {
   test.each<[string, Partial<Facts>, 'use' | 'start' | 'install']>([
     ['uses an engine that answers, for any user', { engine: ready, root: false, elsewhere: true }, 'use'],
     ['starts an engine that is installed and stopped', { daemon: true }, 'start'],
@@ -42,7 +42,7 @@ describe('what set-up does about the Docker engine', () => {
     ['root without apt', { debian: false }, /has no apt/, /docs\.docker\.com/],
     ['an engine that is too old', { engine: { ...ready, version: '19.03.15' } }, /19\.03\.15 is too old/, /upgrade/],
     ['Windows containers', { engine: { ...ready, os: 'windows' } }, /windows containers/, /Linux containers/],
-  ])('%s: explains what to do, and changes nothing', (_, facts, what, next) => {
+  ])('explains what to do, and changes nothing, in this case: %s', (_, facts, what, next) => {
     const problem = problemOf(() => decideEngine({ ...debianRoot, ...facts }));
     expect(problem.code).toBe(exitCodes.docker);
     expect(problem.message).toMatch(what);

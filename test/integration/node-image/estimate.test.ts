@@ -6,7 +6,7 @@ const step = (name: string, after: readonly string[] = [], cost = name) => ({ na
 const kubernetes = costs['kubernetes/build'] ?? { cpu: 0 };
 const image = costs['machine-image'] ?? { cpu: 0 };
 
-test("measures a host's speed on all its cores", async () => {
+test("set-up measures a host's speed on all its cores", async () => {
   expect(await measureSlowness(2)).toBeGreaterThan(0);
 });
 

@@ -11,15 +11,18 @@ const { kubernetes, etcd } = wanted.release;
 const parts = new Map(machineParts(wanted).map((part) => [part.name, part]));
 
 describe('the Go module that pins a build', () => {
-  test.each(['kubernetes', 'node-problem-detector', 'flannel', 'etcd', 'coredns'])('%s', async (name) => {
-    const part = parts.get(name);
-    if (part?.build === undefined) throw new Error(`${name} is not built from modules`);
-    const libraries = [
-      { path: 'k8s.io/api', version: 'v0.34.4', beside: true },
-      { path: 'golang.org/x/net', version: 'v0.38.0', beside: false },
-    ];
-    await expect(renderGoMod({ part, build: part.build, libraries })).toMatchFileSnapshot(`../../golden/node-image/${name}.go.mod`);
-  });
+  test.each(['kubernetes', 'node-problem-detector', 'flannel', 'etcd', 'coredns'])(
+    'the go.mod of %s matches its golden file',
+    async (name) => {
+      const part = parts.get(name);
+      if (part?.build === undefined) throw new Error(`${name} is not built from modules`);
+      const libraries = [
+        { path: 'k8s.io/api', version: 'v0.34.4', beside: true },
+        { path: 'golang.org/x/net', version: 'v0.38.0', beside: false },
+      ];
+      await expect(renderGoMod({ part, build: part.build, libraries })).toMatchFileSnapshot(`../../golden/node-image/${name}.go.mod`);
+    },
+  );
 
   test('each library has the version that Kubernetes requires, and storage libraries the version that etcd requires', async () => {
     const requirements: Record<string, readonly { Path: string; Version: string }[]> = {
@@ -43,14 +46,14 @@ describe('the Go module that pins a build', () => {
     ]);
   });
 
-  test("all programs of a machine are built from the same versions, except containerd's own libraries", () => {
+  test("all programs of a machine image are built with the same library versions, except containerd's own libraries", () => {
     const sets = [...parts.values()].flatMap(({ build }) => (build === undefined ? [] : [build.set]));
     const shared = machineModules(wanted.release);
     const own = ['github.com/containerd/', 'k8s.io/cri-'].map((below) => ({ of: containerdModule, below }));
     expect(sets).toEqual([shared, shared, shared, { ...shared, libraries: [...own, ...(shared.libraries ?? [])] }, shared, shared]);
   });
 
-  test('builds run one after the other, also after a failure, and queries do not wait for them', async () => {
+  test('Go builds run one after the other, also after a failure, and Go queries do not wait for them', async () => {
     const log: string[] = [];
     const ends = Promise.withResolvers<string>();
     const go = buildInTurn(async ([command = '', name = '']) => {
@@ -67,7 +70,7 @@ describe('the Go module that pins a build', () => {
     expect(await second).toBe('second');
   });
 
-  test('a build can start while the one before it is linking', async () => {
+  test('a Go build can start while the previous one is linking', async () => {
     const log: string[] = [];
     const ends = Promise.withResolvers<string>();
     const go = buildInTurn(async ([, name = ''], { onLine }) => {

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { withLock } from '../../../node-image/setup/lock.mjs';
 import { exitCodes } from '../../../node-image/setup/problems.mjs';
 
-describe('the lock of the cache', () => {
+describe("the lock of set-up's cache", () => {
   let folder: string;
   let path: string;
 

@@ -13,8 +13,8 @@ const yaml = { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-a' } 
 describe('whether the npm packages are installed', () => {
   test.each([
     ['all are installed, except an optional one for another system', { packages: yaml }, true],
-    ['one more is installed than the lock file has', { packages: { ...yaml, 'node_modules/extra': { version: '1.0.0' } } }, true],
-    ['nothing', {}, false],
+    ['one more package is installed than the lock file has', { packages: { ...yaml, 'node_modules/extra': { version: '1.0.0' } } }, true],
+    ['nothing is installed', {}, false],
     ['one has another version', { packages: { 'node_modules/yaml': { version: '2.9.0', integrity: 'sha512-a' } } }, false],
     ['one has other content', { packages: { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-z' } } }, false],
     [
@@ -22,7 +22,7 @@ describe('whether the npm packages are installed', () => {
       { packages: { ...yaml, 'node_modules/binding-darwin': { version: '0.9.0', integrity: 'sha512-b' } } },
       false,
     ],
-  ])('%s: %o', (_, installed, expected) => {
+  ])('are judged against the lock file if %s: %o', (_, installed, expected) => {
     expect(isInstalled(locked, installed)).toBe(expected);
   });
 });

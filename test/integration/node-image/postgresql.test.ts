@@ -5,7 +5,7 @@ import { parseSetupArguments } from '../../../node-image/setup/arguments.mjs';
 import { findPostgresql, requirePostgresqlInstallable } from '../../../node-image/setup/postgresql.mjs';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 
-test('set-up uses the server on PATH, else the newest installed one, and never a client alone', async () => {
+test('set-up uses the PostgreSQL server on PATH, else the newest installed one, and never a client alone', async () => {
   const root = await temporaryDirectory();
   const programs = { own: ['initdb', 'postgres'], '9': ['initdb', 'postgres'], '15': ['initdb', 'postgres'], '17': ['psql'] };
   for (const [folder, names] of Object.entries(programs)) {
@@ -17,7 +17,7 @@ test('set-up uses the server on PATH, else the newest installed one, and never a
   expect(findPostgresql({}, [])).toBeUndefined();
 });
 
-test('only the tests need PostgreSQL', () => {
+test('set-up requires PostgreSQL only if it prepares for the tests', () => {
   expect(parseSetupArguments([], {}).only.has('postgresql')).toBe(false);
   expect(parseSetupArguments(['--for-tests'], {}).only.has('postgresql')).toBe(true);
 });
@@ -25,7 +25,7 @@ test('only the tests need PostgreSQL', () => {
 test.each([
   [{ root: false, apt: true }, 'sudo apt-get install postgresql'],
   [{ root: true, apt: false }, 'put its initdb on PATH'],
-])('with %j the user is told how to install it', (facts, next) => {
+])('on a host with %j, the user is told how to install PostgreSQL', (facts, next) => {
   const expected = { code: 19, next: expect.arrayContaining([expect.stringContaining(next)]) };
   expect(() => requirePostgresqlInstallable(facts)).toThrow(expect.objectContaining(expected));
 });

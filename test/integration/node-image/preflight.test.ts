@@ -10,7 +10,7 @@ describe('disk space for set-up', () => {
     [{ builds: true, images: false }, buildBytes],
     [{ builds: false, images: true }, imageBytes],
     [{ builds: false, images: false }, toolBytes],
-  ])('the work %o needs %d bytes', (work, bytes) => {
+  ])('a set-up with the tasks %o needs %d bytes', (work, bytes) => {
     expect(neededBytes(work)).toBe(bytes);
   });
 

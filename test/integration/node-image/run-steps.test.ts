@@ -8,7 +8,7 @@ const steps = (runs: Readonly<Record<string, readonly string[]>>, run: (name: st
 
 const tick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test('a step begins as soon as all steps before it are done', async () => {
+test('a step of set-up begins as soon as all steps that it depends on are done', async () => {
   const told: string[] = [];
   const wanted = steps({ kubernetes: [], docker: [], base: ['docker'], image: ['kubernetes', 'base', 'there already'] }, async (name) => {
     told.push(`${name} begins`);
@@ -28,7 +28,7 @@ test('a step begins as soon as all steps before it are done', async () => {
   ]);
 });
 
-test('the first failure is reported, ends the running steps, and prevents further ones', async () => {
+test('the first failure of a set-up step is reported, ends the running steps, and prevents further ones', async () => {
   const begun: string[] = [];
   const builds = Promise.withResolvers<void>();
   const wanted = steps({ builds: [], fails: [], later: ['fails'] }, (name) => {

@@ -13,7 +13,7 @@ const allParts = [
 ];
 
 describe('Kubernetes releases', () => {
-  test('the pinned version has a row in the table', () => {
+  test('the pinned Kubernetes version has a row in the table of releases', () => {
     expect(releaseOf().kubernetes).toBe(versions.kubernetes);
   });
 
@@ -23,7 +23,7 @@ describe('Kubernetes releases', () => {
     expect(versions.kubernetes).toBe(knownReleases.at(-1));
   });
 
-  test.each(knownReleases)('the machine image of %s has every image that kubeadm needs once', (version) => {
+  test.each(knownReleases)('the machine image of %s contains each container image that kubeadm needs exactly once', (version) => {
     const { coredns, pause, etcdImageTag } = releaseOf(version);
     const carried = imageRecipes(releaseOf(version)).map(({ name }) => name.replace('registry.k8s.io/', ''));
     const programs = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'].map((name) => `${name}:${version}`);
@@ -48,7 +48,7 @@ describe('Kubernetes releases', () => {
 });
 
 describe('parts of the machine images', () => {
-  test.each(knownReleases)('%s: each program in an image comes from a part', (version) => {
+  test.each(knownReleases)('for Kubernetes %s, each program in a container image is provided by one of the parts', (version) => {
     const release = releaseOf(version);
     const parts = new Map(machineParts({ release, arch: 'amd64', ...own }).map((part) => [part.name, part]));
     for (const { part, binary } of imageRecipes(release).flatMap(({ files }) => Object.values(files))) {
@@ -77,7 +77,7 @@ describe('parts of the machine images', () => {
   });
 });
 
-describe('image configuration', () => {
+describe('the configuration of a container image', () => {
   test("is equal for equal inputs, and has a placeholder for the layer's digest", () => {
     for (const config of render()) {
       expect(config.architecture).toBe('arm64');

@@ -8,7 +8,7 @@ import { listen } from '../../listen.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import type * as program from './list-nodes.ts';
 
-test("the libraries for certificates and Kubernetes work when they are bundled as the worker's are", async () => {
+test('the libraries for certificates and Kubernetes work when they are bundled in the same way as for the worker', async () => {
   const pki = await createClusterPki(Date.now());
   const { certificatePem: cert, privateKeyPem: key } = pki.ca;
   const server = createServer({ cert, key, ca: cert, requestCert: true }, (_request, response) => {

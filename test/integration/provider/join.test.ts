@@ -32,7 +32,7 @@ async function installation() {
   return { store, backups, start, warn };
 }
 
-test('a name belongs to one engine until the user confirms its replacement', async () => {
+test("a provider host's name belongs to one Docker engine until the user confirms that another engine replaces it", async () => {
   const { store, start } = await installation();
   await expect(start('a', 'second')).rejects.toThrow('SLIPWAY_REPLACE_ENGINE=first');
   await expect(start('a', undefined)).rejects.toThrow('start Docker');
@@ -42,7 +42,7 @@ test('a name belongs to one engine until the user confirms its replacement', asy
   expect(await listProviderHosts(store)).toEqual(['a']);
 });
 
-test('a new host joins only if the running hosts see its backups, and a known one also if they do not answer', async () => {
+test('a new provider host joins only if the running hosts share its backup destination; a known host joins even if they do not answer', async () => {
   const { store, backups, start, warn } = await installation();
   const unanswered = { runOn: () => Promise.reject(new HostAwayError('a')) };
   await expect(start('b', 'second', { destination: backups('own') })).rejects.toThrow('does not see what this worker writes');

@@ -31,7 +31,7 @@ const providers = byProvider(
 const { signal } = new AbortController();
 
 test.each(['docker', 'simulator', 'paper'])(
-  'each call for a cluster of %s goes to that provider, however the call names the cluster',
+  'each call for a cluster of the provider "%s" is routed to that provider, however the call identifies the cluster',
   async (uid) => {
     const cluster = { installation: 'i', name: 'demo', uid };
     const target = { clusterUid: uid, machine: 'm', machineUid: 'm-1', host: '127.0.0.1', port: 1, user: 'root' };

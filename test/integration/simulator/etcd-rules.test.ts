@@ -19,7 +19,7 @@ function withDown(voters: number, down: number): Drive {
   return drive;
 }
 
-describe('adding an etcd member', () => {
+describe('adding a member to the simulated etcd', () => {
   const table = [
     { voters: 1, down: 0, refused: undefined },
     { voters: 3, down: 0, refused: undefined },
@@ -27,7 +27,7 @@ describe('adding an etcd member', () => {
     { voters: 3, down: 2, refused: 'etcdserver: request timed out' },
     { voters: 5, down: 1, refused: 'etcdserver: unhealthy cluster' },
   ];
-  test.each(table)('to $voters voters with $down down gives the error: $refused', ({ voters, down, refused }) => {
+  test.each(table)('with $voters voters, $down of them down, gives the error: $refused', ({ voters, down, refused }) => {
     const drive = withDown(voters, down);
     drive.addMachine('new', 'control-plane');
     const machine = drive.cluster.machines.at(-1);
@@ -61,7 +61,7 @@ describe('adding an etcd member', () => {
   });
 });
 
-describe('removing an etcd member', () => {
+describe('removing a member from the simulated etcd', () => {
   const table = [
     { voters: 1, down: 0, remove: 'cp-1', refused: 'etcdserver: re-configuration failed due to not enough started members' },
     { voters: 2, down: 0, remove: 'cp-2', refused: undefined },
@@ -73,12 +73,15 @@ describe('removing an etcd member', () => {
     { voters: 5, down: 2, remove: 'cp-1', refused: 'etcdserver: unhealthy cluster' },
     { voters: 5, down: 2, remove: 'cp-5', refused: undefined },
   ];
-  test.each(table)('removing $remove of $voters voters with $down down gives the error: $refused', ({ voters, down, remove, refused }) => {
-    const drive = withDown(voters, down);
-    const outcome = removeMember(drive.cluster, idOf(drive, remove));
-    expect(refusal(outcome)).toBe(refused);
-    expect(outcome.cluster.etcd.members).toHaveLength(refused === undefined ? voters - 1 : voters);
-  });
+  test.each(table)(
+    'removing $remove with $voters voters, $down of them down, gives the error: $refused',
+    ({ voters, down, remove, refused }) => {
+      const drive = withDown(voters, down);
+      const outcome = removeMember(drive.cluster, idOf(drive, remove));
+      expect(refusal(outcome)).toBe(refused);
+      expect(outcome.cluster.etcd.members).toHaveLength(refused === undefined ? voters - 1 : voters);
+    },
+  );
 
   test('stops its API server, and makes the others elect a new leader if necessary', () => {
     const drive = runningCluster(3);
@@ -97,7 +100,7 @@ describe('removing an etcd member', () => {
   });
 });
 
-test('records every list of members with the number of connected voters', () => {
+test('the simulated etcd records every list of members with the number of connected voters', () => {
   const drive = runningCluster(1);
   drive.addMachine('new', 'control-plane');
   drive.startKubeadm('new', 'join-control-plane');

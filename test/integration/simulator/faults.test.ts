@@ -3,7 +3,7 @@ import { draw } from '../../../simulator/rules/random.ts';
 import { chooseTiming } from '../../../simulator/rules/timing.ts';
 import { clusterUid as cluster, runningCluster } from './support/drive.ts';
 
-describe('an injected fault', () => {
+describe('a fault injected into the simulator', () => {
   test('affects only its operation and machine, and as often as requested', () => {
     const drive = runningCluster(1, 2);
     drive.ask('control/addFault', {
@@ -38,13 +38,16 @@ describe('an injected fault', () => {
     { effect: { kind: 'hang' }, delivery: 'never', cordoned: false },
     { effect: { kind: 'hang', after: true }, delivery: 'never', cordoned: true },
     { effect: { kind: 'late', milliseconds: 500 }, delivery: 'late', cordoned: true },
-  ] as const)('$effect: the answer is $delivery, and the effect has happened: $cordoned', ({ effect, delivery, cordoned }) => {
-    const drive = runningCluster(1, 1);
-    drive.ask('control/addFault', { cluster, id: 'f', operation: 'cordonNode', effect, times: 1 });
-    const performed = drive.perform('cordonNode', { cluster, node: 'w-1', unschedulable: true });
-    expect(performed.delivery.kind).toBe(delivery);
-    expect(drive.cluster.nodes.find(({ name }) => name === 'w-1')?.unschedulable).toBe(cordoned);
-  });
+  ] as const)(
+    'with the effect $effect, the answer arrives $delivery, and the call has taken effect: $cordoned',
+    ({ effect, delivery, cordoned }) => {
+      const drive = runningCluster(1, 1);
+      drive.ask('control/addFault', { cluster, id: 'f', operation: 'cordonNode', effect, times: 1 });
+      const performed = drive.perform('cordonNode', { cluster, node: 'w-1', unschedulable: true });
+      expect(performed.delivery.kind).toBe(delivery);
+      expect(drive.cluster.nodes.find(({ name }) => name === 'w-1')?.unschedulable).toBe(cordoned);
+    },
+  );
 });
 
 function outcomes(seed: string): readonly boolean[] {
@@ -53,7 +56,7 @@ function outcomes(seed: string): readonly boolean[] {
   return Array.from({ length: 400 }, () => drive.ask('apiReady', { cluster }) === true);
 }
 
-describe('random faults', () => {
+describe('random faults in the simulator', () => {
   test('have the requested frequency, and are the same for the same seed', () => {
     const first = outcomes('seed-1');
     const share = first.filter((ok) => !ok).length / first.length;
@@ -64,7 +67,7 @@ describe('random faults', () => {
   });
 });
 
-test('random numbers are evenly distributed for any seeds', () => {
+test("the simulator's random numbers are evenly distributed over many seeds", () => {
   const buckets = Array.from({ length: 10 }, () => 0);
   for (let index = 0; index < 10_000; index += 1) {
     const bucket = Math.floor(draw(`uid-${index}`, 'vm') * 10);
@@ -74,7 +77,7 @@ test('random numbers are evenly distributed for any seeds', () => {
   expect(Math.max(...buckets)).toBeLessThan(1150);
 });
 
-test('jitter adds at most its share to a duration, and depends only on the seed', () => {
+test("the simulator's jitter lengthens a duration by at most the configured fraction, and depends only on the seed", () => {
   const times = { vm: { startupMilliseconds: 10_000, startupJitter: 0.2 } };
   const chosen = Array.from({ length: 200 }, (_, index) => chooseTiming(times, `machine-${index}`).vm);
   expect(Math.min(...chosen)).toBeGreaterThanOrEqual(10_000);

@@ -110,7 +110,7 @@ test('a Node is Unknown 50 s after its machine has stopped, and Ready again when
   expect(drive.cluster.nodes.map(({ ready }) => ready)).toEqual(['True', 'True', 'True']);
 });
 
-test('the load balancer notices a stopped machine after one second at most', () => {
+test('the simulated load balancer notices a stopped machine after one second at most', () => {
   const drive = runningCluster(3);
   drive.ask('control/setPower', { cluster, machine: 'cp-2', on: false });
   const states = (): unknown => drive.ask('listBackends', { cluster });

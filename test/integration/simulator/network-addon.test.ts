@@ -28,7 +28,7 @@ test('no Node is Ready without a network add-on, and each becomes Ready in its o
   expect(readiness(drive)).toEqual({ 'cp-1': 'True', 'w-1': 'True' });
 });
 
-test('the state of a cluster that waits for a network add-on does not change', () => {
+test('the state of a simulated cluster does not change while it waits for a network add-on', () => {
   const drive = bareCluster();
   drive.wait(60_000);
   const { at: _before, ...before } = drive.cluster;
@@ -37,7 +37,7 @@ test('the state of a cluster that waits for a network add-on does not change', (
   for (const [field, value] of Object.entries(before)) expect(new Map(Object.entries(after)).get(field)).toBe(value);
 });
 
-test('a cluster restored from a backup has the network add-on of that time', () => {
+test('a simulated cluster restored from a backup has the network add-on that it had when the backup was taken', () => {
   const drive = runningCluster(1);
   const id = '20261121-144055-x7k2p9';
   const snapshot = JSON.stringify(drive.ask('takeSnapshot', { cluster, machine: 'cp-1', id }));
@@ -80,6 +80,6 @@ test.each([
   { what: "Calico's operator", objects: read(operator), brings: 1 },
   { what: 'another DaemonSet', objects: read(logs), brings: 0 },
   { what: 'a Namespace', objects: read(NAMESPACE), brings: 0 },
-])('recognizes a network add-on by its objects: $what', ({ objects, brings }) => {
+])('the simulator decides by its objects whether a manifest is a network add-on: $what', ({ objects, brings }) => {
   expect(objects.filter(makesNodesReady)).toHaveLength(brings);
 });

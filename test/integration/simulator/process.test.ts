@@ -93,7 +93,7 @@ test("without a running simulator, the client's error says how to start one", as
   await expect(allocate(home)).rejects.toMatchObject({ name: 'SimulatorUnreachableError' });
 });
 
-test('the simulator ends when its home was removed, and writes nothing there', async () => {
+test('the simulator ends when its home folder was removed, and writes nothing there', async () => {
   const home = await createHome();
   const child = await start(home);
   const ended = once(child, 'exit');
@@ -102,7 +102,7 @@ test('the simulator ends when its home was removed, and writes nothing there', a
   expect(existsSync(home.folder)).toBe(false);
 });
 
-test('a call that hangs ends when its caller does, and a delayed answer arrives later', async () => {
+test('a hanging call to the simulator ends when its caller aborts, and a delayed answer arrives later', async () => {
   const home = await createHome();
   await start(home);
   await allocate(home);

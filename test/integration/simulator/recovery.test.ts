@@ -64,7 +64,7 @@ describe('a simulated snapshot', () => {
     expect(write(drive, 'afterwards')).not.toHaveProperty('name');
   });
 
-  test('that was not delivered makes kubeadm fail', () => {
+  test('that was not copied to the Machine makes kubeadm fail', () => {
     expect(restore(lost(), '20261121-144055-aaaaaa')).toMatchObject({ exitCode: 1, output: expect.stringContaining('etcd-snapshot.db') });
   });
 

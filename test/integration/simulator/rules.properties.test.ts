@@ -46,7 +46,7 @@ function happen(drive: Drive, event: Happening): unknown {
   }
 }
 
-test('etcd always has at most one learner and one leader, which is a connected voter with a majority', () => {
+test('the simulated etcd always has at most one learner and one leader, which is a connected voter with a majority', () => {
   fc.assert(
     fc.property(history, ({ voters: count, happenings }) => {
       const drive = runningCluster(count);
@@ -64,7 +64,7 @@ test('etcd always has at most one learner and one leader, which is a connected v
   );
 });
 
-test('no accepted change of membership loses the majority', () => {
+test('no membership change that the simulated etcd accepts loses its majority', () => {
   let accepted = 0;
   fc.assert(
     fc.property(history, ({ voters: count, happenings }) => {
@@ -83,7 +83,7 @@ test('no accepted change of membership loses the majority', () => {
   expect(accepted).toBeGreaterThan(0);
 });
 
-test('one long period of time has the same result as several short ones', () => {
+test("advancing the simulator's clock in one long step has the same result as several short steps", () => {
   fc.assert(
     fc.property(
       history,
@@ -102,7 +102,7 @@ test('one long period of time has the same result as several short ones', () => 
   );
 });
 
-test('the state can be saved as JSON and continues in the same way', () => {
+test('a simulated cluster behaves the same after its state was saved as JSON and loaded', () => {
   fc.assert(
     fc.property(history, ({ voters: count, happenings }) => {
       const drive = runningCluster(count, 1);

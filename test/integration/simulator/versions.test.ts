@@ -32,7 +32,7 @@ describe('versions of simulated Machines', () => {
     expect(drive.cluster).toMatchObject({ uploadedVersion: kubernetes, addonsVersion: kubernetes });
   });
 
-  test('a control plane needs the images of the uploaded version, and only has those of its own', () => {
+  test("a simulated control plane needs the images of the version in kubeadm's uploaded configuration, and only has those of its own version", () => {
     const drive = clusterOf('v1.33.13');
     drive.addMachine('cp-2', 'control-plane', {}, 'v1.34.4');
     expect(drive.bootstrap('cp-2', 'join-control-plane')).toMatchObject({
@@ -83,7 +83,7 @@ describe('versions of simulated Machines', () => {
   });
 });
 
-test('certificates are valid for only a year from the start of a control plane, and a reset removes them', () => {
+test('simulated certificates are valid for only a year from the start of a control plane, and a kubeadm reset removes them', () => {
   const drive = runningCluster(1);
   const year = 365 * 24 * 60 * 60_000;
   expect(drive.ask('readCertificates', { cluster, machine: 'cp-1' })).toEqual({ validForMs: expect.closeTo(year, -6) });

@@ -56,7 +56,7 @@ afterEach(async () => {
   await server.close();
 });
 
-describe('run', () => {
+describe('running a command over SSH', () => {
   test.each([
     ['an exit code', 'echo out; echo err >&2; exit 7', { exitCode: 7, stdout: 'out\n', stderr: 'err\n' }],
     ['a signal', 'kill -KILL $$', { exitCode: 137 }],

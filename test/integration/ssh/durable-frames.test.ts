@@ -10,7 +10,7 @@ const frame = fc.record({
   body: fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes)),
 });
 
-describe('the frame reader', () => {
+describe("the reader of a remote command's framed output", () => {
   it('reads all frames, in pieces of any size and after any other text', () => {
     const chatter = fc.constantFrom('', 'Welcome!\n', 'o 3\nabc');
     fc.assert(
@@ -43,7 +43,7 @@ describe('the frame reader', () => {
     },
   );
 
-  it('stops reading an answer without a beginning', () => {
+  it('gives up on a long output in which the start marker never appears', () => {
     const read = createFrameReader();
     expect(() => {
       for (let n = 0; n < 100; n += 1) {

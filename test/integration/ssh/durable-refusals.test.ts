@@ -47,7 +47,7 @@ const attempt = (generation: number, by = runner): Promise<CommandResult> =>
   );
 const state = (path: string): string => join(folder, 'operations/kubeadm-init', path);
 
-describe('a durable command on a broken Machine', () => {
+describe('a durable (reconnectable) command on a broken Machine', () => {
   it('reports why systemd has not started the unit, and tries to start it at the next attempt', async () => {
     await fakeProgram('systemctl', 'echo inactive');
     await fakeProgram('systemd-run', 'echo "Failed to connect to bus: no such file" >&2; exit 1');
@@ -73,7 +73,7 @@ describe('a durable command on a broken Machine', () => {
     expect(await readFile(join(folder, 'starts'), 'utf8')).toBe('started\n');
   });
 
-  it('does not consider an unreadable record missing', async () => {
+  it('does not treat an unreadable record of the command as missing', async () => {
     await fakeProgram('systemctl', 'echo inactive');
     await fakeProgram('systemd-run', `echo started >>${folder}/starts`);
     await mkdir(state(''), { recursive: true });

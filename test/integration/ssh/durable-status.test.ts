@@ -6,7 +6,7 @@ const ended = (verdict: string, result: string, code: string, status: string) =>
   return parsed && toCommandResult({ status: parsed, stdout: 'out', stderr: 'err', timeoutSeconds: 9.5 });
 };
 
-describe('parseDurableStatus', () => {
+describe('parsing the systemd status of a remote command', () => {
   test.each([
     ['success', ['succeeded', 'success', 'exited', '0'], 0, 'err'],
     ['an exit code', ['failed', 'exit-code', 'exited', '7'], 7, 'err'],

@@ -34,7 +34,7 @@ describe('SSH errors', () => {
     },
   );
 
-  it('this test covers every class of SSH errors', () => {
+  it('the list of errors under test covers every class of SSH errors', () => {
     const classes = Object.values({ ...errors, ...commandErrors }).filter((value) => value !== errors.SshError);
     expect(all.map(([error]) => error.constructor).toSorted(byName)).toEqual(classes.toSorted(byName));
   });

@@ -13,7 +13,7 @@ function runFramed(command: string, stdin: Buffer): { status: number | null; std
   return spawnSync('sh', ['-c', command], { input: stdin, encoding: 'utf8' });
 }
 
-describe('a framed script', () => {
+describe('a script sent to a remote shell with its length in front', () => {
   it('runs only when it is complete, with the rest of the stream as its input', () => {
     const { command, stdin } = frameScript({ script: 'read -r a; read -r b; echo "$b $a"', input: 'one\ntwo\n' });
     expect(runFramed(command, stdin)).toMatchObject({ status: 0, stdout: 'two one\n', stderr: '' });

@@ -2,7 +2,7 @@ import { describe, expect, it, test } from 'vitest';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
 import { createKeyPair } from './in-process-server.ts';
 
-describe('parsePinnedHostKey', () => {
+describe('parsing a pinned SSH host key', () => {
   it('reads a public key line with and without a comment', () => {
     const { publicKey } = createKeyPair();
     const [type, encoded] = publicKey.split(' ');

@@ -15,7 +15,7 @@ const cutUp = (bytes: Buffer, sizes: readonly number[], take: (chunk: Buffer) =>
 const text = fc.string({ unit: fc.constantFrom('a', 'ü', '€', '😀', '\n', '\r\n') });
 const sizes = fc.array(fc.integer({ min: 0, max: 7 }));
 
-describe('createOutputTail', () => {
+describe("keeping the tail of a command's output", () => {
   it('returns the end of the output, in whole characters', () => {
     fc.assert(
       fc.property(text, sizes, fc.integer({ min: 4, max: 20 }), (whole, chunks, limit) => {
@@ -41,7 +41,7 @@ describe('createOutputTail', () => {
   });
 });
 
-describe('createLineSplitter', () => {
+describe("splitting a command's output into lines", () => {
   it('returns every line once, in pieces of any size', () => {
     fc.assert(
       fc.property(text, sizes, (whole, chunks) => {
@@ -63,7 +63,7 @@ describe('createLineSplitter', () => {
   });
 });
 
-describe('lastLines', () => {
+describe("the last lines of a command's output", () => {
   it('leaves out blank lines and cuts long ones', () => {
     expect(lastLines('a\n\nb  \n   \nccccc\n', 2, 3)).toBe('b\nccc …');
     expect(lastLines('', 3)).toBe('');

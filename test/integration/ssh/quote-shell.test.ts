@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { quoteShell } from '../../../activities/ssh/quote-shell.ts';
 import { anyCharacter } from '../../any-character.ts';
 
-describe('quoteShell', () => {
+describe('quoting a text for the shell', () => {
   it('returns one word that a real shell reads unchanged', () => {
     const texts = fc
       .sample(

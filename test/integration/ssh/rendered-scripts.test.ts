@@ -33,7 +33,7 @@ describe('scripts for a Machine', () => {
   });
 });
 
-describe('refused before anything is sent', () => {
+describe('invalid parameters are refused before anything is sent to a Machine', () => {
   test.each(['', 'Init', 'a b', 'a;reboot', '-a', 'a-', 'a/b', '../a', 'a\n', 'a'.repeat(201)])('the operation name %j', (operation) => {
     expect(() => renderDurableScript({ ...command, operation })).toThrow(RangeError);
   });

@@ -9,7 +9,7 @@ const PEM_BODY = Array.from(
 const PEM = `-----BEGIN RSA PRIVATE KEY-----\n${PEM_BODY}\n-----END RSA PRIVATE KEY-----`;
 const HEX64 = '3f'.repeat(32);
 
-describe('scrub', () => {
+describe('scrubbing secrets from a text', () => {
   test.each([
     ['a bootstrap token', 'kubeadm join --token abcdef.0123456789abcdef', 'kubeadm join --token [removed: bootstrap token]'],
     ['a token in YAML', 'token: abcdef.0123456789abcdef # x', 'token: [removed: credential] # x'],
@@ -120,7 +120,7 @@ describe('scrub', () => {
   });
 });
 
-describe('createLineScrubber', () => {
+describe('scrubbing secrets line by line', () => {
   it('hides a private key that arrives line by line', () => {
     const scrubLine = createLineScrubber();
     const shown = `before\n${PEM}\nafter abcdef.0123456789abcdef`
@@ -134,15 +134,15 @@ describe('createLineScrubber', () => {
 /** Length of the texts to scrub. A regular expression with quadratic run time would need hours for them. */
 const long = 1024 * 1024;
 
-describe('scrubbing ends in reasonable time', () => {
+describe('scrubbing secrets ends in reasonable time', () => {
   test.each([
     ['base64', 'A'.repeat(long)],
     ['base64 before an END line without a BEGIN line', `x ${'A'.repeat(long)}" -----END PRIVATE KEY-----`],
-    ['beginnings', '-----BEGIN PRIVATE KEY-----\n'.repeat(long / 32)],
+    ['BEGIN lines of private keys', '-----BEGIN PRIVATE KEY-----\n'.repeat(long / 32)],
     ['backslashes', `password=${'\\'.repeat(long)}"`],
     ['hex digits', 'f'.repeat(long)],
     ['blanks', `token${' '.repeat(long)}x`],
-    ['names', 'token '.repeat(long / 8)],
+    ['repetitions of the word "token"', 'token '.repeat(long / 8)],
   ])('for a MiB of %s', (_, text) => {
     expect(scrub(text)).not.toBe('');
   });

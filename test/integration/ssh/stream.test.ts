@@ -26,7 +26,7 @@ afterEach(async () => {
 const signal = new AbortController().signal;
 const quietly = async (): Promise<void> => undefined;
 
-test('a slow reader gets every byte, one piece at a time, without a timeout', async () => {
+test("a slow reader of an SSH command's output gets every byte, one piece at a time, without a timeout", async () => {
   const megabytes = 12;
   const hash = createHash('sha256');
   let [bytes, pending, most, chunks] = [0, 0, 0, 0];
@@ -51,7 +51,7 @@ test('a slow reader gets every byte, one piece at a time, without a timeout', as
   );
 });
 
-test('returns the exit code of a failed command, and times out if a command is silent', async () => {
+test('streaming an SSH command returns its exit code if it fails, and times out if it is silent', async () => {
   expect(await runner.stream(server.target, 'echo no >&2; exit 3', { signal, onChunk: quietly })).toEqual({ exitCode: 3, stderr: 'no\n' });
   await expect(impatient.stream(server.target, 'echo a; sleep 30', { signal, onChunk: quietly })).rejects.toMatchObject({
     name: 'SshTimeoutError',
@@ -62,7 +62,7 @@ const full = async (): Promise<void> => {
   throw new Error('the disk is full');
 };
 
-test('ends with the error of its reader or the reason of its abort signal', async () => {
+test('streaming an SSH command ends with the error of its reader or the reason of its abort signal', async () => {
   await expect(runner.stream(server.target, 'cat /dev/zero', { signal, onChunk: full })).rejects.toThrow('the disk is full');
   const aborted = AbortSignal.timeout(200);
   await expect(runner.stream(server.target, 'cat /dev/zero', { signal: aborted, onChunk: quietly })).rejects.toMatchObject({

@@ -37,7 +37,7 @@ const write = (...files: readonly RemoteFile[]): Promise<void> =>
   );
 const modeOf = async (path: string): Promise<string> => ((await stat(path)).mode & 0o7777).toString(8);
 
-describe('writeFiles', () => {
+describe('writing files to a Machine over SSH', () => {
   it('writes several files with their modes unchanged, and creates their folders', async () => {
     const bytes = randomBytes(200_000);
     const [a, b, c] = [join(folder, 'new/deep/a'), join(folder, 'b'), join(folder, 'empty')];

@@ -8,13 +8,13 @@ import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
 import { input } from '../../unit/domain/autoscaler/support/inputs.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
-test('a stored input can be loaded unchanged, with a limit of 320 cores', async () => {
+test('a stored input of the autoscaler can be loaded unchanged, with its limit of 320 cores', async () => {
   const ledger = createLedger(await openFileStore(await temporaryDirectory()));
   const stored = input({ settings: { coresTotal: { min: cores(0), max: cores(320) } } });
   expect(await ledger.load('uid-1', await ledger.add('uid-1', stored))).toEqual(stored);
 });
 
-test('an input of an older release with its default of 320,000 without a unit has no limit on cores', async () => {
+test('an autoscaler input that an older release stored with the default of 320,000 without a unit has no limit on cores', async () => {
   const store = await openFileStore(await temporaryDirectory());
   const older = { ...input({}), settings: { ...DEFAULT_SETTINGS, coresTotal: { min: 0, max: 320_000 } } };
   await store.put(clusterKey('uid-1', 'autoscaler', 'then.input.json.gz'), gzipSync(JSON.stringify(older)));

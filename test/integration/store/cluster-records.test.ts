@@ -15,7 +15,7 @@ async function openRecords() {
   return { directory, store, records: createClusterRecords(store), installation: store.id };
 }
 
-test('a saved record can be loaded unchanged', async () => {
+test('a saved cluster record can be loaded unchanged', async () => {
   const { records, installation } = await openRecords();
   expect(await records.load('uid-1')).toBeUndefined();
   const record = sampleRecord({ installation, version: 3, machines: ['demo-cp-a'] });
@@ -23,7 +23,7 @@ test('a saved record can be loaded unchanged', async () => {
   expect(await records.load('uid-1')).toEqual(record);
 });
 
-test('saving an older version of a record changes nothing', async () => {
+test('saving an older version of a cluster record changes nothing', async () => {
   const { records, store, installation } = await openRecords();
   const newer = sampleRecord({ installation, version: 12, machines: ['a', 'b'] });
   await records.save(newer);
@@ -32,7 +32,7 @@ test('saving an older version of a record changes nothing', async () => {
   expect(await store.list('clusters/uid-1/records/')).toHaveLength(1);
 });
 
-test('the highest version wins, whatever the order of writes and even if they are simultaneous', async () => {
+test('the highest version of a cluster record wins, whatever the order of writes and even if they are simultaneous', async () => {
   const versions = fc.array(fc.integer({ min: 0, max: 2_000_000 }), { minLength: 1, maxLength: 12 });
   await fc.assert(
     fc.asyncProperty(versions, fc.boolean(), async (arrivals, together) => {
@@ -51,7 +51,7 @@ test('the highest version wins, whatever the order of writes and even if they ar
   );
 });
 
-test('readers always find a record while it is being replaced', async () => {
+test('readers always find a cluster record while it is being replaced', async () => {
   const { records, installation } = await openRecords();
   await records.save(sampleRecord({ installation, version: 0 }));
   let highest = 0;
@@ -64,7 +64,7 @@ test('readers always find a record while it is being replaced', async () => {
   }
 });
 
-test('refuses another content under the same version, because it comes from a second writer', async () => {
+test('the store refuses a different cluster record under the same version, because it comes from a second writer', async () => {
   const { records, installation } = await openRecords();
   const first = sampleRecord({ installation, version: 4, machines: ['a'] });
   await records.save(first);
@@ -88,7 +88,7 @@ test.each(['', 'a/b', '../x', 'A', 'x'.repeat(64)])("refuses %j as a cluster's U
   await expect(records.markDeleted(uid, 1)).rejects.toThrow(StoreKeyError);
 });
 
-test('finds the existing cluster with a name, not the deleted ones', async () => {
+test('looking a cluster up by name finds the existing one, not deleted ones', async () => {
   const { records, installation } = await openRecords();
   const create = async (uid: string, name = 'demo') => {
     await records.takeName(name, uid);
@@ -105,7 +105,7 @@ test('finds the existing cluster with a name, not the deleted ones', async () =>
   await expect(records.findByName('demo')).rejects.toThrow('2 live clusters named demo (UIDs new, twin)');
 });
 
-test('lists read no unchanged record again, and the list of alerted clusters reads no other', async () => {
+test('listing clusters reads no unchanged record again, and listing clusters with alerts reads only their records', async () => {
   const { records, store, installation } = await openRecords();
   const alerts = [{ machine: 'a', signal: 'alert/Down', id: '1', message: 'down', since: 0 }] as const;
   await records.save(sampleRecord({ installation, version: 1, uid: 'quiet' }));
@@ -121,7 +121,7 @@ test('lists read no unchanged record again, and the list of alerted clusters rea
   expect([await records.listAlerted(), await store.list('alerted/')]).toEqual([[], []]);
 });
 
-test('finds a cluster that was made from a backup before it has taken its name', async () => {
+test('a cluster made from a backup is found by name once its record is saved, even before the name is reserved', async () => {
   const { records, store, installation } = await openRecords();
   await createClusterSeeds(store).begin({ uid: 'uid-1', name: 'demo', attempt: { workflowId: 'w', runId: 'r' } });
   expect(await records.findByName('demo')).toBeUndefined();
@@ -137,7 +137,7 @@ test('finding a cluster by its name reads no record of another cluster', async (
   expect((await records.findByName('demo'))?.identity.uid).toBe(uid);
 });
 
-test('an append reads only the end of a long journal, and an old entry that is sent again is read once', async () => {
+test('appending to a long journal reads only its end, and an old entry that is appended again is returned only once', async () => {
   const { records, store } = await openRecords();
   const old = Array.from({ length: 3000 }, (_, index) => sampleEntry(`old-${index}`));
   await store.put('clusters/uid-1/journal.jsonl', Buffer.from(old.map((entry) => `${JSON.stringify(entry)}\n`).join('')));
@@ -148,7 +148,7 @@ test('an append reads only the end of a long journal, and an old entry that is s
   expect(await records.readJournal('uid-1')).toEqual([...old, sampleEntry('new')]);
 });
 
-test('a name keeps its UID until the cluster is deleted, also for simultaneous requests', async () => {
+test('a cluster name keeps its reserved UID until the cluster is deleted, also for simultaneous requests', async () => {
   const { records } = await openRecords();
   const uids = new Set(await Promise.all(Array.from({ length: 20 }, () => records.reserveUid('demo'))));
   expect(uids.size).toBe(1);
@@ -161,7 +161,7 @@ test('a name keeps its UID until the cluster is deleted, also for simultaneous r
   expect(next).not.toContain(uid);
 });
 
-test('a deletion is final, and keeps its first time', async () => {
+test('the recorded deletion of a cluster is final, and keeps the time of the first request', async () => {
   const { records, installation } = await openRecords();
   await records.save(sampleRecord({ installation, version: 1 }));
   expect(await records.isDeleted('uid-1')).toBe(false);
@@ -178,7 +178,7 @@ test('a record that contains a deletion time counts as deleted only with a tombs
   expect((await records.load('uid-1'))?.deletedAt).toBeUndefined();
 });
 
-test('refuses a record with another schema version', async () => {
+test('the store refuses a cluster record with another schema version', async () => {
   const { records, store, installation } = await openRecords();
   const newer = { ...sampleRecord({ installation, version: 1 }), schemaVersion: 2 };
   await store.put('clusters/uid-1/records/000000000001.json', Buffer.from(JSON.stringify(newer)));
@@ -211,7 +211,7 @@ test('refuses a record or revision with a secret in clear text instead of a refe
   expect(await records.save(sampleRecord({ installation, version: 1, desired }))).toBe('saved');
 });
 
-test('a revision cannot be changed after it was saved', async () => {
+test("a revision of a cluster's specification cannot be changed after it was saved", async () => {
   const { records } = await openRecords();
   await records.saveRevision('uid-1', 2, scaledTo(3));
   await records.saveRevision('uid-1', 10, scaledTo(4));
@@ -239,7 +239,7 @@ test('the journal stores each entry once, in order', async () => {
   expect(lines.trimEnd().split('\n')).toHaveLength(3);
 });
 
-test('an entry that two workers have written at the same time is read once, in its first version', async () => {
+test('a journal entry that two Temporal workers have written at the same time is read once, in its first version', async () => {
   const { records, store } = await openRecords();
   const entries = [sampleEntry('1'), sampleEntry('1', { at: 9 }), sampleEntry('2')];
   for (const entry of entries) await store.appendLine('clusters/uid-1/journal.jsonl', JSON.stringify(entry));

@@ -45,7 +45,7 @@ async function ensureAndLoad(secrets: ClusterSecrets, identity: ClusterIdentity)
   return { pki: await secrets.loadPki(identity.uid), ssh: await secrets.loadSshKey(identity.uid) };
 }
 
-test('creates certificates and SSH key only once', async () => {
+test("a cluster's certificates and SSH key are created only once", async () => {
   const { secrets, identity } = await openSecrets();
   const first = await ensureAndLoad(secrets, identity);
   expect(first.ssh.publicKey).toMatch(/^ssh-ed25519 [A-Za-z0-9+/=]+ slipway-demo$/);
@@ -54,7 +54,7 @@ test('creates certificates and SSH key only once', async () => {
   expect(other.pki.ca.privateKeyPem).not.toBe(first.pki.ca.privateKeyPem);
 });
 
-test('simultaneous callers get the same certificates and keys', async () => {
+test('simultaneous callers get the same certificates and keys for a cluster', async () => {
   const { secrets, identity } = await openSecrets();
   const answers = await Promise.all(Array.from({ length: 12 }, () => ensureAndLoad(secrets, identity)));
   expect(new Set(answers.map((answer) => JSON.stringify(answer))).size).toBe(1);
@@ -62,7 +62,7 @@ test('simultaneous callers get the same certificates and keys', async () => {
   expect(new Set(hosts.map(({ fingerprint }) => fingerprint)).size).toBe(1);
 });
 
-test('simultaneous processes get the same certificates and keys', async () => {
+test('simultaneous processes get the same certificates and keys for a cluster', async () => {
   const { secrets, directory, keyFile } = await openSecrets();
   const jobs = Array.from({ length: 3 }, () => ({ kind: 'ensureSecrets' as const, directory, keyFile, uid: 'uid-9' }));
   const answers = (await runTogether(jobs)).map((answer) => JSON.stringify(answer));
@@ -70,7 +70,7 @@ test('simultaneous processes get the same certificates and keys', async () => {
   expect(answers[0]).toContain(JSON.stringify(await secrets.loadPki('uid-9')));
 });
 
-test('each Machine has its own host key, which never changes', async () => {
+test('each Machine has its own SSH host key, which never changes', async () => {
   const { secrets } = await openSecrets();
   const one = await secrets.ensureHostKey('uid-1', 'machine-1');
   expect(one.fingerprint).toMatch(/^SHA256:[A-Za-z0-9+/]{43}$/);
@@ -85,7 +85,7 @@ test.each(['a/b', '../x', '', 'A'])("refuses %j as a Machine's UID", async (mach
   expect(await store.list('clusters/')).toEqual([]);
 });
 
-test('equal texts have the same reference, which leads back to the text', async () => {
+test('equal secret texts get the same reference, which resolves to the text', async () => {
   const { secrets } = await openSecrets();
   await fc.assert(
     fc.asyncProperty(fc.string({ unit: anyCharacter }), async (plain) => {
@@ -107,7 +107,7 @@ test.each(['', 'canary-4a', 'uid-1/canary-4a', `../x/${'0'.repeat(64)}`, `uid-1/
   },
 );
 
-test('lists all secret texts of one cluster, and none of another', async () => {
+test('the store lists all secret texts of one cluster, and none of another', async () => {
   const { secrets } = await openSecrets();
   for (const plain of ['one', 'two', 'one']) await secrets.internSecret('uid-1', plain);
   await secrets.internSecret('uid-2', 'three');
@@ -200,7 +200,7 @@ test('refuses a stored secret that was changed or exchanged, and does not show i
   expect(inspect(error)).not.toContain('canary');
 });
 
-test('a cluster made from a backup gets the chosen secrets, and creates the others itself', async () => {
+test('a cluster made from a backup gets the secrets chosen from that backup, and new ones for the rest', async () => {
   const { secrets, identity } = await openSecrets();
   const old = { ...identity, uid: 'uid-old' };
   await secrets.ensure(old);

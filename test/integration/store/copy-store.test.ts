@@ -18,7 +18,7 @@ async function prepare() {
   return { source, folder, destination, copy };
 }
 
-test('no worker opens an interrupted copy, and the next copy completes it without what was deleted since', async () => {
+test('an interrupted copy of a store cannot be opened, and copying again completes it without keys deleted in the meantime', async () => {
   const { source, folder, destination, copy } = await prepare();
   const put: StoreValues['put'] = async (key, value) => {
     if (key === 'store.json') throw new Error('interrupted');
@@ -36,7 +36,7 @@ test.each<[string, (places: { readonly source: StoreValues; readonly destination
   ['a worker changes a value of the source', ({ source }) => source.appendLine('d', 'more')],
   ['a worker adds a value to the source', ({ source }) => source.put('e', Buffer.from('new'))],
   ['the destination alters a value', ({ destination }) => destination.put('d', Buffer.from('value x'))],
-])('a copy is not finished if %s meanwhile', async (_, disturb) => {
+])('a copy of a store is not marked as finished if %s meanwhile', async (_, disturb) => {
   const { source, folder, destination, copy } = await prepare();
   const put: StoreValues['put'] = async (key, value) => {
     await destination.put(key, value);
@@ -46,7 +46,7 @@ test.each<[string, (places: { readonly source: StoreValues; readonly destination
   await expect(openFileStore(folder)).rejects.toThrow('is a copy that was not finished');
 });
 
-test('never overwrites a store, not even a finished copy of the same one', async () => {
+test('copying never overwrites a store, not even a finished copy of the same one', async () => {
   const { source, destination, copy } = await prepare();
   await copy();
   await source.put('a', Buffer.from('newer'));
@@ -62,7 +62,7 @@ test.each([
   ...['postgres:/me:canary@db/x', 'postgres//db/x', 'host=db password=canary', 'me:canary@db/x', '~/store', 's3://bucket/x'].map(
     (store) => [['up'], { SLIPWAY_STORE: store }, 'SLIPWAY_STORE is not a store address'] satisfies [string[], object, string],
   ),
-])('slipway %j with %j is refused before anything is created', async (args, env, message) => {
+])('slipway %j with the environment %j is refused before anything is created', async (args, env, message) => {
   const home = await temporaryDirectory();
   const { code, stderr } = await slipwayIn(home)(args, { env });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(message) });

@@ -32,14 +32,14 @@ test("only the owner can read the store's files, whatever the umask", async () =
   expect([...modes].toSorted()).toEqual(['file 600', 'folder 700']);
 });
 
-test('refuses a directory that other users can write to, and says how to change that', async () => {
+test('the store refuses a directory that other users can write to, and says how to change that', async () => {
   const root = await temporaryDirectory();
   await chmod(root, 0o770);
   await expect(openFileStore(root)).rejects.toThrow(`Run: chmod go-w ${root}`);
   expect(await readdir(root)).toEqual([]);
 });
 
-test('refuses a path that is no directory', async () => {
+test('the store refuses a path that is no directory', async () => {
   const file = join(await temporaryDirectory(), 'file');
   await writeFile(file, '');
   await expect(openFileStore(file)).rejects.toThrow(StoreUnavailableError);
@@ -76,7 +76,7 @@ test.each(['', 'no json', '{"schemaVersion":1}', '{"schemaVersion":1,"id":"x"}']
   },
 );
 
-test('exactly one of several processes can create a key', async () => {
+test('exactly one of several processes can create the same key in the file store', async () => {
   const directory = await temporaryDirectory();
   const keys = Array.from({ length: 30 }, (_, index) => `race/${index}`);
   const jobs = Array.from({ length: 3 }, (_, index) => ({
@@ -90,7 +90,7 @@ test('exactly one of several processes can create a key', async () => {
   expect(new Set(created)).toEqual(new Set(keys));
 });
 
-test('lines written by several processes are never mixed', async () => {
+test('lines that several processes append to the file store are never mixed', async () => {
   const directory = await temporaryDirectory();
   await runTogether([1, 2, 3].map((writer) => ({ kind: 'appendLines' as const, directory, key: 'log', lines: linesOf(writer) })));
   const bytes = await (await openFileStore(directory)).get('log');
@@ -104,7 +104,7 @@ test('lines written by several processes are never mixed', async () => {
   expect(expected.every((line) => written.includes(line))).toBe(true);
 });
 
-test('a line after an incomplete one is kept separate', async () => {
+test('a line appended to the file store after an incomplete line is kept separate', async () => {
   const root = await temporaryDirectory();
   const store = await openFileStore(root);
   await store.appendLine('log', 'one');
@@ -113,7 +113,7 @@ test('a line after an incomplete one is kept separate', async () => {
   expect(Buffer.from((await store.get('log')) ?? []).toString()).toBe('one\ntor\ntwo\n');
 });
 
-test('readers never see an incomplete value', async () => {
+test('readers of the file store never see an incomplete value', async () => {
   const store = await openNew();
   const size = 300_000;
   await store.put('big', Buffer.alloc(size, 96));
@@ -133,7 +133,7 @@ test('readers never see an incomplete value', async () => {
   expect(seen.size).toBeGreaterThan(5);
 });
 
-test('a writer that is killed leaves a complete value and no temporary file', async () => {
+test('a process that is killed while writing to the file store leaves a complete value and no temporary file', async () => {
   const directory = await temporaryDirectory();
   const store = await openFileStore(directory);
   const size = 2_000_000;
@@ -166,7 +166,7 @@ test('opening the store removes the temporary files of processes that have ended
   expect(await readdir(join(root, 'tmp'))).toEqual(['2-alive']);
 });
 
-test('refuses a key that is also a folder of other keys', async () => {
+test('the file store refuses a key that is also a folder of other keys', async () => {
   const store = await openNew();
   await store.put('a/b', Buffer.from('x'));
   await expect(store.put('a', Buffer.from('x'))).rejects.toThrow(StoreKeyError);
@@ -177,7 +177,7 @@ test('refuses a key that is also a folder of other keys', async () => {
   expect(await store.list('')).toEqual(['a/b', 'store.json']);
 });
 
-test('an error of the file system names the key and the operation, but not the value', async () => {
+test('a file system error in the store names the key and the operation, but not the value', async () => {
   const root = await temporaryDirectory();
   const store = await openFileStore(root);
   // A folder in place of a file prevents the write for root, too.

@@ -31,7 +31,7 @@ async function open(address: string): Promise<OpenStore> {
 const withoutPassword = (address: string): string => parseStoreAddress(address, 'the address').shown;
 const failureOf = (work: Promise<unknown>): Promise<unknown> => work.catch((error: unknown) => error);
 
-describe('one store, emptied for each test because creating tables is slow', () => {
+describe('the store on PostgreSQL, emptied before each test', () => {
   let store: OpenStore;
   beforeAll(async () => {
     store = await openStore(parseStoreAddress(await server.newPlace(), 'the address'));
@@ -43,7 +43,7 @@ describe('one store, emptied for each test because creating tables is slow', () 
   });
 });
 
-test('workers that open a new database at the same time get the same store, and only one can create a key', async () => {
+test('Temporal workers that open a new database at the same time get the same store, and only one can create a given entry', async () => {
   const place = await server.newPlace();
   const stores = await Promise.all([1, 2, 3, 4].map(() => open(place)));
   expect(new Set(stores.map(({ id }) => id)).size).toBe(1);
@@ -51,7 +51,7 @@ test('workers that open a new database at the same time get the same store, and 
   expect(created.filter(Boolean)).toHaveLength(1);
 });
 
-test('operations fail while the server is away, and work again without opening the store anew', async () => {
+test('store operations fail while the PostgreSQL server is down, and work again without reopening the store', async () => {
   const place = await server.newPlace();
   const store = await open(place);
   await store.appendLine('log', 'before');

@@ -16,7 +16,7 @@ async function openSecrets() {
   return { secrets, intern, identity: { installation: store.id, name: 'demo', uid: 'uid-1' } };
 }
 
-test('uses the certificates of the manifest, and creates the missing ones', async () => {
+test('a cluster uses the certificates that its manifest provides, and gets new ones for the rest', async () => {
   const { secrets, intern, identity } = await openSecrets();
   const ca = await createCertificateAuthority({ commonName: 'mine', now: Date.now() });
   const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 });
@@ -49,7 +49,7 @@ test("creating a Machine's SSH key first does not replace certificates of the ma
   expect((await secrets.loadPki('uid-1')).ca).toEqual(ca);
 });
 
-test('a text for delivery to the cluster is found by its reference, but not filtered from logs', async () => {
+test('the content of a ClusterResourceSet is stored like a secret, but is not among the texts that are removed from logs', async () => {
   const { secrets } = await openSecrets();
   const ref = await secrets.internSecret('uid-1', 'apiVersion: v1', 'delivered');
   const other = await secrets.internSecret('uid-1', 'a password');

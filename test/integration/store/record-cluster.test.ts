@@ -40,7 +40,7 @@ async function openWorker(directory: string) {
   };
 }
 
-test('the store keeps each accepted specification with its author and reason, whichever worker records it', async () => {
+test('the store keeps each accepted specification with its author and reason, whichever Temporal worker records it', async () => {
   const directory = await temporaryDirectory();
   const { activities, records, created } = await openWorker(directory);
   await activities.recordCluster({ state: created, journal: [] });
@@ -58,7 +58,7 @@ test('the store keeps each accepted specification with its author and reason, wh
   ]);
 });
 
-test('refuses a second writer with another specification under the same revision', async () => {
+test('the store refuses a second writer with another specification under the same revision', async () => {
   const directory = await temporaryDirectory();
   const { activities, created } = await openWorker(directory);
   await activities.recordCluster({ state: created, journal: [] });

@@ -31,7 +31,7 @@ function refusal(open: () => unknown): Error {
   throw new Error('it opened');
 }
 
-test('decrypt returns what was encrypted', () => {
+test('decrypting a stored secret returns the text that was encrypted', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), fc.string(), (plain, context) => {
       expect([...box.decrypt(box.encrypt(plain, context), context)]).toEqual([...plain]);
@@ -45,7 +45,7 @@ test('an encrypted value does not show its content, and encrypting twice gives d
   expect(one.includes(CANARY)).toBe(false);
 });
 
-test('refuses a value with any changed, missing or added byte', () => {
+test('decryption refuses a value with any changed, missing or added byte', () => {
   const encrypted = Buffer.from(box.encrypt(CANARY, 'k'));
   for (let index = 0; index < encrypted.length; index += 1) {
     const altered = Buffer.from(encrypted);
@@ -56,14 +56,14 @@ test('refuses a value with any changed, missing or added byte', () => {
   expect(refusal(() => box.decrypt(Buffer.concat([encrypted, Buffer.alloc(1)]), 'k'))).toBeInstanceOf(SecretBoxError);
 });
 
-test('refuses a value that was moved to another key of the store', () => {
+test('decryption refuses a value that was moved to another path in the store', () => {
   const error = refusal(() => box.decrypt(box.encrypt(CANARY, 'clusters/a/secrets/ssh'), 'clusters/b/secrets/ssh'));
   expect(error.message).toBe(
     'the secret clusters/b/secrets/ssh was altered, or copied there from another place. Restore it from a copy of the store.',
   );
 });
 
-test('the error for a value of another store key names both keys', () => {
+test('the error for a value encrypted with another store key names both keys', () => {
   const error = refusal(() => box.decrypt(foreign.encrypt(CANARY, 'k'), 'k'));
   expect(error.message).toMatch(/^the secret k was encrypted with key [0-9a-f]{16}; the key file holds key [0-9a-f]{16}/);
 });
@@ -75,13 +75,13 @@ test('equal contents have equal fingerprints only under the same store key', () 
   expect(box.fingerprint(CANARY)).not.toBe(foreign.fingerprint(CANARY));
 });
 
-test('opens a value that was sealed to its public key', () => {
+test('the store key decrypts a value that was encrypted to its public key', () => {
   const sealed = seal(box.publicKey, CANARY, 'manifest');
   expect(Buffer.from(box.unseal(sealed, 'manifest')).toString('utf8')).toBe(CANARY);
   expect(() => foreign.unseal(sealed, 'manifest')).toThrow(SealedBoxError);
   expect(() => box.unseal(sealed, 'kubeconfig')).toThrow(SealedBoxError);
 });
 
-test('logging a secret box shows no key', () => {
+test("logging the object that encrypts the store's secrets shows no key", () => {
   expect(inspect(box, { depth: 9, showHidden: true })).not.toMatch(/Buffer|Uint8Array/);
 });

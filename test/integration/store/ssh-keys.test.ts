@@ -5,7 +5,7 @@ import { createSshKey } from '../../../activities/store/ssh-keys.ts';
 import { sshFingerprint } from '../../../domain/hosts/ssh-fingerprint.ts';
 import { howMany } from '../../how-many.ts';
 
-test('every generated key can be parsed, for any bytes and comments', () => {
+test('every generated SSH key can be parsed, for any bytes and comments', () => {
   const leadingZeros: string[] = [];
   const seen = new Set<string>();
   for (let index = 0; index < 3000; index += 1) {
@@ -32,7 +32,7 @@ test('a private key has the same format as from ssh-keygen', () => {
   );
 });
 
-test("the fingerprint is the same as OpenSSH's", () => {
+test("the fingerprint of a generated SSH key is the same as OpenSSH's", () => {
   // Fingerprint that ssh-keygen -l has printed for this line.
   const line = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPJ/eAt7/klNPpPpgBNVsuHK6wyopD0lQ1xYbOb32j+Z m-1';
   expect(sshFingerprint(line)).toBe('SHA256:bkxZ0DXrlWJUAj8cI4rkV3GqJxRWYmlbIv5RhqkO95k');

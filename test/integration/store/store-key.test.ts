@@ -21,7 +21,7 @@ test('creates the store key once, in a file that only its owner can read', async
   expect(made.encryptionKey.symmetricKeySize).toBe(32);
 });
 
-test('simultaneous callers in one or several processes get the same key', async () => {
+test('simultaneous callers in one or several processes get the same store key', async () => {
   const here = join(await temporaryDirectory(), 'key.json');
   const keys = await Promise.all(Array.from({ length: 20 }, () => loadStoreKey(here)));
   expect(new Set(keys.map(({ keyId }) => keyId)).size).toBe(1);
@@ -31,7 +31,7 @@ test('simultaneous callers in one or several processes get the same key', async 
   expect(new Set(ids)).toEqual(new Set([(await loadStoreKey(path)).keyId]));
 });
 
-test.each([0o640, 0o604, 0o644, 0o660, 0o601])('refuses a key file with mode %o, and says how to change it', async (mode) => {
+test.each([0o640, 0o604, 0o644, 0o660, 0o601])('refuses a store key file with mode %o, and says how to change it', async (mode) => {
   const path = join(await temporaryDirectory(), 'key.json');
   await loadStoreKey(path);
   await chmod(path, mode);
@@ -42,7 +42,7 @@ test.each([0o640, 0o604, 0o644, 0o660, 0o601])('refuses a key file with mode %o,
   await expect(loadStoreKey(path)).resolves.toHaveProperty('keyId');
 });
 
-test('does not change a file without a valid key, and does not show its content in the error', async () => {
+test('loading the store key does not change a file without a valid key, and does not show its content in the error', async () => {
   const path = join(await temporaryDirectory(), 'key.json');
   await loadStoreKey(path);
   const good = z.record(z.string(), z.unknown()).parse(JSON.parse(await readFile(path, 'utf8')));
@@ -64,7 +64,7 @@ test('does not change a file without a valid key, and does not show its content 
   }
 });
 
-test('refuses a folder in place of the key file', async () => {
+test("refuses a folder in place of the store key's file", async () => {
   const path = join(await temporaryDirectory(), 'key.json');
   await mkdir(path, { mode: 0o700 });
   await expect(loadStoreKey(path)).rejects.toThrow(StoreKeyFileError);

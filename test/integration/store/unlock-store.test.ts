@@ -23,13 +23,13 @@ async function usedStore() {
   return { store, first, box, keyId: (await loadStoreKey(first.path)).keyId, text: await readFile(first.path, 'utf8') };
 }
 
-test('a second host generates no key of its own, and learns which key it needs', async () => {
+test('a second host that opens an encrypted store generates no key of its own, and is told which key it needs', async () => {
   const [{ store, keyId }, second] = [await usedStore(), await newHost()];
   await expect(unlockStore(store, second)).rejects.toThrow(`encrypted with key ${keyId}, and the key file ${second.path} does not exist`);
   expect(existsSync(second.path)).toBe(false);
 });
 
-test('of hosts that start on a new store at the same time, one keeps a key and the others are refused', async () => {
+test("of several hosts that start on a new store at the same time, one sets the store's encryption key and the others are refused", async () => {
   const [store, hosts] = [await openFileStore(await temporaryDirectory()), await Promise.all([1, 2, 3, 4].map(newHost))];
   const started = (await Promise.allSettled(hosts.map((host) => unlockStore(store, host)))).map(({ status }) => status === 'fulfilled');
   expect(started.filter(Boolean)).toHaveLength(1);
@@ -42,7 +42,7 @@ test('workers of one host that start on a new store at the same time get the sam
   expect(new Set(boxes.map(({ publicKey }) => publicKey)).size).toBe(1);
 });
 
-test("refuses another store's key, and a key with the right ID that was altered", async () => {
+test("unlocking a store refuses another store's key, and a key with the right ID that was altered", async () => {
   const [{ store, keyId }, other] = [await usedStore(), await usedStore()];
   await expect(unlockStore(store, other.first)).rejects.toThrow(
     `key ${keyId}, and the key file ${other.first.path} holds key ${other.keyId}`,
@@ -51,7 +51,7 @@ test("refuses another store's key, and a key with the right ID that was altered"
   await expect(unlockStore(store, altered)).rejects.toThrow('SLIPWAY_STORE_KEY holds an altered key with that ID');
 });
 
-test('takes the key from a file, the environment or a command, and the store holds no part of it', async () => {
+test("the store's encryption key can come from a file, the environment or a command, and the store holds no part of it", async () => {
   const { store, first, box, text } = await usedStore();
   const sources: KeySource[] = [
     { ...first, create: false },
@@ -73,7 +73,7 @@ test.each<[KeySource, string]>([
   [{ kind: 'environment', text: 'canary' }, 'SLIPWAY_STORE_KEY contains no valid store key'],
   [{ kind: 'command', command: 'echo canary' }, 'the output of SLIPWAY_STORE_KEY_COMMAND contains no valid store key'],
   [{ kind: 'command', command: 'echo canary; echo canary >&2; exit 7' }, 'SLIPWAY_STORE_KEY_COMMAND failed (exit status 7)'],
-])('refuses the source %j without quoting it, and records no key', async (source, message) => {
+])('unlocking a store refuses the key source %j without quoting its content, and records no key', async (source, message) => {
   const store = await openFileStore(await temporaryDirectory());
   const error: unknown = await unlockStore(store, source).catch((caught: unknown) => caught);
   expect(error).toBeInstanceOf(StoreKeyFileError);
@@ -83,7 +83,7 @@ test.each<[KeySource, string]>([
 });
 
 describe('a store that has secrets but no record of its key', () => {
-  test.each(['8bf4e5a', '8f7c8551'])('of the release %s accepts only the key of its secrets, and records it', async (release) => {
+  test.each(['8bf4e5a', '8f7c8551'])('written by release %s accepts only the key of its secrets, and records it', async (release) => {
     const home = await temporaryDirectory();
     await unpackReleasedHome(release, home);
     const [store, path] = [await openFileStore(join(home, 'store')), join(home, 'keys', 'store.json')];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { untilAllEnded } from '../../../activities/until-all-ended.ts';
 
-test('untilAllEnded reports a failure only after all promises have settled', async () => {
+test('untilAllEnded reports a failure only after all of its promises have settled', async () => {
   const slow = Promise.withResolvers<void>();
   let isOver = false;
   const ended = untilAllEnded([Promise.reject(new Error('no key')), slow.promise]).then(

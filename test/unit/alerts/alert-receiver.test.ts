@@ -87,7 +87,7 @@ async function listen(answers: { readonly tell?: () => Promise<'told' | 'absent'
 const notReady = (node: string, more: Partial<Sent> = {}): Sent => ({ labels: { alertname: 'KubeNodeNotReady', node }, ...more });
 const of = (cluster: string, node = 'w-1'): Sent => ({ labels: { ...notReady(node).labels, cluster } });
 
-describe('messages from Alertmanager', () => {
+describe('webhook messages from Alertmanager', () => {
   test('each firing or resolved alert is sent to its cluster once', async () => {
     const { post, told } = await listen();
     const first = { machine: 'w-1', signal: 'alert/KubeNodeNotReady', id: 'KubeNodeNotReady-w-1' };
@@ -193,7 +193,7 @@ describe('messages from Alertmanager', () => {
   });
 });
 
-describe('refuses a request', () => {
+describe("the receiver of Alertmanager's webhook refuses a request", () => {
   test('without the token, which can be replaced while the worker runs', async () => {
     const { url, post, told } = await listen();
     expect((await fetch(url, { method: 'POST', body: message(notReady('w-1')) })).status).toBe(401);
@@ -226,7 +226,7 @@ describe('refuses a request', () => {
   });
 });
 
-describe('the worker refuses to start', () => {
+describe('the worker refuses to start its Alertmanager receiver', () => {
   const env = { SLIPWAY_HOME: scratch };
 
   test.each(['9095', '127.0.0.1', 'http://127.0.0.1:9095', '127.0.0.1:70000', ':9095'])('with the address %s', (address) => {

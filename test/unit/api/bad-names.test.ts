@@ -31,7 +31,7 @@ describe('names of objects', () => {
     ['metadata:\n  name: full\n', 50],
     ['metadata:\n  name: full-cp\n', 57],
     ['metadata:\n  name: full-md\n', 51],
-  ] as const)('names are short enough to add the suffixes of Machines: %s', ([find, max]) => {
+  ] as const)("an object's name must leave room for the suffix of its Machines' names: %s", ([find, max]) => {
     const reasonsFor = (length: number): readonly string[] => {
       const problems = problemsIn(edit(FULL, find, `metadata:\n  name: «${'n'.repeat(length)}\n`).text);
       return problems.filter(({ path }) => path === 'metadata.name').map(({ reason }) => reason);

@@ -206,7 +206,7 @@ describe.for([
   ['v1beta1', FULL, IN_V1BETA1],
   ['v1beta2', FULL_V1BETA2, IN_V1BETA2],
 ] as const)(
-  'a mistake in %s causes exactly one problem, which gives its place, the fault and the correct form',
+  'a mistake in a %s manifest causes exactly one error, which gives its place, the fault and the correct form',
   ([version, manifest, subjects]) => {
     test.for(Object.entries(subjects))('%s', async ([subject, mistakes]) => {
       const messages = mistakes.map(([title, find, replace]) => {

@@ -68,7 +68,7 @@ describe('certificate settings in v1beta2', () => {
     expect(adviceOf(withSettings(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
   });
 
-  test('refuses to replace Machines for expiring certificates earlier than these are valid', () => {
+  test('refuses a certificatesExpiryDays that is not shorter than the validity of the certificates', () => {
     const text = withField(withSettings({ certificateValidityPeriodDays: 30 }), {
       kind: 'KubeadmControlPlane',
       path: ['spec', 'rollout'],

@@ -30,7 +30,7 @@ describe('ClusterAutoscaler', () => {
     for (const name of Object.keys(usual)) expect(Object.keys(DEFAULT_SETTINGS)).toContain(name);
   });
 
-  test('the defaults are those of this table, and the table lists every setting', () => {
+  test('every setting has its expected default', () => {
     const written = { ...usual, prices: {}, priorities: {}, balancingIgnoreLabel: [], startupTaint: [], statusTaint: [] };
     expect(Object.keys(written).toSorted()).toEqual(Object.keys(DEFAULT_SETTINGS).toSorted());
     // Compares one setting at a time, so that a failure shows each wrong one.
@@ -105,7 +105,7 @@ test.for<readonly [fields: Readonly<Record<string, string>>, expected: object]>(
     { autoscaler: { scaleDownUnneededTime: 60_000, maxNodesTotal: 7, scaleDownEnabled: false } },
   ],
   [{ expnder: 'price' }, { problem: 'expnder: a ClusterAutoscaler has no such field' }],
-])('reads the settings of a command line: %j', ([fields, expected]) => {
+])("reads the autoscaler's settings from a command line: %j", ([fields, expected]) => {
   expect(readAutoscalerFields(fields)).toEqual(expected);
 });
 

@@ -11,14 +11,14 @@ async function encode(value: unknown): Promise<readonly Payload[]> {
   return (await codec?.encode([payload])) ?? [];
 }
 
-test('compresses large payloads, and restores their content', async () => {
+test('the payload codec compresses large Temporal payloads, and restores their content', async () => {
   const [sent] = await encode(machines(20_000));
   expect(sent?.data?.length).toBeLessThan(JSON.stringify(machines(20_000)).length / 5);
   const [read] = (await codec?.decode(sent === undefined ? [] : [sent])) ?? [];
   expect(defaultPayloadConverter.fromPayload(read ?? {})).toEqual(machines(20_000));
 });
 
-test('leaves small payloads and those of older releases uncompressed', async () => {
+test('the payload codec leaves small Temporal payloads and those of older releases uncompressed', async () => {
   const payload = defaultPayloadConverter.toPayload(machines(3));
   expect(await encode(machines(3))).toEqual([payload]);
   expect(readPayload(payload)).toBe(payload);

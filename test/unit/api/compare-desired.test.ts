@@ -15,7 +15,7 @@ const CONTROL_PLANE = 'KubeadmControlPlane/full-cp.spec';
 const CONFIG = `${CONTROL_PLANE}.kubeadmConfigSpec`;
 const DEPLOYMENT = 'MachineDeployment/full-md';
 
-describe('compareDesired', () => {
+describe('comparing two specifications of a cluster', () => {
   test('finds no change between equal specifications, whatever the order of their keys', () => {
     const { cluster } = parseGood(FULL);
     const { podCIDR, serviceCIDR, serviceDomain, apiServerPort } = cluster.network;
@@ -122,7 +122,7 @@ describe('compareDesired', () => {
     expect(compareDesired(two, cluster)).toEqual([{ field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
   });
 
-  test('another control plane object is a change that no cluster can take', () => {
+  test('reports another name of the control plane object as a change of an immutable field', () => {
     const { cluster } = parseGood(FULL);
     const changes = compareDesired(cluster, { ...cluster, controlPlane: { ...cluster.controlPlane, name: 'other' } });
     expect(changes).toEqual([{ field: 'Cluster/full.spec.controlPlaneRef.name', from: 'full-cp', to: 'other', effect: 'immutable' }]);

@@ -11,6 +11,6 @@ test.each([
   ['a time that summer time skips', '30 2 * * *', 'Europe/Berlin', '2027-03-27T12:00Z', '2027-03-28T01:30Z'],
   ['the first of a time that exists twice', '30 2 * * *', 'Europe/Berlin', '2027-10-30T12:00Z', '2027-10-31T00:30Z'],
   ['not the second of a time that exists twice', '30 2 * * *', 'Europe/Berlin', '2027-10-31T01:10Z', '2027-11-01T01:30Z'],
-])('the next time of a schedule: %s', (_what, cron, timeZone, after, expected) => {
+])('the next time of a cron schedule: %s', (_what, cron, timeZone, after, expected) => {
   expect(new Date(findNextTime({ cron, timeZone }, Date.parse(after)))).toEqual(new Date(expected));
 });

@@ -12,7 +12,7 @@ test.for([
   ['ISO 8859-1', Buffer.from(TEXT, 'latin1'), 3, 10],
   ['UTF-8 that is cut off within a character', Buffer.from(TEXT).subarray(0, TEXT.indexOf('ü') + 1), 3, 10],
   ['UTF-8 with one byte of another encoding', Buffer.concat([Buffer.from(TEXT), Buffer.from([0x23, 0xe4, 0x0a])]), 4, 2],
-] as const)('refuses %s, and names the place of the first character that is not UTF-8', async ([, bytes, line, column]) => {
+] as const)('refuses a manifest in %s, and names the place of the first character that is not UTF-8', async ([, bytes, line, column]) => {
   expect(await decodeManifest(give(bytes), 'a.yaml')).toEqual({
     problem: {
       source: 'a.yaml',
@@ -28,19 +28,19 @@ test.for([
 });
 
 test.for([
-  ['gzip', gzipSync(TEXT), 'the file is compressed with gzip'],
+  ['a gzip file', gzipSync(TEXT), 'the file is compressed with gzip'],
   ['a workbook', Buffer.from('PK\u0003\u0004\u0014\u0000'), 'the file is a ZIP archive or an Excel workbook'],
-] as const)('the error names the format of a file in %s', async ([, bytes, message]) => {
+] as const)('the error for a manifest file that is really %s names that format', async ([, bytes, message]) => {
   expect(await decodeManifest(give(bytes), 'a.yaml')).toMatchObject({ problem: { line: 1, column: 1, message } });
 });
 
-test('recognizes UTF-16 by its first characters, also without a byte order mark', async () => {
+test('a manifest in UTF-16 is recognized by its first characters, also without a byte order mark', async () => {
   const littleEndian = Buffer.from(TEXT, 'utf16le');
   expect(await decodeManifest(give(littleEndian), 'a')).toEqual({ text: TEXT });
   expect(await decodeManifest(give(Buffer.from(littleEndian).swap16()), 'a')).toEqual({ text: TEXT });
 });
 
-test('reads an endless source only up to the limit, and closes it', async () => {
+test('reading a manifest from an endless source stops at the size limit, and closes the source', async () => {
   const [chunk, state] = [new Uint8Array(64 * 1024).fill(0x23), { given: 0, isClosed: false }];
   async function* endless(): AsyncGenerator<Uint8Array> {
     try {

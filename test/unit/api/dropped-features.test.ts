@@ -46,7 +46,7 @@ describe('features that a Kubernetes version has removed', () => {
       'v1.36.8',
       'Kubernetes v1.36 dropped etcd 3.5',
     ],
-  ])('%j is refused from that version on: %j', ([path, value, last, first, message]) => {
+  ])('the field %j with the value %j is refused from the version that removed it', ([path, value, last, first, message]) => {
     expect(problemsOf(last, path, value)).toEqual([]);
     expect(problemsOf(first, path, value)).toEqual([message]);
   });

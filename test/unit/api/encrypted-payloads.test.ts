@@ -19,7 +19,7 @@ async function decode(payload: Payload, lines?: readonly string[]): Promise<unkn
   return defaultPayloadConverter.fromPayload(payloads[0] ?? {});
 }
 
-test('a payload is encrypted anew each time, and a large one is compressed first', async () => {
+test('a Temporal payload is encrypted anew each time, and a large one is compressed first', async () => {
   const value = { text: 'canary'.repeat(100_000) };
   const [one, two] = [await encode(value, [old]), await encode(value, [old])];
   expect(encodingOf(one)).toBe('binary/encrypted');
@@ -29,7 +29,7 @@ test('a payload is encrypted anew each time, and a large one is compressed first
   expect(Buffer.from((await encode('canary', [old])).data ?? []).includes('canary')).toBe(false);
 });
 
-test('at each step of a rotation, workers with the previous file and with the next one read each other', async () => {
+test("at each step of a rotation of payload keys, workers with the old and the new key file can read each other's payloads", async () => {
   const files = [undefined, ['plain', old], ['# since May', old], [old, next], [`${next}  # since June`, '', old]];
   const written = await Promise.all(files.map((lines) => encode('value', lines)));
   expect(written.map(encodingOf)).toEqual(['json/plain', 'json/plain', 'binary/encrypted', 'binary/encrypted', 'binary/encrypted']);
@@ -40,7 +40,7 @@ test('at each step of a rotation, workers with the previous file and with the ne
   await expect(decode(written[4] ?? {})).rejects.toThrow('SLIPWAY_PAYLOAD_KEYS_FILE is not set');
 });
 
-test('refuses a payload whose data or encoding was altered', async () => {
+test('the payload codec refuses a Temporal payload whose data or encoding was altered', async () => {
   const payload = await encode('value', [old]);
   const data = payload.data ?? new Uint8Array();
   for (const altered of [
@@ -57,7 +57,7 @@ test.each([
   ['plain', 'has no key'],
   [`${old}\ncanary`, 'line 2 of'],
   [randomBytes(16).toString('base64'), 'line 1 of'],
-])('refuses a file of keys without quoting it (%#)', (text, message) => {
+])('refuses an invalid file of payload keys without quoting it (%#)', (text, message) => {
   expect(() => parsePayloadKeys(text)).toThrow(PayloadKeyError);
   expect(() => parsePayloadKeys(text)).toThrow(message);
   expect(() => parsePayloadKeys(text)).not.toThrow('canary');

@@ -38,13 +38,13 @@ const clusterIn = (documents: readonly Fields[]) => {
   return result.ok ? result.cluster : 'refused';
 };
 
-describe('a field in v1beta2 or in a Dev kind has the same effect as in v1beta1', () => {
-  test.for(fieldsIn('honoured'))('honoured field in %s', ([, field, convert]) => {
+describe('a manifest field has the same effect in v1beta2 and in a Dev kind as in v1beta1', () => {
+  test.for(fieldsIn('honoured'))('for a supported field in %s', ([, field, convert]) => {
     const documents = makeManifest(field);
     expect(parseGoodFields(documents.map(convert))).toEqual(parseGoodFields(documents));
   });
 
-  test.for(fieldsIn('agrees'))('field that must have a certain value, in %s', ([, field, convert]) => {
+  test.for(fieldsIn('agrees'))('for a field that allows only one value, in %s', ([, field, convert]) => {
     expect(parseGoodFields(makeManifest(field).map(convert))).toEqual({ cluster: bareCluster(field.kind), warnings: [] });
     const spoilt = parseFields(makeManifest({ ...field, value: field.outcome }).map(convert));
     const problems = spoilt.ok ? [] : spoilt.problems;
@@ -52,12 +52,15 @@ describe('a field in v1beta2 or in a Dev kind has the same effect as in v1beta1'
     expect(problems[0]?.reason).not.toBe('Unknown field');
   });
 
-  test.for([...fieldsIn('warned'), ...fieldsIn('refused')])('field with a warning or an error in %s', ([, field, convert]) => {
-    const documents = makeManifest(field);
-    const advice = adviceIn(documents);
-    expect(advice).not.toEqual([]);
-    expect(adviceIn(documents.map(convert))).toEqual(advice);
-  });
+  test.for([...fieldsIn('warned'), ...fieldsIn('refused')])(
+    'for a field that causes a warning or an error, in %s',
+    ([, field, convert]) => {
+      const documents = makeManifest(field);
+      const advice = adviceIn(documents);
+      expect(advice).not.toEqual([]);
+      expect(adviceIn(documents.map(convert))).toEqual(advice);
+    },
+  );
 
   test('any combination of honoured fields gives the same cluster in all forms', () => {
     const fields = listFields('honoured').filter(isEverywhere);
@@ -76,7 +79,7 @@ describe('a field in v1beta2 or in a Dev kind has the same effect as in v1beta1'
     expect(() => assert(isSame, { numRuns: howMany(15) })).not.toThrow();
   });
 
-  test.for(['full.yaml', 'shape-e2e.yaml', 'shape-development.yaml'])('%s', (name) => {
+  test.for(['full.yaml', 'shape-e2e.yaml', 'shape-development.yaml'])('for the whole manifest %s', (name) => {
     const { cluster } = parseGood(readFixture(name));
     const documents = readValues(readFixture(name));
     for (const convert of Object.values(FORMS)) expect(parseGoodFields(documents.map(convert)).cluster).toEqual(cluster);

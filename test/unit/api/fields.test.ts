@@ -28,7 +28,7 @@ describe('fields of a manifest', () => {
     expect(cluster).not.toEqual(bareCluster(field.kind));
   });
 
-  test.for(titled(listFields('agrees')))('accepts the field only with the value that applies anyway: %s', ([, field]) => {
+  test.for(titled(listFields('agrees')))('accepts a field only with the value that Slipway uses anyway: %s', ([, field]) => {
     expect(parseGoodFields(makeManifest(field))).toEqual({ cluster: bareCluster(field.kind), warnings: [] });
     const problems = problemsOf(makeManifest({ ...field, value: field.outcome }));
     expect(problems.map(({ path }) => path)).toEqual([expect.stringContaining(formatPath(field.path))]);
@@ -49,10 +49,10 @@ describe('fields of a manifest', () => {
     expect(problems[0]?.reason).not.toBe('Unknown field');
   });
 
-  describe('refused fields with empty values are accepted', () => {
+  describe('unsupported fields are accepted if their values are empty', () => {
     const refused = listFields('refused').filter((field) => isField(field) && isForbidden(field));
 
-    test('no refused field lies within another one', () => {
+    test('no unsupported field lies within another one', () => {
       const places = refused.map(({ kind, path }) => `${kind} ${formatPath(path)}`);
       expect(places.filter((place) => places.some((other) => place.startsWith(`${other}.`)))).toEqual([]);
     });
@@ -60,7 +60,7 @@ describe('fields of a manifest', () => {
     // Sets all unsupported fields in one manifest; a failure names the faulty one. Docker and SSH kinds cannot be mixed, so each is tried
     // alone.
     test.for(['Docker', 'SSH'].flatMap((other) => [null, '', 0, false, [], {}].map((value) => [value, other] as const)))(
-      'accepts %j in all refused fields, without the kinds of %s',
+      'accepts %j in all unsupported fields, leaving out the %s kinds',
       ([value, other]) => {
         const fields = refused.filter(({ kind }) => !kind.startsWith(other));
         const kinds = [...new Set(fields.map(({ kind }) => kind))].map(bare);
@@ -94,7 +94,7 @@ describe('kinds and references', () => {
 const withoutMarks = (cluster: DesiredCluster): unknown =>
   JSON.parse(JSON.stringify(cluster, (key, value: unknown) => (key === 'replicasLeftOut' ? undefined : value)));
 
-describe('defaults and limits', () => {
+describe('defaults and limits of manifest fields', () => {
   test.for(EXAMPLES.defaults)('the default of %s %s is %j', ([kind, field, value]) => {
     const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(field), value }));
     expect(withoutMarks(cluster)).toEqual(withoutMarks(bareCluster(kind)));
@@ -111,7 +111,7 @@ describe('defaults and limits', () => {
   });
 });
 
-describe('secrets and changes', () => {
+describe('secret fields, and changes of fields', () => {
   test.for(EXAMPLES.secrets)('treats %s as a secret', ([field, value]) => {
     const path = ['spec', 'kubeadmConfigSpec', ...readPath(field)];
     const { cluster } = parseGoodFields(makeManifest({ kind: 'KubeadmControlPlane', path, value }));
@@ -123,12 +123,15 @@ describe('secrets and changes', () => {
     ]);
   });
 
-  test.for(EXAMPLES.changes)('a change of %s %s has its expected effect', ([kind, path, value, field, effect]) => {
-    const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(path), value }));
-    expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
-    // Released versions have stored overrides under v1beta1's field names, so the stored name must stay that of v1beta1.
-    expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
-  });
+  test.for(EXAMPLES.changes)(
+    'a change of %s %s is reported with its field and its effect on the cluster',
+    ([kind, path, value, field, effect]) => {
+      const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(path), value }));
+      expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
+      // Released versions have stored overrides under v1beta1's field names, so the stored name must stay that of v1beta1.
+      expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
+    },
+  );
 });
 
 const CONFIG = 'spec.kubeadmConfigSpec';
@@ -159,7 +162,7 @@ const repeated = (port: number) => ({
   joinConfiguration: { controlPlane: { localAPIEndpoint: { bindPort: 7443 } } },
 });
 
-test("a field that repeats a setting must agree with the manifest's own value, not with the default", () => {
+test("a kubeadm field that repeats a network setting must agree with the Cluster's value, not with the default", () => {
   const value = {
     pods: { cidrBlocks: ['10.200.0.0/16'] },
     services: { cidrBlocks: ['10.201.0.0/20'] },

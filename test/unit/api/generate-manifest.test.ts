@@ -70,7 +70,7 @@ test('the Pod network of a generated manifest has room for a thousand Machines',
   );
 });
 
-describe('options that make no valid manifest', () => {
+describe('generating a manifest refuses invalid options', () => {
   test.for<readonly [string, Partial<GenerateOptions>, string]>([
     ['an even number of control planes', { controlPlaneMachineCount: 2 }, 'spec.replicas'],
     ['a fractional number of workers', { workerMachineCount: 0.5 }, 'spec.replicas'],

@@ -210,7 +210,7 @@ test.for<readonly [string, string, RegExp]>([
     }),
     /the object is in the namespace team, its SSHHostPool in default/,
   ],
-])('%s is refused', ([, text, expected]) => {
+])('a host pool manifest with this mistake is refused: %s', ([, text, expected]) => {
   const problems = problemsOf(text);
   expect(problems).toEqual([expect.stringMatching(expected)]);
   expect(problems.join()).not.toMatch(/canary|BEGIN (RSA|OPENSSH)/);

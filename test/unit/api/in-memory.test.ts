@@ -5,7 +5,7 @@ import { problemsIn } from './support/parse-good.ts';
 
 const example = readFileSync(new URL('../../../examples/in-memory.yaml', import.meta.url), 'utf8');
 
-describe('backend.inMemory', () => {
+describe("the simulator's backend inMemory in a manifest", () => {
   test('reads the durations of the example in milliseconds, and leaves out unset ones', () => {
     const result = parseManifest(example);
     if (!result.ok) throw new Error(JSON.stringify(result.problems, undefined, 1));
@@ -37,7 +37,7 @@ describe('backend.inMemory', () => {
     ['vm: #', 'machine: #', 'spec.template.spec.backend.inMemory.machine'],
     ['inMemory: {} # at once', 'docker: {}', 'spec.template.spec.backend.docker'],
     ['inMemory: {} # and', 'docker: {} # and', 'spec.template.spec.backend.inMemory'],
-  ])('refuses %j changed to %j, at %s', (from, to, path) => {
+  ])('refuses the example with %j changed to %j, at the field %s', (from, to, path) => {
     expect(example).toContain(from);
     expect(problemsIn(example.replace(from, to)).map((problem) => problem.path)).toContain(path);
   });

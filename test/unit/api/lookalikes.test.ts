@@ -55,12 +55,12 @@ test.for([
     'this line is a Markdown fence, which is not part of the manifest',
     'remove the line',
   ],
-] as const)('names a character that only looks like the right one: %s', ([, find, replace, message, expected]) => {
+] as const)('the error names a character in a manifest that only looks like the right one: %s', ([, find, replace, message, expected]) => {
   const { text, line, column } = edit(FULL, find, replace);
   expect(problemsIn(text)).toMatchObject([{ line, column, message, expected }]);
 });
 
-test('reports both Markdown fences around a manifest', () => {
+test('the errors for a manifest pasted from Markdown report both code fences', () => {
   const problems = problemsIn(`\`\`\`yaml\n${FULL}\`\`\`\n`);
   expect(problems.map(({ line, expected }) => [line, expected])).toEqual([
     [1, 'remove the line'],
@@ -68,7 +68,7 @@ test('reports both Markdown fences around a manifest', () => {
   ]);
 });
 
-test('leaves typographic characters in texts as they are', () => {
+test("typographic characters inside a manifest's string values stay as they are", () => {
   const result = parseManifest(FULL.replace('"any text"', `"“Größe”${SPACE}–${SPACE}ein Text"`));
   expect(result.ok && result.cluster.metadata.annotations).toEqual({ 'example.com/note': `“Größe”${SPACE}–${SPACE}ein Text` });
 });

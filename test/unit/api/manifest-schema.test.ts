@@ -26,7 +26,7 @@ const findWrong = (text: string): readonly string[] =>
         .map(({ instancePath, keyword, params }) => `${instancePath.slice(1)} ${keyword} ${JSON.stringify(params)}`);
     });
 
-test('the printed schema equals the generated one, and each description is a text', () => {
+test('the published JSON schema of manifests equals the generated one, and each description is a string', () => {
   const printed: unknown = JSON.parse(printManifestSchema());
   expect(printed).toEqual(makeManifestSchema());
   expect(JSON.stringify(printed)).not.toMatch(/"description":[^"]|__schema/);
@@ -38,12 +38,14 @@ describe('the JSON schema accepts valid manifests', () => {
     .filter(([, text]) => text.includes('kind: Cluster\n'));
   const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml'].map((name) => [name, readFixture(name)] as const);
 
-  test.for([...examples, ...fixtures, ['full', FULL] as const, ['the full manifest in v1beta2', FULL_V1BETA2] as const])(
-    '%s',
-    ([, text]) => {
-      expect(findWrong(text)).toEqual([]);
-    },
-  );
+  test.for([
+    ...examples,
+    ...fixtures,
+    ['the full manifest in v1beta1', FULL] as const,
+    ['the full manifest in v1beta2', FULL_V1BETA2] as const,
+  ])('%s', ([, text]) => {
+    expect(findWrong(text)).toEqual([]);
+  });
 
   const fields = [...listFields('honoured'), ...listFields('agrees')];
   test.for(fields.map((field) => [`${field.kind} ${field.path.join('.')}: ${JSON.stringify(field.value)}`, field] as const))(
@@ -55,7 +57,7 @@ describe('the JSON schema accepts valid manifests', () => {
     },
   );
 
-  test('null in an optional field, but not in a required one', () => {
+  test('null in an optional field, while a required field may not be null', () => {
     expect(findWrong(withField(FULL, { kind: 'MachineDeployment', path: ['spec', 'replicas'], value: null }))).toEqual([]);
     expect(findWrong(withField(FULL, { kind: 'KubeadmControlPlane', path: ['spec', 'version'], value: null }))).not.toEqual([]);
   });

@@ -10,25 +10,25 @@ const sizes = (min: string, max: string) => ({
 const capacity = (fields: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [`capacity.cluster-autoscaler.kubernetes.io/${name}`, value]));
 
-describe('whether a MachineDeployment is a node group', () => {
+describe('whether a MachineDeployment is a node group of the autoscaler', () => {
   test.each([
-    ['without annotations it is none', {}, undefined],
+    ['without size annotations it is no node group', {}, undefined],
     [
-      'with only a maximum size it is one, with minimum 0',
+      'with only a maximum size it is a node group with minimum 0',
       { 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-max-size': '3' },
       { minSize: 0, maxSize: 3 },
     ],
-    ['with both sizes it is one', sizes('1', '3'), { minSize: 1, maxSize: 3 }],
-    ['with equal sizes', sizes('2', '2'), { minSize: 2, maxSize: 2 }],
-    ['with a maximum size of 0', sizes('0', '0'), undefined],
-    ['with a minimum above the maximum', sizes('4', '3'), undefined],
+    ['with a minimum and a maximum size it is a node group', sizes('1', '3'), { minSize: 1, maxSize: 3 }],
+    ['with equal minimum and maximum sizes it is a node group', sizes('2', '2'), { minSize: 2, maxSize: 2 }],
+    ['with a maximum size of 0 it is no node group', sizes('0', '0'), undefined],
+    ['with a minimum above the maximum it is no node group', sizes('4', '3'), undefined],
   ])('%s', (_what, annotations, group) => {
     const { group: found } = readNodeGroup(annotations);
     expect(found && { minSize: found.minSize, maxSize: found.maxSize }).toEqual(group);
   });
 });
 
-describe('annotations about the Nodes of a group', () => {
+describe('autoscaler annotations that describe the Nodes of a node group', () => {
   test('reads capacity, labels, taints, volume limits and options', () => {
     const annotations = {
       ...sizes('0', '5'),
@@ -78,7 +78,7 @@ const size = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-';
 const option = 'cluster.x-k8s.io/autoscaling-options-';
 const ofNode = 'capacity.cluster-autoscaler.kubernetes.io/';
 
-describe('an annotation without the required number, quantity or duration', () => {
+describe('an autoscaler annotation without the required number, quantity or duration', () => {
   test.each<readonly [annotation: string, value: string, expected: string]>([
     [`${size}min-size`, '3x', 'write a whole number such as "1"'],
     [`${size}min-size`, '', 'write a whole number such as "1"'],
@@ -109,7 +109,7 @@ describe('an annotation without the required number, quantity or duration', () =
   });
 
   test.each([sizes('3x', '5'), sizes('1', '5x')])(
-    'of a cluster made by an older release means that there is no group: %j',
+    'makes a MachineDeployment that an older release has stored no node group: %j',
     (annotations) => {
       expect(readNodeGroup(annotations).group).toBeUndefined();
     },

@@ -57,7 +57,7 @@ describe('a manifest that sets every field', () => {
   });
 });
 
-describe('fields that are left out', () => {
+describe('manifest fields that are left out', () => {
   const MINIMAL = withoutLines(
     FULL.replaceAll('namespace: team-a', 'namespace:').replace(/ {2}clusterNetwork:[\s\S]*?(?= {2}controlPlaneRef)/, ''),
     /replicas:/,

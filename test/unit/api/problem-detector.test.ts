@@ -99,7 +99,7 @@ test.each([
     [expect.stringMatching(/rules\[0\]\.path: Not found: .*new Machines of KubeadmControlPlane demo-cp, .* do not have this program/)],
   ],
   ['/usr/bin/true', []],
-])('warns if no file of the manifest brings the program of a monitor: %s', (path, expected) => {
+])('warns if a monitor runs the program %s and new Machines would not have it', (path, expected) => {
   const monitor = { ...program, rules: [{ ...program.rules[0], path }] };
   expect(parseGood(policy({ monitors: [monitor] })).warnings).toEqual(expected);
 });

@@ -7,13 +7,13 @@ const findingsOf = (text: string) => {
   return problems.map(({ document, path, reason, value, expected }) => [document, path, reason, value, expected]);
 };
 
-describe('errors that only follow from another one are not reported', () => {
-  test('a reference to an object whose namespace is wrong', () => {
+describe('manifest errors that only follow from another error are not reported', () => {
+  test('an object in the wrong namespace causes no second error at the reference to it', () => {
     const text = FULL.replace('name: full-md\n  namespace: team-a\n', 'name: full-md\n');
     expect(findingsOf(text)).toEqual([[5, 'metadata.namespace', 'Invalid value', undefined, 'use "team-a"']]);
   });
 
-  test('a reference to an object whose name is invalid', () => {
+  test('an object with an invalid name causes no second error at the reference to it', () => {
     const text = FULL.replace('  name: full\n', '  name: Full\n').replace(
       '  name: full-md-machine\n  namespace',
       '  name: full_md_machine\n  namespace',

@@ -49,7 +49,7 @@ describe('RemediationPolicy', () => {
     expect(withRule(rule)).toEqual([expected]);
   });
 
-  test.for(['restart', 'reprovision', 'breakfix', 'ignore'])('makes the same cluster of rung: %s, the older name of action', (action) => {
+  test.for(['restart', 'reprovision', 'breakfix', 'ignore'])('accepts "rung: %s" as the older spelling of the field "action"', (action) => {
     expect(withRule({ signal: 'Own', rung: action, after: '1m' })).toEqual(withRule({ signal: 'Own', action, after: '1m' }));
     expect(withRule({ signal: 'Own', rung: action, action: null })).toEqual(withRule({ signal: 'Own', action }));
   });

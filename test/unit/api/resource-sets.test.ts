@@ -75,22 +75,22 @@ describe('a ClusterResourceSet that selects the Cluster', () => {
   });
 });
 
-describe('Slipway installs no network add-on of its own', () => {
+describe('whether Slipway installs its own network add-on beside a ClusterResourceSet', () => {
   const operator = 'apiVersion: operator.tigera.io/v1\nkind: Installation\nmetadata: {name: default}\n';
   const multus = NETWORK.replace('/etc/cni/net.d', '/opt/example');
   test.for<readonly [string, string, string | undefined, boolean]>([
-    ["if a delivered DaemonSet mounts the Node's CNI configuration", `${NAMESPACE}---\n${NETWORK}`, undefined, true],
-    ["if an Installation for Calico's operator is delivered", operator, undefined, true],
-    ['unless no delivered object is a network add-on', `${NAMESPACE}---\n${multus}`, undefined, false],
-    ["unless the Cluster's annotation asks for Slipway's", NETWORK, 'slipway', false],
-    ["if the Cluster's annotation says that one is provided", NAMESPACE, 'provided', true],
+    ["it does not if a DaemonSet of the set mounts the Node's CNI configuration", `${NAMESPACE}---\n${NETWORK}`, undefined, true],
+    ["it does not if the set has an Installation for Calico's operator", operator, undefined, true],
+    ['it does if no object of the set is a network add-on', `${NAMESPACE}---\n${multus}`, undefined, false],
+    ["it does if the Cluster's annotation asks for Slipway's add-on", NETWORK, 'slipway', false],
+    ["it does not if the Cluster's annotation says that an add-on is provided", NAMESPACE, 'provided', true],
   ])('%s', ([, delivered, annotation, isProvided]) => {
     const documents = [resourceSet('net', [named('ConfigMap', 'net')]), configMap('net', { a: delivered })];
     const { cluster } = parseGood(writeWith(documents, ...(annotation === undefined ? [] : [annotated(annotation)])));
     expect(cluster.networkAddon).toBe(isProvided ? 'provided' : undefined);
   });
 
-  test('installs its own network add-on if the ClusterResourceSet with another one selects other clusters', () => {
+  test('Slipway installs its own network add-on if the ClusterResourceSet that brings another one selects other clusters', () => {
     const other = { clusterSelector: { matchLabels: { addons: 'other' } } };
     const { cluster } = parseGood(writeWith([resourceSet('net', [named('ConfigMap', 'net')], other), configMap('net', { a: NETWORK })]));
     expect(cluster.networkAddon).toBeUndefined();

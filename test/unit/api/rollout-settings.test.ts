@@ -20,7 +20,7 @@ const warningsOf = (text: string): readonly string[] => {
 };
 
 describe('rollout settings of a control plane', () => {
-  test('reads them in both API versions, with times in epoch milliseconds', () => {
+  test('are read in both API versions, with times in epoch milliseconds', () => {
     const text = writeManifest(
       ofControlPlane('replicas', 3),
       ofControlPlane(SURGE, 0),
@@ -151,7 +151,7 @@ describe('parseDateTime', () => {
     ['2026-03-09T09:00:00', undefined],
     ['2026-03-09', undefined],
     ['', undefined],
-  ])('%j', ([text, time]) => {
+  ])('parses %j only if it is a valid RFC 3339 time', ([text, time]) => {
     expect(parseDateTime(text)).toBe(time);
   });
 });

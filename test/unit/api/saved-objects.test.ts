@@ -71,13 +71,13 @@ test.each([
 test.each([
   ['a Machine that a user wrote', 'cluster.x-k8s.io/v1beta1', 'Machine', undefined],
   ['a kind that users write, even if it has an owner', 'cluster.x-k8s.io/v1beta1', 'MachinePool', 'Cluster'],
-])('refuses %s as an unsupported kind', (_what, apiVersion, kind, owner) => {
+])('a manifest is refused as having an unsupported kind if it contains %s', (_what, apiVersion, kind, owner) => {
   expect(problemsIn(listWith(made(apiVersion, kind, owner)))).toMatchObject([
     { path: 'kind', value: `"${kind}"`, reason: 'Unsupported value' },
   ]);
 });
 
-test('refuses a controlPlaneEndpoint that the user has written', () => {
+test("a Cluster's controlPlaneEndpoint is refused if the user has written it", () => {
   expect(
     problemsIn(parseManifest(FULL.replace('spec:\n', 'spec:\n  controlPlaneEndpoint: {host: 192.0.2.7, port: 6443}\n'))),
   ).toMatchObject([{ path: 'spec.controlPlaneEndpoint', reason: 'Forbidden' }]);

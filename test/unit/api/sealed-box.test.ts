@@ -28,12 +28,12 @@ test('unseal returns the bytes that were sealed, for any bytes and any context',
   );
 });
 
-test('text is sealed as UTF-8', () => {
+test('text in a sealed box is encoded as UTF-8', () => {
   const sealed = seal(keys.publicKey, 'grüße 🔑', 'greeting');
   expect(Buffer.from(unseal(keys.privateKey, sealed, 'greeting')).toString('utf8')).toBe('grüße 🔑');
 });
 
-test('a sealed box shows neither content nor context, and sealing twice gives different boxes', () => {
+test('an encrypted (sealed) box shows neither its content nor its context, and sealing twice gives different boxes', () => {
   const [one, other] = [seal(keys.publicKey, CANARY, 'place'), seal(keys.publicKey, CANARY, 'place')];
   expect(one).not.toBe(other);
   expect(one).toMatch(/^[A-Za-z0-9+/]+=*$/);
@@ -41,7 +41,7 @@ test('a sealed box shows neither content nor context, and sealing twice gives di
   expect(Buffer.from(one, 'base64').includes('place')).toBe(false);
 });
 
-test('refuses a box in which any single byte was changed', () => {
+test('unsealing refuses an encrypted box in which any single byte was changed', () => {
   const sealed = Buffer.from(seal(keys.publicKey, CANARY, 'place'), 'base64');
   for (let index = 0; index < sealed.length; index += 1) {
     const altered = Buffer.from(sealed);
@@ -50,7 +50,7 @@ test('refuses a box in which any single byte was changed', () => {
   }
 });
 
-test('refuses a box that was shortened or lengthened', () => {
+test('unsealing refuses an encrypted box that was shortened or lengthened', () => {
   const sealed = Buffer.from(seal(keys.publicKey, CANARY, 'place'), 'base64');
   for (let length = 0; length < sealed.length; length += 1) {
     const shortened = sealed.subarray(0, length).toString('base64');
@@ -60,20 +60,20 @@ test('refuses a box that was shortened or lengthened', () => {
   expect(refusal(() => unseal(keys.privateKey, lengthened, 'place'))).toBeInstanceOf(SealedBoxError);
 });
 
-test('refuses a box that was sealed for another place, and names the place', () => {
+test('unsealing refuses a box that was encrypted for another context, and names the context', () => {
   const sealed = seal(keys.publicKey, CANARY, 'kubeconfig/demo');
   const error = refusal(() => unseal(keys.privateKey, sealed, 'manifest/demo'));
   expect(error.message).toBe('the sealed value for manifest/demo was altered or was sealed for another place; seal it again');
 });
 
-test('the error for a box of another key names both keys', () => {
+test('the error for a box that was encrypted for another key names both keys', () => {
   const sealed = seal(createSealingKeyPair().publicKey, CANARY, 'place');
   expect(refusal(() => unseal(keys.privateKey, sealed, 'place')).message).toMatch(
     /^the value was sealed to key [0-9a-f]{16}, not to key [0-9a-f]{16}; ask for the current public key/,
   );
 });
 
-test('refuses any text that is no sealed box', () => {
+test('unsealing refuses any text that is no encrypted box', () => {
   fc.assert(
     fc.property(fc.oneof(fc.string(), fc.base64String()), (sealed) => {
       expect(refusal(() => unseal(keys.privateKey, sealed, 'place'))).toBeInstanceOf(SealedBoxError);
@@ -82,7 +82,7 @@ test('refuses any text that is no sealed box', () => {
 });
 
 test.each(['', 'x', CANARY, Buffer.alloc(31).toString('base64url'), Buffer.alloc(33).toString('base64url')])(
-  'refuses the public key %j',
+  'sealing refuses the invalid public key %j',
   (publicKey) => {
     expect(refusal(() => seal(publicKey, CANARY, 'place'))).toBeInstanceOf(SealedBoxError);
   },
@@ -93,7 +93,7 @@ test('refuses the all-zero public key, with which anybody could open the box', (
   expect(() => seal(Buffer.alloc(32).toString('base64url'), CANARY, 'place')).toThrow(SealedBoxError);
 });
 
-test('refuses an invalid private key', () => {
+test('unsealing refuses an invalid private key', () => {
   const sealed = seal(keys.publicKey, CANARY, 'place');
   expect(refusal(() => unseal(CANARY, sealed, 'place'))).toBeInstanceOf(SealedBoxError);
 });

@@ -6,11 +6,14 @@ import { readSealedText, sealText } from '../../../api/secrets/sealed-text.ts';
 const { publicKey, privateKey } = createSealingKeyPair();
 const roundTrip = (text: string): string => readSealedText(unseal(privateKey, sealText(publicKey, text, 'manifest'), 'manifest'));
 
-test.each(['', 'a password', '{"söng": "100%"}', 'line\n'.repeat(100_000)])('a sealed text is restored exactly: %#', (text) => {
-  expect(roundTrip(text)).toBe(text);
-});
+test.each(['', 'a password', '{"söng": "100%"}', 'line\n'.repeat(100_000)])(
+  'a text that was encrypted (sealed) is restored exactly: %#',
+  (text) => {
+    expect(roundTrip(text)).toBe(text);
+  },
+);
 
-test('compresses the manifest of a network add-on before sealing it', () => {
+test('the manifest of a network add-on is compressed before it is encrypted', () => {
   const text = Array.from({ length: 5000 }, (_, index) => `                      description: field ${index} of a custom resource\n`).join(
     '',
   );
@@ -18,6 +21,6 @@ test('compresses the manifest of a network add-on before sealing it', () => {
   expect(sealText(publicKey, text, 'manifest').length).toBeLessThan(60_000);
 });
 
-test('refuses to unpack a text that would fill the memory', () => {
+test('unsealing refuses a compressed text that would fill the memory when unpacked', () => {
   expect(() => readSealedText(gzipSync(Buffer.alloc(64 * 1024 * 1024)))).toThrow(RangeError);
 });

@@ -21,7 +21,7 @@ const user = (rest: object): Setting => ({
 const base64 = (content: string | Uint8Array): string => Buffer.from(content).toString('base64');
 const bytes = new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xff, 0xfe]);
 
-describe('a file of a manifest', () => {
+describe('an entry of "files" in a kubeadm configuration', () => {
   test.for<readonly [string, Readonly<Record<string, unknown>>, object, object]>([
     [
       "takes its content from a Secret's stringData",
@@ -116,7 +116,7 @@ describe('secret sources that are refused', () => {
   });
 });
 
-test('mapSecrets changes nothing but secrets', () => {
+test("converting the secrets of a cluster's specification changes nothing but secrets", () => {
   const { cluster } = parseGood(readFixture('../../../examples/every-option.yaml'));
   expect(collectSecrets(cluster).length).toBeGreaterThan(6);
   expect(mapSecrets(cluster, (value) => value)).toEqual(cluster);

@@ -53,7 +53,7 @@ describe('SSHCluster', () => {
 
   test.for<readonly [string, readonly Setting[], unknown]>([
     ["the port of the Cluster's API servers", [cluster({ controlPlaneEndpoint }), port(7443)], { host: '192.0.2.10', port: 7443 }],
-    ['6443', [cluster({ controlPlaneEndpoint: { host: 'API.example.com' } })], { host: 'api.example.com', port: 6443 }],
+    ['the default port 6443', [cluster({ controlPlaneEndpoint: { host: 'API.example.com' } })], { host: 'api.example.com', port: 6443 }],
     [
       'a port of its own',
       [cluster({ controlPlaneEndpoint: { ...controlPlaneEndpoint, port: 443 } }), port(7443)],
@@ -124,7 +124,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
     [machines({ extraMounts: [{ hostPath: '/a', containerPath: '/a' }] })],
     /extraMounts: Unknown field/,
   ],
-])('%s is refused, in both versions', ([, settings, expected]) => {
+])('an SSH cluster with this mistake is refused in both API versions: %s', ([, settings, expected]) => {
   const text = writeManifest(bare('SSHCluster'), ...settings);
   for (const one of [text, toV1Beta2(text)]) expect(problemsOf(one)).toEqual([expect.stringMatching(expected)]);
 });
@@ -132,7 +132,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
 const mix = (from: string, to: string): readonly string[] =>
   problemsOf(writeManifest(bare(`${from}Cluster`)).replaceAll(`${from}MachineTemplate`, `${to}MachineTemplate`));
 
-describe('refuses containers and hosts in one cluster', () => {
+describe('a manifest that mixes Docker and SSH kinds is refused', () => {
   test.for([
     ['SSH', 'Docker', 'Docker containers, but SSHCluster demo-infra says hosts over SSH'],
     ['Docker', 'SSH', 'hosts over SSH, but DockerCluster demo-infra says Docker containers'],
@@ -146,22 +146,22 @@ describe('refuses containers and hosts in one cluster', () => {
 const effects = (before: readonly Setting[], after: readonly Setting[]) =>
   compareDesired(read(...before), read(...after)).map(({ field, effect }) => [field, effect]);
 
-describe('a change of an SSH cluster', () => {
+describe('the effect of a change to a cluster of SSH hosts', () => {
   test.for<readonly [string, readonly Setting[], readonly Setting[], readonly (readonly [string, string])[]]>([
     [
-      'of the endpoint',
+      'the endpoint is immutable',
       [cluster({ controlPlaneEndpoint })],
       [cluster({ controlPlaneEndpoint: { host: '192.0.2.11' } })],
       [['SSHCluster(Cluster/demo).spec.controlPlaneEndpoint.host', 'immutable']],
     ],
     [
-      'of its load balancer',
+      "the load balancer's hosts are immutable",
       [cluster(shared)],
       [cluster({ ...shared, loadBalancer: { ...shared.loadBalancer, hosts: ['node-1'] } })],
       [['SSHCluster(Cluster/demo).spec.loadBalancer.hosts', 'immutable']],
     ],
     [
-      'of the selector',
+      'another host selector causes a rollout',
       [],
       [machines({ hostSelector: { matchLabels: { disk: 'ssd' } } })],
       [

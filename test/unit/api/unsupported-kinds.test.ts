@@ -10,7 +10,7 @@ const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeplo
 
 const SERVED = 'use "cluster.x-k8s.io/v1beta2" or "cluster.x-k8s.io/v1beta1"';
 
-describe('refuses a known but unsupported kind, and says what to use instead', () => {
+describe('a manifest with a known but unsupported kind is refused with advice on what to use instead', () => {
   test.for([
     ['cluster.x-k8s.io/v1beta1', 'ClusterClass', WRITE_OUT],
     ['cluster.x-k8s.io/v1beta1', 'MachinePool', 'use a MachineDeployment'],
@@ -85,7 +85,7 @@ spec: {template: {spec: {}}}
   });
 });
 
-describe('refuses the configuration of another tool', () => {
+describe('the configuration file of another tool is refused as a manifest', () => {
   test.for([
     ['kind.x-k8s.io/v1alpha4', 'Cluster', '"slipway generate cluster NAME" prints a manifest to begin with'],
     ['kubeone.k8c.io/v1beta2', 'KubeOneCluster', '"slipway generate cluster NAME" prints a manifest to begin with'],

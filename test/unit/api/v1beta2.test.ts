@@ -132,12 +132,15 @@ describe('DevCluster and DevMachineTemplate', () => {
     ['DevMachineTemplate', 'spec.template.spec.customImage', 'write it as spec.template.spec.backend.docker.customImage'],
     ['DockerCluster', 'spec.backend', 'use a DevCluster, or write the fields of backend.docker here'],
     ['DockerMachineTemplate', 'spec.template.spec.backend', 'use a DevMachineTemplate, or write the fields of backend.docker here'],
-  ] as const)('the error for a field of the other kind says where it belongs: %s %s', ([kind, field, expected]) => {
-    const text = kind.startsWith('Dev') ? DEV : writeManifest();
-    expect(problemsIn(withField(text, { kind, path: field.split('.'), value: 'any' }))).toMatchObject([
-      { path: field, reason: 'Unknown field', expected },
-    ]);
-  });
+  ] as const)(
+    'the error for a field of a Docker kind in a Dev kind, or the reverse, says where it belongs: %s %s',
+    ([kind, field, expected]) => {
+      const text = kind.startsWith('Dev') ? DEV : writeManifest();
+      expect(problemsIn(withField(text, { kind, path: field.split('.'), value: 'any' }))).toMatchObject([
+        { path: field, reason: 'Unknown field', expected },
+      ]);
+    },
+  );
 
   test('may be used beside Docker kinds with the same names', () => {
     const machine = { kind: 'DockerMachineTemplate', path: ['spec', 'template', 'spec', 'customImage'], value: 'example.com/node:1' };

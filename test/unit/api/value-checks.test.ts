@@ -32,7 +32,7 @@ describe('parseDuration', () => {
   });
 });
 
-describe('checkImage', () => {
+describe('checking the name of a container image', () => {
   test.for([
     'node',
     'slipway/node:v1.34.4',
@@ -188,6 +188,6 @@ test.for([
   ['x', undefined],
   ['completelyDifferent', undefined],
   ['y'.repeat(100), undefined],
-] as const)('findNearest suggests for %s the known word %s', ([word, nearest]) => {
+] as const)('findNearest answers the mistyped word %s with the suggestion %s', ([word, nearest]) => {
   expect(findNearest(word, ['version', 'replicas', 'template', 'kubeadmConfigSpec'])).toBe(nearest);
 });

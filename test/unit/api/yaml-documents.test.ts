@@ -49,14 +49,14 @@ describe("limits of a manifest's size", () => {
   });
 
   test.for([
-    ['documents', '---\n', 2002, 1, 'the manifest has more than 2000 documents'],
+    ['YAML documents', '---\n', 2002, 1, 'the manifest has more than 2000 documents'],
     ['values', '-\n', 100_001, 1, 'the manifest holds more than 50000 values, aliases expanded'],
     ['directives', '%a\n', 5, 1, 'a % directive is not understood'],
-  ] as const)('stops reading after the last allowed one of too many %s', ([, text, line, column, message]) => {
+  ] as const)('stops reading at the limit if the manifest has too many %s', ([, text, line, column, message]) => {
     expect(findingsOf(text.repeat(300_000))).toEqual([[1, line, column, expect.any(String), message]]);
   });
 
-  test('limits the number of comments and signs as well', () => {
+  test('limits the number of YAML comments and punctuation marks as well', () => {
     const message = 'the manifest has more than 400000 names, values, signs and comments';
     expect(findingsOf('#\n'.repeat(300_000))).toEqual([[1, 200_001, 1, 'Too long', message]]);
   });
@@ -87,7 +87,7 @@ describe("limits of a manifest's size", () => {
   test.for([
     ['packed files', packed, ''],
     ['a value that two files name', named, secret],
-  ] as const)('%s: counts the size after unpacking and copying', ([, file, more]) => {
+  ] as const)('the limit applies to the size after unpacking and copying: %s', ([, file, more]) => {
     const files = ['/etc/a', '/etc/b'].map((path) => ({ path, ...file }));
     const result = parseManifest(
       writeManifest({ kind: 'KubeadmControlPlane', path: ['spec', 'kubeadmConfigSpec', 'files'], value: files }) + more,
@@ -126,7 +126,7 @@ describe('YAML as kubectl reads it', () => {
     ['\n  k: [a,\nb\nc, {d: 1,\ne: 2}\n]\n  l: |\n    m', { k: ['a', 'b c', { d: 1, e: 2 }], l: 'm\n' }, []],
     ['\n  k: "a\nb\n\nc"\n  l: m', { k: 'a b\nc', l: 'm' }, []],
     ['["a"]#comment', ['a'], []],
-  ] as const)('reads %j in a manifest and in a ClusterResourceSet', ([yaml, x, warnings]) => {
+  ] as const)('reads the YAML %j alike in a manifest and in a ClusterResourceSet', ([yaml, x, warnings]) => {
     const text = `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nx: ${yaml}\n`;
     const read = readDocuments(text);
     expect([read.problems, read.documents[0]?.value['x'], readObjects(text)?.[0]?.['x']]).toEqual([[], x, x]);
@@ -146,7 +146,7 @@ describe('YAML as kubectl reads it', () => {
     expect(JSON.stringify(pool(['metadata', 'labels', 'build']))).toContain('"build":"1_0"');
   });
 
-  test('types all unquoted words in the objects of a ClusterResourceSet', () => {
+  test('gives unquoted words in the objects of a ClusterResourceSet the types that kubectl gives them', () => {
     const words = '[yes, "yes", Off, yEs, 1_0, 1_0.5, 0x_1F, -0b11, 0o17, 0_17, 08, 1e3, _1, 1:30, 1.2.3, 2001-01-01]';
     expect(readObjects(`{apiVersion: v1, kind: Pod, metadata: {name: a}, x: ${words}}`)?.[0]?.['x']).toEqual([
       true,
@@ -201,7 +201,7 @@ describe('invalid YAML', () => {
     ['a:\n\tb: c', [[1, 2, 1, 'Syntax error', 'a tab is used for indentation']]],
     ['- a\n- b', [[1, 1, 1, 'Syntax error', 'the document is a list, which kubectl does not read either']]],
     ['text', [[1, 1, 1, 'Syntax error', 'the document is not a map of fields']]],
-  ])('%j', ([text, expected]) => {
+  ])('%j is reported with its place and reason', ([text, expected]) => {
     expect(findingsOf(String(text))).toEqual(expected);
   });
 

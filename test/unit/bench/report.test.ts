@@ -22,20 +22,20 @@ const results: CreateResults = {
   idleTasksPerMinute: 0.5,
 };
 
-test('each number in the report is the median of its own values', () => {
+test('each number in the benchmark report is the median of its own values', () => {
   expect(mediansOf(small)).toEqual({ byHand: 21, slipway: 19, removal: 1.9, ratio: 19 / 21, outside: 900 / 29_000 });
 });
 
-test('the report matches its golden file', async () => {
+test('the benchmark report matches its golden file', async () => {
   await expect(renderReport(results)).toMatchFileSnapshot('../../golden/bench/report.txt');
 });
 
-test('the report compares with another tool if that was measured', () => {
+test('the benchmark report compares Slipway with another tool if that was measured', () => {
   const beside = { ...small, rounds: small.rounds.map((each, index) => ({ ...each, peer: [40, 38, 30][index] ?? 0 })) };
   expect(renderReport({ ...results, sizes: [beside, large] })).toMatch(/SIZE +PEER +SLIPWAY +RATIO\n1\+1 +38\.0 s +19\.0 s +0\.50\n\n/);
 });
 
-test('the chart matches its golden file, and all its bars have the same scale', async () => {
+test('the benchmark chart matches its golden file, and all its bars have the same scale', async () => {
   const chart = renderChart(results);
   await expect(chart).toMatchFileSnapshot('../../golden/bench/chart.svg');
   const widths = [...chart.matchAll(/width="([\d.]+)" height="24"[^>]*><title>by hand/g)].map(([, value]) => Number(value));

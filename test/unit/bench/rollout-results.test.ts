@@ -6,7 +6,7 @@ import { summarizeRollouts, type Replaced, type RolloutResults } from '../../../
 const time = (seconds: number) => ({ seconds, nanos: 0 });
 const at = (startedAt: number, endedAt: number) => ({ startedAt, endedAt });
 
-test('coveredMs counts overlapping times once, and only within the window', () => {
+test("a benchmark's covered time counts overlapping spans once, and only within the measured window", () => {
   const window = at(100, 200);
   expect(coveredMs([], window)).toBe(0);
   expect(coveredMs([at(150, 170), at(110, 120)], window)).toBe(30);
@@ -14,7 +14,7 @@ test('coveredMs counts overlapping times once, and only within the window', () =
   expect(coveredMs([at(0, 110), at(190, 300), at(300, 400), at(10, 20)], window)).toBe(20);
 });
 
-test('timersOf returns only timers that have fired', () => {
+test('the benchmark counts only workflow timers that have fired', () => {
   expect(
     timersOf([
       { eventId: 1, eventTime: time(1) },
@@ -26,7 +26,7 @@ test('timersOf returns only timers that have fired', () => {
 
 const replaced = (outsideMs: number): Replaced => ({ machines: 2, ms: 60_000, outsideMs, heldMs: 10_000 });
 
-test('overhead is the time outside of activities, without waits that the rollout settings require', () => {
+test('a rollout benchmark counts as overhead the time outside of activities, without waits that the rollout settings require', () => {
   const results: RolloutResults = {
     date: '2026-11-21T12:00:00.000Z',
     machine: { cores: 2, memoryGiB: 24, kernel: '6.18', docker: '28.0.0' },

@@ -10,7 +10,7 @@ const results = (rounds: readonly ScaleRound[], many: readonly number[]): ScaleR
   growth: { few: { cluster: 3, machines: 3, seconds: [2, 1, 9] }, many: { cluster: 99, machines: 299, seconds: many } },
 });
 
-test('compares each median with its own target', () => {
+test('the scale benchmark compares each median with its own target', () => {
   const aims = compareWithAims(results([round, { ...round, oneToThree: 27 }, { ...round, oneToThree: 90, writeGap: 7 }], [2.1]));
   expect(aims.map(({ value, met }) => [value, met])).toEqual([
     ['27.0 s', true],
@@ -22,6 +22,6 @@ test('compares each median with its own target', () => {
   ]);
 });
 
-test('the time for many clusters may differ from that for one by a tenth', () => {
+test('the scale benchmark meets its target if the time with many clusters is within a tenth of the time with one', () => {
   expect([1.79, 1.81, 2.19, 2.21].map((many) => compareWithAims(results([round], [many])).at(-1)?.met)).toEqual([false, true, true, false]);
 });

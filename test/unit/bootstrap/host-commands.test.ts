@@ -20,7 +20,7 @@ function answering(result: Partial<CommandResult>) {
   return { bootstrapper: createKubeadmBootstrapper(runner), operations };
 }
 
-test('a later step restarts the services again, and a later attempt of the same step does not', async () => {
+test("a new step restarts a host's services again, but a retry of the same step does not", async () => {
   const { bootstrapper, operations } = answering({});
   for (const generation of [7001, 7002, 9001]) await bootstrapper.restartServices(target, generation, options.signal);
   expect(operations).toEqual(['restart-services-7', 'restart-services-7', 'restart-services-9']);
@@ -29,11 +29,11 @@ test('a later step restarts the services again, and a later attempt of the same 
 test.each([
   ['Hit:1 http://mirror bookworm InRelease\nslipway-packages= \n', { packages: [], needsReboot: false }],
   ['slipway-packages=runc libc6:i386 \nslipway-reboot=yes\n', { packages: ['runc', 'libc6:i386'], needsReboot: true }],
-])('reads the updates of a host from %j', async (stdout, updates) => {
+])("reads a host's pending package updates from the output %j", async (stdout, updates) => {
   expect(await answering({ stdout }).bootstrapper.findUpdates(target, options.signal)).toEqual(updates);
 });
 
-test("a failed installation has apt's last words in its first line", async () => {
+test("the error of a failed package installation has apt's last output in its first line", async () => {
   const { bootstrapper } = answering({ exitCode: 100, stderr: 'Errors were encountered:\n runc\nE: dpkg returned an error code (1)\n' });
   await expect(bootstrapper.installUpdates(target, { step: 7, generation: 7001 }, options)).rejects.toThrow(
     /^installing updates on Machine w-1 failed with exit code 100: E: dpkg returned an error code \(1\)\n[^]* runc\n/,

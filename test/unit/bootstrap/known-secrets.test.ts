@@ -36,24 +36,24 @@ test.each([
     text: 'alphabetical order',
     shown: removed,
   },
-])('removes $what from a log', ({ secret, text, shown }) => {
+])('removes a secret of the manifest from a log: $what', ({ secret, text, shown }) => {
   expect(createKnownSecretFilter([secret])(text)).toBe(shown);
 });
 
-test('keeps common words and everything that is not in the manifest', () => {
+test('removing secrets from a log keeps common words and all text that is not in the manifest', () => {
   const filter = createKnownSecretFilter(['set -eu\nexit 3\nfi', 'mkdir -p /var/log/kubernetes-audit', 'sha256sum -c v1.34.4']);
   const text = 'sh: exit 3\n[init] Using Kubernetes version: v1.34.4\n/var/log/kubernetes-audit exists';
   expect(filter(text)).toBe(text);
 });
 
-test('keeps the BEGIN and END lines of a key, by which other filters find keys', () => {
+test('removing secrets from a log keeps the BEGIN and END lines of a key, by which other filters find keys', () => {
   const filter = createKnownSecretFilter(['-----BEGIN EC PRIVATE KEY-----\nMHcCAQEEIJ7F\n-----END EC PRIVATE KEY-----']);
   expect(filter('-----BEGIN EC PRIVATE KEY-----\nMHcCAQEEIJ7F\nMHcCAnother1')).toBe(
     `-----BEGIN EC PRIVATE KEY-----\n${removed}\nMHcCAnother1`,
   );
 });
 
-test('removes every line of a secret with at least eight characters, whatever is around it', () => {
+test('every line of a secret that has at least eight characters is removed from a log, whatever text surrounds it', () => {
   assert(
     property(string({ minLength: 8 }), string(), string(), (secret, before, after) => {
       const line = secret.split('\n')[0]?.trim() ?? '';

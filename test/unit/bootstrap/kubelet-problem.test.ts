@@ -36,7 +36,7 @@ test.each([
   expect(readKubeletProblem(line)).toBe(problem);
 });
 
-test('returns the newest error in the journal that is not the consequence of another one', async () => {
+test("the kubelet's problem is the newest error in its journal that is not the consequence of another one", async () => {
   const folder = await temporaryDirectory();
   const said = [
     `E1220 16:43:04.1 235 certificate_manager.go:596] "Failed while requesting a signed certificate from the control plane" err="cannot create certificate signing request: Internal error occurred: ${quoted}"`,

@@ -22,7 +22,7 @@ const { desired, resolve } = admitted();
 const worker = machine('w-1', 'Provisioned', { owner: 'every-option-md-0' });
 const controlPlane = machine('cp-1', 'Provisioned', { owner: 'every-option-control-plane' });
 
-test('a worker gets its boot commands with their systemd unit, one set-up script, and its files', async () => {
+test("a worker Machine gets the manifest's boot commands with their systemd unit, one set-up script, and its files", async () => {
   const files = await userFiles({ desired, machine: worker, resolve });
   expect(files.map(({ path, mode }) => `${mode} ${path}`)).toEqual([
     '0700 /var/lib/slipway/bootstrap/boot.sh',
@@ -39,7 +39,7 @@ test('a worker gets its boot commands with their systemd unit, one set-up script
   expect(order.every((place) => place >= 0)).toBe(true);
 });
 
-test('a control plane without commands gets the content of Secrets as files, and no script', async () => {
+test('a control plane without commands in its manifest gets the content of Secrets as files, and no script', async () => {
   const files = await userFiles({ desired, machine: controlPlane, resolve });
   expect(files.map(({ path }) => path)).toEqual([
     '/etc/kubernetes/encryption/config.yaml',

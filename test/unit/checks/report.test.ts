@@ -27,7 +27,7 @@ async function runTests(name: string, files: Readonly<Record<string, string>>) {
   return { result, files: readReport(report)?.files };
 }
 
-test('skipped tests, files without tests and files that cannot be loaded count as failed', async () => {
+test('the test runner counts skipped tests, files without tests and files that cannot be loaded as failed', async () => {
   const { result, files } = await runTests('mixed', {
     passing: "test('a', () => {}); test('b', () => {});",
     failing: "test('a', () => {}); test('b', () => expect(1).toBe(2));",
@@ -66,7 +66,7 @@ test('an error outside of tests fails a run whose tests have passed', async () =
   });
 });
 
-test('the report of an earlier run is not used for a run that has written none', async () => {
+test('the test runner does not use the report of an earlier run for a run that has written none', async () => {
   const report = join(root, 'old.json');
   writeFileSync(report, JSON.stringify({ files: { 'a.ts': { passed: 1, failed: 0, skipped: 0 } }, failures: [] }));
   const limits = { root, deadline: Date.now() + 3_600_000, silentMs: 3_600_000, write: () => undefined };

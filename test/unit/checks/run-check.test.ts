@@ -19,12 +19,12 @@ const hour = 3_600_000;
 const limits = (more = {}) => ({ root, deadline: Date.now() + hour, silentMs: hour, write: () => undefined, ...more });
 const shell = (script: string) => ({ name: 'it', command: ['sh', '-c', script, 'sh'] });
 
-describe('a check', () => {
+describe('a check that the test runner starts', () => {
   test.each([
     ['exit 0', { passed: 1, failed: 0, note: '' }],
     ['exit 3', { passed: 0, failed: 1, note: 'exit code 3' }],
     ['kill -9 $$', { passed: 0, failed: 1, note: 'ended by SIGKILL' }],
-  ])('with this script gives its result: %s', async (script, expected) => {
+  ])('reports the outcome of the script "%s"', async (script, expected) => {
     expect(await runCheck(shell(script), limits())).toMatchObject(expected);
   });
 
@@ -79,7 +79,7 @@ function testRun(first: Readonly<Record<string, readonly string[]>>, second: Rea
   };
 }
 
-describe('repetition of a test file that has failed', () => {
+describe("the test runner's repetition of a test file that has failed", () => {
   test('counts the second result, and the totals name the file', async () => {
     const { check, ran } = testRun({ 'a.ts': ['passed', 'passed'], 'b.ts': ['passed', 'failed'] }, { 'b.ts': ['passed', 'passed'] });
     expect(await runCheck(check, limits())).toMatchObject({ passed: 4, failed: 0, note: 'repeated: b.ts (passed then)' });

@@ -12,7 +12,7 @@ const unit = {
 };
 const e2e = { name: 'e2e tests', passed: 60, failed: 0, ms: 480_000, note: 'repeated: test/e2e/scale.test.ts (passed then)', failures: [] };
 
-test('prints a line for each check, its failures, and the sum in the last line', () => {
+test('the test runner prints a line for each check, its failures, and the sum in the last line', () => {
   expect(renderTotals([types, unit, e2e], { isPart: false })).toEqual({
     ok: false,
     text: `
@@ -27,18 +27,18 @@ test/unit/a.test.ts > it: expected 1 to be 2 (at test/unit/a.test.ts:3:1)
   });
 });
 
-test('names the checks if only some were run', () => {
+test("the test runner's summary names the checks if only some were run", () => {
   expect(renderTotals([types], { isPart: true })).toMatchObject({
     ok: true,
     text: expect.stringMatching(/\nonly: types\n\n1 passed, 0 failed\n$/),
   });
 });
 
-test('fails if no check has the given name', () => {
+test('the test runner fails if no check has the given name', () => {
   expect(renderTotals([], { isPart: true })).toMatchObject({ ok: false, text: expect.stringContaining('only: nothing has such a name') });
 });
 
-test('prints only the first of many failures, each cut to a few lines', () => {
+test('the test runner prints only the first of many failures, each cut to a few lines', () => {
   const failures = Array.from({ length: 40 }, (_, index) => `${index} ${'long '.repeat(400)}`);
   const { text } = renderTotals([{ ...unit, failed: 40, failures }], { isPart: false });
   expect(text).toContain('\n0 long long');

@@ -57,7 +57,7 @@ describe('parseDuration', () => {
     ['90s', 90 * second],
     ['10m', 10 * minute],
     ['1h30m', 90 * minute],
-  ])('%s', (text, milliseconds) => {
+  ])('converts %s to milliseconds', (text, milliseconds) => {
     expect(parseDuration(text)).toBe(milliseconds);
   });
 

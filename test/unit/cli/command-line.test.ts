@@ -13,7 +13,7 @@ const home = join(scratch, 'home');
 const slipway = slipwayIn(home);
 const nobody = { env: { TEMPORAL_ADDRESS: '127.0.0.1:1' } };
 
-test('each command name of other tools leads to an existing command of Slipway', () => {
+test('each command name known from other tools leads to a suggestion of an existing Slipway command', () => {
   const known = verbs.map(({ verb }) => verb);
   expect([...otherNames.values()].filter((command) => !known.includes(command.split(' ')[1] ?? ''))).toEqual([]);
   expect([...otherNames.keys()].filter((name) => known.includes(name))).toEqual([]);
@@ -79,8 +79,8 @@ it('names a SLIPWAY_HOME that cannot be written', async () => {
   expect(code).toBe(22);
 });
 
-describe('help', () => {
-  it.each(verbs.map(({ verb }) => verb))('%s', async (verb) => {
+describe('slipway help', () => {
+  it.each(verbs.map(({ verb }) => verb))("slipway help %s prints the command's usage", async (verb) => {
     const { code, stdout, stderr } = await slipway(['help', verb]);
     expect(stdout).toContain(`Usage: slipway ${verb}`);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -96,7 +96,7 @@ describe('help', () => {
   });
 });
 
-describe('generate', () => {
+describe('slipway generate', () => {
   it('prints a valid manifest', async () => {
     const counts = ['--control-plane-machine-count', '3', '--worker-machine-count', '2', '--kubernetes-version', 'v1.34.4'];
     const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', ...counts]);
@@ -156,7 +156,7 @@ describe('generate', () => {
   });
 });
 
-describe('apply', () => {
+describe('slipway apply', () => {
   const broken = 'apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\nmetadata:\n  name: Demo\nspec:\n  paused: 7\n';
 
   it('shows every error of a manifest from standard input and starts nothing', async () => {

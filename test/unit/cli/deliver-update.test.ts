@@ -41,7 +41,7 @@ async function ended<T>(delivered: Promise<T>): Promise<T> {
   return delivered;
 }
 
-describe('delivery of an update', () => {
+describe("sending a Temporal update to a cluster's workflow", () => {
   it.each(closing)('after %s, the update is sent again with the same ID', async (_, error) => {
     const { ids, delivered } = deliver([error, error]);
     expect(await ended(delivered)).toEqual({ answer: 'answer' });

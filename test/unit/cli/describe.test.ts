@@ -60,8 +60,8 @@ function withNodeDown(observation: ClusterObservation): ClusterObservation {
   return { ...observation, nodes: { known: true, at: at(60), value } };
 }
 
-describe('renderDescription', () => {
-  it('warns of certificates that expire soon without a flag', () => {
+describe('the output of slipway describe', () => {
+  it('warns of certificates that expire soon, without needing a flag', () => {
     const certificates = [{ kind: 'authority', name: 'kubernetes', endsAt: Date.UTC(2027, 2, 30) }] as const;
     const text = describeText({ ...running, health: { lost: [], expiring: { certificates, since: at(3000) } } }, good, 'none');
     expect(text).toMatch(/CertificatesCurrent +False +ExpireSoon +10m +the certificate authority "kubernetes" expires on 2027-03-30/);
@@ -78,7 +78,7 @@ describe('renderDescription', () => {
     ['describe-held-up', describeText(heldUp, goodObservation(heldUp), 'none')],
     ['describe-held-up-checks', describeText(heldUp, goodObservation(heldUp), 'KubeadmControlPlane/demo-control-plane')],
     ['describe-creating', describeText(creatingState(), goodObservation(creatingState()), 'none')],
-  ])('%s', async (name, text) => {
+  ])('matches the golden file %s', async (name, text) => {
     await expect(text).toMatchFileSnapshot(`../../golden/cli/${name}.txt`);
   });
 });
@@ -87,7 +87,7 @@ const node = (name: string) => ({ machine: name, signal: 'Ready=False', message:
 const waits = (state: ReturnType<typeof runningState>): string =>
   `${renderWaits(findWaits({ state }, at(3600)), { now: at(3600), colors: plain })}\n`;
 
-describe('renderWaits', () => {
+describe("the CLI's list of what a cluster waits for", () => {
   const held = {
     ...running,
     health: { lost: [], nodes: [node('demo-md-0-aaaaa'), node('demo-md-0-bbbbb')] },
@@ -97,7 +97,7 @@ describe('renderWaits', () => {
     ['waits-paused', waits(held)],
     ['waits-time', waits({ ...running, health: held.health })],
     ['waits-blocked', waits(blockNewest(creatingState(), { at: 'step', error: 'SomeError', message: 'a\nb\nc', attempts: 1 }))],
-  ])('%s', async (name, text) => {
+  ])('matches the golden file %s', async (name, text) => {
     await expect(text).toMatchFileSnapshot(`../../golden/cli/${name}.txt`);
   });
 });
@@ -129,7 +129,7 @@ describe('a paused cluster', () => {
   });
 });
 
-describe('viewDescription', () => {
+describe('slipway describe with -o json', () => {
   it('the JSON output has stable keys and ISO times', async () => {
     const value = viewDescription(running, clusterConditions(running, good));
     await expect(`${JSON.stringify(value, undefined, 2)}\n`).toMatchFileSnapshot('../../golden/cli/describe.json');

@@ -24,7 +24,7 @@ const stepsIn = (text: string): readonly string[] =>
     .slice(1)
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '));
 
-describe('equal steps in a plan', () => {
+describe('equal steps of several Machines in a printed plan', () => {
   test('for more than ten Machines, are one line with their number', () => {
     expect(stepsIn(renderPlan(planOf(400), plain))).toEqual([
       '+ 400 Machines of demo-md-0 | provision | replicas',

@@ -36,7 +36,7 @@ async function startSilentServer() {
   return { address: `127.0.0.1:${port}`, stop: () => void server.close() };
 }
 
-describe('translateFailure', () => {
+describe('translating a Temporal failure for the CLI', () => {
   test.each([
     ['a conflict', refusal('Conflict'), 'conflict'],
     ['a change that is not supported', refusal('ChangeNotSupported'), 'notSupported'],
@@ -69,7 +69,7 @@ describe('translateFailure', () => {
   });
 });
 
-describe('openSession', () => {
+describe('connecting the CLI to Temporal', () => {
   it('fails at once if nothing listens at the address', async () => {
     const closed = { ...target, address: '127.0.0.1:1', connection: { address: '127.0.0.1:1' } };
     await expect(openSession(closed)).rejects.toMatchObject({
@@ -88,7 +88,7 @@ describe('openSession', () => {
   });
 });
 
-describe('untilAnswered', () => {
+describe("waiting for Temporal's answer", () => {
   it('returns a late answer, and fails as soon as nothing listens any more', async () => {
     const { address, stop } = await startSilentServer();
     await expect(untilAnswered(address, delay(100, 'late'), 10)).resolves.toBe('late');

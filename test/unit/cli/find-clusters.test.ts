@@ -94,7 +94,7 @@ describe('a cluster whose workflow task keeps failing', () => {
   });
 });
 
-describe('clusters at rest', () => {
+describe('idle clusters', () => {
   const resting = withMachine('team', 'team-md-0-x2f9k');
 
   test("are read from Temporal's list without a query to their workflows", async () => {

@@ -58,7 +58,7 @@ function request(facts: Partial<FollowRequest>): FollowRequest {
 const ended = new NotFoundError({ what: 'gone' });
 const away = new NoWorkerError({ what: 'no Slipway worker answers' });
 
-describe('followOperation', () => {
+describe('the CLI following an operation', () => {
   it.each(['Succeeded', 'Blocked', 'Cancelled', 'Failed'] as const)('ends when the operation is %s', async (phase) => {
     const followed = await followOperation(request({ look: looks(progressOf({}), progressOf({ phase })) }));
     expect(followed).toMatchObject({ kind: 'rested', operation: { phase } });
@@ -96,7 +96,7 @@ describe('followOperation', () => {
   });
 });
 
-describe('concludeFollowed', () => {
+describe("the CLI's result after following an operation", () => {
   const subject = { cluster: 'demo', operationId: 'demo-create-1' };
   const evidence = { at: 'cluster/demo/infrastructure: network', error: 'X', message: 'no subnet is free', attempts: 3 };
   const rested = (facts: Partial<Operation>) => (): void => {

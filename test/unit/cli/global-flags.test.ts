@@ -7,7 +7,7 @@ const scratch = scratchOfFile();
 const slipway = slipwayIn(join(scratch, 'home'));
 const nobody = { env: { TEMPORAL_ADDRESS: '127.0.0.1:1' } };
 
-describe('-v and -q, before and after the command', () => {
+describe('the flags -v and -q, before and after the command', () => {
   it.each([[['-v', 'get', 'clusters']], [['get', 'clusters', '--verbose']]])('%j prints the causes of an error', async (args) => {
     const { code, stderr } = await slipway(args, nobody);
     expect(stderr).toMatch(/^Error: Temporal at 127\.0\.0\.1:1 does not answer\n/);
@@ -34,7 +34,7 @@ describe('-v and -q, before and after the command', () => {
     expect(ended).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
   });
 
-  it('does not read flags after --', async () => {
+  it('are not read as flags after --', async () => {
     const { stderr } = await slipway(['ssh', 'machine', '--', 'ls', '-q'], nobody);
     expect(stderr).toContain('does not answer');
   });

@@ -9,7 +9,7 @@ import { sampleHistory } from './support/sample-history.ts';
 
 const colors = pc.createColors(false);
 
-describe('renderHistory', () => {
+describe('the table of slipway history', () => {
   it.each([false, true])('the table matches its golden file, with -o wide: %s', async (wide) => {
     await expect(renderHistory(sampleHistory(), { wide, colors })).toMatchFileSnapshot(
       `../../golden/cli/history${wide ? '-wide' : ''}.txt`,
@@ -32,7 +32,7 @@ describe('renderHistory', () => {
   });
 });
 
-describe('viewHistory', () => {
+describe('slipway history as structured output', () => {
   it('the JSON output has stable keys, ISO times and null for unknown values', async () => {
     await expect(`${JSON.stringify(viewHistory(sampleHistory()), undefined, 2)}\n`).toMatchFileSnapshot('../../golden/cli/history.json');
   });
@@ -100,7 +100,7 @@ const step: JournalEntry = {
   outcome: 'done',
 };
 
-describe('assembleHistory', () => {
+describe("assembling a cluster's history from its journal", () => {
   test('a command and its end are one entry, and its steps have the same actor', () => {
     const items = assembleHistory({ name: 'demo', journal: [accepted, step, ended] });
     expect(items.map(({ id, actor, outcome, startedAt, endedAt }) => ({ id, actor, outcome, startedAt, endedAt }))).toEqual([

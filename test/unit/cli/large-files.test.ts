@@ -39,6 +39,6 @@ test('refuses a token file that is too large before it sends a request', async (
   await expect(postToWebhook(webhook, { text: '' }, AbortSignal.timeout(5000))).rejects.toThrow('is too long for a token');
 });
 
-test('reads only the end of a log file', () => {
+test('the CLI reads only the end of a large log file', () => {
   expect(lastLogLines(path, 2)).toBe('second\nthird');
 });

@@ -4,7 +4,7 @@ import { machineWithShell } from '../../../cli/machine/machine-reference.ts';
 import { firstLine } from '../../../cli/render/text.ts';
 import { acceptedCluster, machine } from '../domain/support/clusters.ts';
 
-describe('names of kinds', () => {
+describe('a kind and a name as separate arguments', () => {
   test.for([
     ['scale md demo-md-0 --replicas 3', 'scale md/demo-md-0 --replicas 3'],
     ['-v rollout status cluster demo --no-watch', '-v rollout status cluster/demo --no-watch'],
@@ -13,7 +13,7 @@ describe('names of kinds', () => {
     ['rollout pause md/demo-md-0 --cluster demo', 'rollout pause md/demo-md-0 --cluster demo'],
     ['get cluster one two', 'get cluster one two'],
     ['create cluster demo', 'create cluster demo'],
-  ])('%s', ([typed = '', meant = '']) => {
+  ])('are joined with a slash only where the command needs that: %s', ([typed = '', meant = '']) => {
     expect(joinNames(typed.split(' '))).toEqual(meant.split(' '));
   });
 });
@@ -29,7 +29,7 @@ test('refuses a shell on a simulated Machine', () => {
   expect(() => machineWithShell(simulated, 'w-1')).toThrow('is simulated');
 });
 
-test('the first line of a message leaves out the announcement of further lines', () => {
+test('the first line of an error message is shown without its trailing "Its last lines:"', () => {
   expect(firstLine('kubeadm join on Machine a exited with 1. Its last lines:\nerror: no disk')).toBe(
     'kubeadm join on Machine a exited with 1.',
   );

@@ -53,13 +53,13 @@ function blocked(): Progress {
   };
 }
 
-describe('renderOperationTree', () => {
+describe('the progress tree of an operation', () => {
   it.each([
     ['tree-creating', creating()],
     ['tree-blocked', blocked()],
     ['tree-running', { at: at(40), state: runningState(), steps: {} }],
     ['tree-nothing-yet', { at: at(1), state: sampleState({ infrastructureReady: false }), steps: {} }],
-  ] satisfies readonly (readonly [string, Progress])[])('%s', async (name, progress) => {
+  ] satisfies readonly (readonly [string, Progress])[])('matches the golden file %s', async (name, progress) => {
     await expect(`${paintLines(renderOperationTree(progress), plain)}\n`).toMatchFileSnapshot(golden(name));
   });
 
@@ -70,17 +70,17 @@ describe('renderOperationTree', () => {
   });
 });
 
-describe('describeChanges', () => {
-  it('describes the whole state at first', async () => {
+describe('progress lines of an operation', () => {
+  it('describe the whole state in the first output', async () => {
     await expect(`${describeChanges(undefined, creating()).join('\n')}\n`).toMatchFileSnapshot(golden('lines-first-look'));
   });
 
-  it('describes only changes afterwards', async () => {
+  it('describe only the changes after the first output', async () => {
     await expect(`${describeChanges(creating(), blocked()).join('\n')}\n`).toMatchFileSnapshot(golden('lines-blocked'));
     expect(describeChanges(creating(), { ...creating(), at: at(20) })).toEqual([]);
   });
 
-  it('reports a repeated step as a new one', () => {
+  it('report a repeated step as a new one', () => {
     const again: Progress = {
       at: at(70),
       state: sampleState({
@@ -121,7 +121,7 @@ describe('a removal that an earlier operation has begun', () => {
   });
 });
 
-describe('describeMachineWork', () => {
+describe('describing the work on one Machine', () => {
   it('says what the removal of this Machine waits for, and ignores other Machines', () => {
     const progress = draining(5, 'Pod web-1: PodDisruptionBudget web');
     expect(describeMachineWork('demo-md-0-bbbbb', progress)).toEqual(['remove: starting · waits for Pod web-1: PodDisruptionBudget web']);
@@ -129,7 +129,7 @@ describe('describeMachineWork', () => {
   });
 });
 
-describe('WaitLines', () => {
+describe('progress lines about waiting steps', () => {
   it('without a terminal, prints what a step waits for after some seconds, and again if that changes', () => {
     const waits = new WaitLines();
     expect(waits.next(draining(0, 'Pod web-1: PodDisruptionBudget web'))).toEqual([]);

@@ -49,16 +49,16 @@ const entries: readonly HostEntry[] = [
   { host: unseen },
 ];
 
-test.each([false, true])('lists hosts with the cluster that uses them, with -o wide: %s', async (wide) => {
+test.each([false, true])('the CLI lists hosts with the cluster that uses them, with -o wide: %s', async (wide) => {
   await expect(renderHosts(entries, { wide, now })).toMatchFileSnapshot(golden(`hosts${wide ? '-wide' : ''}.txt`));
 });
 
-test('describes each host with all known facts', async () => {
+test('the CLI describes each host with all known facts', async () => {
   await expect(`${entries.map((entry) => renderHost(entry, pc.createColors(false), now)).join('\n\n')}\n`).toMatchFileSnapshot(
     golden('hosts-described.txt'),
   );
 });
 
-test('prints hosts as JSON', async () => {
+test('the CLI prints the host inventory as JSON', async () => {
   await expect(`${JSON.stringify(entries.slice(0, 3).map(viewHost), undefined, 2)}\n`).toMatchFileSnapshot(golden('hosts.json'));
 });

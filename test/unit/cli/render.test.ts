@@ -19,7 +19,7 @@ const plain = pc.createColors(false);
 const coloured = pc.createColors(true);
 const golden = (name: string): string => `../../golden/cli/${name}.txt`;
 
-describe('renderTable', () => {
+describe('rendering a table in the CLI', () => {
   it('aligns columns by visible text without colour codes, and leaves no trailing spaces', () => {
     const text = renderTable({
       header: ['NAME', 'STATE', 'NOTE'],
@@ -60,7 +60,7 @@ describe('tables of slipway get', () => {
   });
 });
 
-describe('renderMachine', () => {
+describe('describing a Machine in the CLI', () => {
   it("shows a Machine's facts, annotations and conditions", async () => {
     const machine = sampleMachine('demo-md-0-aaaaa', 'Running', {
       failureDomain: 'a',
@@ -75,7 +75,7 @@ describe('renderMachine', () => {
   });
 });
 
-describe('renderTimings', () => {
+describe("the CLI's table of step timings", () => {
   it('lists steps and phases by the time of their beginning, without those of other operations', async () => {
     const { steps } = creatingState();
     const other = sampleStep({ id: 'cluster/demo/addons', kind: 'InstallAddons', operation: 'demo-create-0' });
@@ -84,7 +84,7 @@ describe('renderTimings', () => {
   });
 });
 
-describe('renderProblems', () => {
+describe('printing the problems of a manifest', () => {
   it('shows each problem with its place, object, path, value and the correct form', async () => {
     const manifest = generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 3, workerMachineCount: 1 })
       .replace('  replicas: 3\n', '  replicas: 2\n')
@@ -95,7 +95,7 @@ describe('renderProblems', () => {
   });
 });
 
-describe('renderError', () => {
+describe('printing an error in the CLI', () => {
   it('says what failed, where, what stayed unchanged, the evidence and what to do next', async () => {
     const error = new ConflictError({
       what: 'cluster demo is being deleted',
@@ -112,7 +112,7 @@ describe('renderError', () => {
   });
 });
 
-describe('renderStatus', () => {
+describe('the output of slipway status', () => {
   it('shows which components run and which do not', async () => {
     const text = renderStatus(
       [

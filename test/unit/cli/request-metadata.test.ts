@@ -9,9 +9,12 @@ test.each([
   ['cluster/demo/kubeconfig', `demo: kubeconfig, ${asked}`, 'demo'],
   ['cluster/demo/machine/demo-cp-x2f9k/logs', `demo: machine demo-cp-x2f9k logs, ${asked}`, 'demo'],
   ['installation/describe', `installation describe, ${asked}`, undefined],
-])('%s', (workflowId, staticSummary, cluster) => {
-  const { typedSearchAttributes = [], ...metadata } = requestMetadata(workflowId);
-  expect(metadata).toEqual({ staticSummary });
-  const attributes = [typedSearchAttributes].flat().flatMap((pair) => ('key' in pair ? [[pair.key.name, pair.value]] : []));
-  expect(attributes).toEqual(cluster === undefined ? [] : [['ClusterName', cluster]]);
-});
+])(
+  "the workflow %s gets a summary for Temporal's Web UI, and the search attribute of its cluster if it has one",
+  (workflowId, staticSummary, cluster) => {
+    const { typedSearchAttributes = [], ...metadata } = requestMetadata(workflowId);
+    expect(metadata).toEqual({ staticSummary });
+    const attributes = [typedSearchAttributes].flat().flatMap((pair) => ('key' in pair ? [[pair.key.name, pair.value]] : []));
+    expect(attributes).toEqual(cluster === undefined ? [] : [['ClusterName', cluster]]);
+  },
+);

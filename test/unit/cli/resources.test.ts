@@ -5,7 +5,7 @@ import { clusterOfOperation } from '../../../cli/temporal/clusters.ts';
 
 const all: readonly ResourceKind[] = ['cluster', 'machine', 'operation', 'kubeconfig'];
 
-describe('parseResources', () => {
+describe('parsing kinds and names on the command line', () => {
   test.each([
     [['clusters'], 'cluster', []],
     [['cluster', 'demo'], 'cluster', ['demo']],
@@ -53,16 +53,16 @@ describe('arguments with one name', () => {
   });
 });
 
-describe('clusterOfOperation', () => {
+describe("finding the cluster from an operation's ID", () => {
   test.each([
     ['demo-create-1', 'demo'],
     ['my-create-1-delete-12', 'my-create-1'],
     ['a-b-c-adopt-3', 'a-b-c'],
-  ])('%s belongs to %s', (operation, cluster) => {
+  ])('the operation %s belongs to the cluster %s', (operation, cluster) => {
     expect(clusterOfOperation(operation)).toBe(cluster);
   });
 
-  test.each(['demo', 'demo-create', 'demo-1', '-create-1'])('refuses %s', (operation) => {
+  test.each(['demo', 'demo-create', 'demo-1', '-create-1'])('refuses %s as an operation ID', (operation) => {
     expect(() => clusterOfOperation(operation)).toThrow(UsageError);
   });
 });

@@ -47,13 +47,13 @@ describe('rollout status', () => {
     );
   });
 
-  it('the rollout of one owner is complete even if the rest of the cluster is not', () => {
+  it('the rollout of one control plane or MachineDeployment is complete even if the rest of the cluster is not', () => {
     const state = { ...whole, published: { config: 'before', addons: 'before', nodes: 'before' } };
     expect(selectShown(state, nodesOf(state), undefined).complete).toBe(false);
     expect(selectShown(state, nodesOf(state), poolOwner)).toMatchObject({ complete: true, waitsFor: [], owners: [{ name: 'demo-md-0' }] });
   });
 
-  it('shows only the owner of the requested kind if two have the same name', () => {
+  it('shows only the requested kind if a control plane and a MachineDeployment have the same name', () => {
     const desired = { ...upgraded.desired, controlPlane: { ...upgraded.desired.controlPlane, name: poolOwner.name } };
     const shown = selectShown({ ...upgraded, desired }, nodesOf(upgraded), poolOwner);
     expect(shown.owners.map(({ kind, name }) => `${kind}/${name}`)).toEqual(['MachineDeployment/demo-md-0']);
@@ -141,7 +141,7 @@ describe('names of rollout targets', () => {
     ['MachineDeployment/a', { role: 'worker', name: 'a' }],
     ['kcp/b', { role: 'control-plane', name: 'b' }],
     ['kubeadmcontrolplanes/b', { role: 'control-plane', name: 'b' }],
-  ])('%s', (text, owner) => {
+  ])('%s names a control plane or MachineDeployment', (text, owner) => {
     expect(parseOwner(text, [])).toEqual(owner);
     expect(parseRolloutTarget(text, [])).toEqual({ owner });
   });

@@ -9,7 +9,7 @@ const refuse = (): Promise<never> => Promise.reject(unreachable);
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-describe('Patience', () => {
+describe('the CLI waiting for a silent Temporal server or worker', () => {
   it('waits without limit as long as the Temporal server answers', async () => {
     const patience = new Patience(async () => false);
     for (let minute = 1; minute <= 600; minute += 1) {
@@ -58,7 +58,7 @@ describe('Patience', () => {
   });
 });
 
-describe('SilenceLines', () => {
+describe("the CLI's messages while Temporal or the worker does not answer", () => {
   it('repeats the same message every half minute, prints another one at once, and says when the answers return', () => {
     const lines = new SilenceLines();
     const told = [0, 10_000, 29_000, 30_000, 59_000, 61_000].filter((forMs) => lines.next({ who: 'noWorker', forMs }) !== undefined);

@@ -30,7 +30,7 @@ const nameOf = (part: SupportPart): string =>
   part.kind === 'machine' ? `machine ${part.machine}` : part.kind === 'histories' ? `histories ${part.from}` : part.kind;
 const options = { histories: 5, tell: () => undefined };
 
-describe('collectRemote', () => {
+describe('collecting a support bundle through the worker', () => {
   test('requests every part, one for each Machine, and all pages of the histories', async () => {
     const asked: string[] = [];
     const bundle = new Bundle();
@@ -80,7 +80,7 @@ describe('collectRemote', () => {
     ]);
   });
 
-  test('asks only once if there is no worker', async () => {
+  test('sends only one request if no Temporal worker is running', async () => {
     let asked = 0;
     const bundle = new Bundle();
     const ask = async (): Promise<SupportAnswer> => {
@@ -116,7 +116,7 @@ describe('collectRemote', () => {
   });
 });
 
-describe('the bundle', () => {
+describe('the archive of a support bundle', () => {
   test.each(['../out', '/etc/passwd', 'a/../b', 'a//b', '.', 'a/..', 'a b', ''])(
     'refuses a file that would be written outside of its folder: %j',
     (path) => {

@@ -66,7 +66,7 @@ describe('the Temporal server that commands use', () => {
     expect(resolveTarget(env())).toMatchObject({ address: '127.0.0.1:7300', origin: 'local' });
   });
 
-  test('is the server for which the worker was started', () => {
+  test('is the server for which the Temporal worker was started', () => {
     writeRecord(home, record({ name: 'worker', address: 'temporal.example:7233', namespace: 'clusters' }));
     expect(resolveTarget(env())).toMatchObject({ address: 'temporal.example:7233', namespace: 'clusters', origin: 'worker' });
   });

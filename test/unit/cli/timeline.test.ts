@@ -11,7 +11,7 @@ const render = (history: ClusterHistory): string => renderTimelinePage(history, 
 
 const span = (name: string, start: number, end: number) => ({ name, start, end });
 
-describe('criticalPath', () => {
+describe('the critical path of an operation', () => {
   test.each([
     ['is empty without spans', [], ''],
     ['follows spans that run one after the other', [span('a', 0, 5), span('b', 5, 9)], 'a b'],
@@ -32,7 +32,7 @@ describe('criticalPath', () => {
   });
 });
 
-describe('layOutTimeline', () => {
+describe('laying out the timeline of operations', () => {
   const [first, second, third] = layOutTimeline(sampleHistory());
 
   test('gives each operation an axis of its own, and does not count the wait for a person as work', () => {
@@ -66,7 +66,7 @@ describe('layOutTimeline', () => {
   });
 });
 
-describe('the HTML page', () => {
+describe('the HTML page of the timeline', () => {
   it('matches its golden file', async () => {
     await expect(render(sampleHistory())).toMatchFileSnapshot('../../golden/cli/timeline.html');
   });
@@ -126,9 +126,9 @@ function tagsOf(page: string): readonly string[] {
   return [...new Set([...tags, ...(unmatched ? ['something else'] : [])])].toSorted();
 }
 
-describe('html', () => {
+describe('the html template tag', () => {
   test.each([
-    ['text', html`<p>${'<b>&"\''}</p>`, '<p>&lt;b&gt;&amp;&quot;&#39;</p>'],
+    ['escapes text', html`<p>${'<b>&"\''}</p>`, '<p>&lt;b&gt;&amp;&quot;&#39;</p>'],
     ['keeps markup that the same function made', html`<p>${html`<b>${'x'}</b>`}${new Html('<i>')}</p>`, '<p><b>x</b><i></p>'],
     ['renders lists and numbers', html`<p>${['a', html`<br>`, 3]}</p>`, '<p>a<br>3</p>'],
     ['escapes an attribute', html`<p title="${'" onclick="x'}">`, '<p title="&quot; onclick=&quot;x">'],

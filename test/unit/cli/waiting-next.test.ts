@@ -54,7 +54,7 @@ describe('suggested commands for a removal that waits', () => {
     expect(await tryCommand(progress.state, command, progress.at, progress.steps)).toMatch(/^(resumed|changed) resume$/);
   });
 
-  it('say until when a removal waits, or that it needs a person, and the notice names a command that works', async () => {
+  it('say until when a removal waits, or that it needs a person, and the notification names a command that works', async () => {
     expect(allWaits(waiting(900_000))).toMatchObject([{ kind: 'Draining', until: at(900) }]);
     expect(currentNotices(waiting(900_000).state, at(600))).toEqual([]);
     const { state, steps } = waiting(0);

@@ -58,7 +58,7 @@ function serviceNamed(name: string) {
 /** Replaces each variable with its default, as Compose does if it is not set. */
 const fillIn = (value: string): string => value.replaceAll(/\$\{[A-Z_]+:-([^}]*)\}/g, '$1');
 
-describe.each(services)('$name', (each) => {
+describe.each(services)('the Docker Compose service $name', (each) => {
   test('publishes ports only on the loopback address', () => {
     for (const port of each.ports) expect(port).toMatch(/^127\.0\.0\.1:/);
   });
@@ -90,7 +90,7 @@ describe.each(services)('$name', (each) => {
   });
 });
 
-describe('the workers', () => {
+describe('the Temporal workers in Docker Compose', () => {
   const workers = services.filter(({ build }) => build !== undefined);
   const worker = serviceNamed('worker');
   const environments = workers.map(({ environment }) =>
@@ -139,7 +139,7 @@ describe('the workers', () => {
   });
 });
 
-describe('the Temporal services', () => {
+describe('the Temporal services in Docker Compose', () => {
   test('define the search attributes that the workflows write', () => {
     const script = serviceNamed('temporal-namespace').command?.join('\n') ?? '';
     const named = [...script.matchAll(/\b([A-Z][A-Za-z]+):(Keyword|Bool)\b/g)].map(([, name, type]) => [name, type]);
@@ -152,7 +152,7 @@ describe('the Temporal services', () => {
   });
 });
 
-test('the head of the file explains exactly the variables that it uses', () => {
+test('the header comment of the Docker Compose file explains exactly the variables that the file uses', () => {
   const used = new Set([...text.matchAll(/\$\{([A-Z_]+)[:}]/g)].map(([, name]) => name));
   const explained = new Set([...text.matchAll(/^# {3}([A-Z_]{4,}) {2}/gm)].map(([, name]) => name));
   expect(explained).toEqual(used);

@@ -33,7 +33,7 @@ test.for(pages)('every link in %s has a target', (page) => {
   expect(links.filter((link) => !isThere(page, link))).toEqual([]);
 });
 
-test('every page that the source names exists', () => {
+test('every documentation page that the source code refers to exists', () => {
   const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,node-image,examples,test}/**/*.{ts,mjs,yaml}', {
     cwd: root,
   });

@@ -15,7 +15,7 @@ function evidenceBySubject(at: string): Readonly<Record<string, string | undefin
   return Object.fromEntries(steps.map(({ subject, evidence }) => [subject, evidence]));
 }
 
-describe('journalOf', () => {
+describe("error messages in a cluster's journal", () => {
   test.each([init.id, `${init.id}: kubeadm init (attempt 3 of 3)`])(
     'the journal entry of a blocked step has its error message: %s',
     (at) => {

@@ -105,7 +105,7 @@ function findBroken(cluster: ClusterState, events: readonly Happening[]): Readon
   return broken;
 }
 
-describe('after each pass and each change', () => {
+describe('in random sequences of events, after each reconciliation and each change', () => {
   // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
   const stories = { numRuns: howMany(60, 1250) };
   const broken = new Set<string>();
@@ -114,7 +114,7 @@ describe('after each pass and each change', () => {
     stories,
   );
 
-  test('no story throws an error', () => expect(told).toMatchObject({ failed: false }));
+  test('no sequence throws an error', () => expect(told).toMatchObject({ failed: false }));
 
   test.each([...Object.keys(ofEachPass), ...Object.keys(ofEachChange), oneInitializes])('%s', (name) => {
     const check = fc.property(size, happenings, (options, events) => !findBroken(acceptedCluster(options), events).has(name));
@@ -122,7 +122,7 @@ describe('after each pass and each change', () => {
   });
 });
 
-describe('the end of every story', () => {
+describe('at the end of every random sequence of events', () => {
   test('once failures stop, the operation ends or is Blocked until a person decides', () => {
     const check = fc.property(size, happenings, (options, events) => {
       const operation = currentOperation(finish(tell(acceptedCluster(options), events)));

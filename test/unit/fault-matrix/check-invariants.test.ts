@@ -65,7 +65,7 @@ const etcd = (changes: Partial<Snapshot['held']['etcd']>): Snapshot => ({
 const memberships = (...more: Snapshot['held']['etcd']['memberships']): Snapshot =>
   etcd({ memberships: [...held.etcd.memberships, ...more] });
 
-test('finds no fault in a healthy cluster', () => {
+test("the fault matrix's check of invariants finds no violation in a healthy cluster", () => {
   expect(checkInvariants(sound, 'Done')).toEqual([]);
   expect(
     checkInvariants(
@@ -81,7 +81,7 @@ test('finds no fault in a healthy cluster', () => {
   ).toEqual([]);
 });
 
-describe('faults that are found', () => {
+describe("the fault matrix's check of invariants reports", () => {
   const table: readonly [string, RegExp, Snapshot][] = [
     [
       'a majority that was lost for a moment',

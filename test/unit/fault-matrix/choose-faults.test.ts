@@ -16,7 +16,7 @@ const choose = (seed: string, life: number) =>
 
 const all = [...new Set(scenarioNames.flatMap(subjectsOf))].toSorted();
 
-test('each life strikes every activity once, in one of the scenarios', () => {
+test('each run of the fault matrix injects one fault into every activity, in one of the scenarios', () => {
   for (const life of [0, 1, 4]) {
     expect(
       choose('7', life)
@@ -26,17 +26,17 @@ test('each life strikes every activity once, in one of the scenarios', () => {
   }
 });
 
-test('as many lives as there are kinds of faults cover the whole matrix', () => {
+test('as many runs of the fault matrix as there are kinds of faults cover every activity with every fault', () => {
   const lives = Array.from({ length: livesOfAll }, (_, life) => choose('7', life)).flat();
   const cells = lives.map(({ subject, kind }) => `${subject} ${kind}`).toSorted();
   expect(cells).toEqual(all.flatMap((subject) => faultKinds.map((kind) => `${subject} ${kind}`)).toSorted());
 });
 
-test('the same seed chooses the same faults, another seed chooses others', () => {
+test('the fault matrix chooses the same faults for the same seed, and others for another seed', () => {
   expect(choose('7', 0)).toEqual(choose('7', 0));
   expect(choose('7', 0)).not.toEqual(choose('8', 0));
 });
 
-test("a kill during an activity comes within the activity's usual duration", () => {
+test("the fault matrix kills the worker during an activity within the activity's usual duration", () => {
   for (const { afterMs } of choose('7', 0)) expect(afterMs).toBeLessThanOrEqual(8);
 });

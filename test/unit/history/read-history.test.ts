@@ -46,7 +46,7 @@ const at = (revision: number, replicas: number) => ({
 });
 const current = { revision: 3, desired: { ...desired(5), name: 'demo' } };
 
-describe('readRevisions', () => {
+describe("reading a cluster's revisions", () => {
   beforeEach(async () => {
     const uid = uids[1] ?? '';
     await records.saveRevision(uid, 1, at(1, 1));
@@ -81,7 +81,7 @@ describe('readRevisions', () => {
   });
 });
 
-describe('readHistory', () => {
+describe("reading a cluster's history", () => {
   test('reads the newest cluster with that name, and lists the earlier ones', async () => {
     const [first, second] = uids;
     const page = await read({ name: 'demo', limit: 10 });

@@ -11,7 +11,7 @@ const blocked: Notice = { kind: 'Blocked', subject: 'demo-scale-2', since: now, 
 const told: ToldNotice = { ...blocked, delivery: 'delivered' };
 const lost: Notice = { kind: 'QuorumLost', subject: 'demo-control-plane', since: now, reasons: ['no majority'] };
 
-describe('which notices are sent', () => {
+describe('which notifications are sent to the webhook', () => {
   test.each<readonly [string, readonly ToldNotice[], readonly Notice[], readonly Notice[]]>([
     ['none if nothing is new', [], [], []],
     ['one for a new problem', [], [blocked], [blocked]],
@@ -42,7 +42,7 @@ describe('which notices are sent', () => {
 const evidence = { at: 'cluster/demo/infrastructure: network', error: 'AddressPoolError', message: 'no subnet\nis free\n', attempts: 5 };
 const kinds = (state: ClusterState) => currentNotices(state, now).map(({ kind }) => kind);
 
-describe('currentNotices', () => {
+describe("a cluster's current notifications", () => {
   test('has a notice for a Blocked operation, with place and reason', () => {
     expect(currentNotices(blockNewest(acceptedCluster(), evidence), now)).toEqual([
       {
@@ -86,7 +86,7 @@ describe('delivery of notices', () => {
     ['underWay', 'sending to the webhook'],
     ['delivered', 'sent to the webhook'],
     ['off', 'not sent: the worker has no SLIPWAY_WEBHOOK_URL'],
-  ] as const)('%s', (delivery, text) => {
+  ] as const)('the delivery status %s is described in words', (delivery, text) => {
     expect(describeNotices([{ ...blocked, delivery }], now)).toEqual(['', `Blocked for 0s: ${text}`]);
   });
 

@@ -69,7 +69,7 @@ function send(webhook: Webhook | undefined) {
   return { counted, result: new MockActivityEnvironment().run(() => activities.sendNotice({ cluster, notice })) };
 }
 
-describe('the webhook', () => {
+describe('the webhook for notifications', () => {
   test('receives what happened, where, since when, and a link, but no secret', async () => {
     const { url, received } = await startReceiver(status(204));
     const tokenFile = join(scratch, 'token');
@@ -118,7 +118,7 @@ describe('the webhook', () => {
     expect(counted).toEqual(['Blocked failed']);
   });
 
-  test('of a chat that refuses other keys receives the text alone', async () => {
+  test('of a chat service that refuses unknown JSON fields is called again with the text alone', async () => {
     const { url, received } = await startReceiver(status(400), status(200));
     expect(await send({ url }).result).toEqual({ delivery: 'delivered' });
     expect(received.map(({ body }) => body.includes('schemaVersion'))).toEqual([true, false]);
@@ -130,7 +130,7 @@ describe('the webhook', () => {
     await expect(send({ url }).result).rejects.toThrow(/answered 400: no_text for …\. The notice was not delivered/);
   });
 
-  test('is not followed to another address, because that would receive the token', async () => {
+  test('is not followed when it redirects, because the other address would receive the token', async () => {
     const other = await startReceiver(status(200));
     const { url } = await startReceiver(status(307, { location: other.url }));
     await expect(send({ url }).result).rejects.toMatchObject({ name: 'WebhookRefusedError' });

@@ -14,16 +14,16 @@ beforeEach(() => {
   writeBundle(root, workflowsBundle, { modules: [source], code: 'bundled' });
 });
 
-it('the stored bundle is used while its modules are unchanged', () => {
+it('the cached workflow bundle is used while its modules are unchanged', () => {
   expect(readBundle(root, workflowsBundle)?.code).toBe('bundled');
 });
 
-it('the stored bundle is used if only the time of a module has changed', () => {
+it('the cached workflow bundle is used if only the timestamp of a module has changed', () => {
   utimesSync(source, 1, 1);
   expect(readBundle(root, workflowsBundle)?.code).toBe('bundled');
 });
 
-it('the stored bundle is not used after a module has changed', () => {
+it('the cached workflow bundle is not used after a module has changed', () => {
   writeFileSync(source, 'two');
   utimesSync(source, 1, 1);
   expect(readBundle(root, workflowsBundle)).toBeUndefined();
@@ -32,12 +32,12 @@ it('the stored bundle is not used after a module has changed', () => {
 it.each([
   ['a module is gone', () => source],
   ['it does not exist', () => join(root, 'node_modules')],
-])('the stored bundle is not used if %s', (_, path) => {
+])('the cached workflow bundle is not used if %s', (_, path) => {
   rmSync(path(), { recursive: true });
   expect(readBundle(root, workflowsBundle)).toBeUndefined();
 });
 
-it('the stored bundle is not used if node_modules links to another checkout', () => {
+it('the cached workflow bundle is not used if node_modules links to another checkout', () => {
   renameSync(join(root, 'node_modules'), join(root, 'elsewhere'));
   symlinkSync(join(root, 'elsewhere'), join(root, 'node_modules'));
   expect(readBundle(root, workflowsBundle)).toBeUndefined();

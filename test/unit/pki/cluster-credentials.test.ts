@@ -78,7 +78,7 @@ test("a user's kubeconfig has the requested user, lifetime and entry names", asy
   expect(new X509Certificate(admin.client.cert).toLegacyObject().subject).toEqual({ CN: 'kubernetes-admin', O: 'kubeadm:cluster-admins' });
 });
 
-test('a default lifetime is cut at the end of the certificate authority, a requested one is refused', async () => {
+test("a kubeconfig's default lifetime is cut at the certificate authority's expiry, and a requested one beyond it is refused", async () => {
   const { credentials, pki } = await openCredentials();
   const access = {
     server: 'https://127.0.0.1:36001',
@@ -106,7 +106,7 @@ test("a joining Machine gets credentials for kubeadm's bootstrap group that expi
   });
 });
 
-test("the cluster's API server accepts both kinds of credentials", async () => {
+test("the cluster's API server accepts the credentials of an administrator and of a joining Machine", async () => {
   const { credentials, pki } = await openCredentials();
   const { port } = await startTlsServer(pki.ca);
   const server = `https://127.0.0.1:${port}`;
@@ -133,7 +133,7 @@ test('each kubeconfig has a key of its own', async () => {
   expect(one.client.key).not.toBe(other.client.key);
 });
 
-test.each([0, -1, Number.NaN])('refuses a lifetime of %d', async (ttl) => {
+test.each([0, -1, Number.NaN])("refuses a lifetime of %d for a cluster's credentials", async (ttl) => {
   const { credentials } = await openCredentials();
   const server = 'https://172.30.4.2:6443';
   await expect(credentials.bootstrapKubeconfig('uid-1', { server, ttlMinutes: ttl })).rejects.toThrow(CertificateLifetimeError);

@@ -43,7 +43,7 @@ async function issue(facts: Partial<Parameters<typeof activities.issueKubeconfig
   };
 }
 
-describe('issueKubeconfig', () => {
+describe('issuing a kubeconfig', () => {
   const server = 'https://127.0.0.1:36000';
 
   it("without a user, issues an administrator's kubeconfig for a year", async () => {

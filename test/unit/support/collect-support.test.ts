@@ -179,7 +179,7 @@ describe('workflow histories in a bundle', () => {
   });
 });
 
-describe('parts that cannot be collected are named, and the rest is returned', () => {
+describe('parts of a support bundle that cannot be collected are named, and the rest is returned', () => {
   test('tries a Machine that does not answer only once', async () => {
     let knocks = 0;
     const run = async (): Promise<CommandResult> => {

@@ -23,7 +23,7 @@ async function attemptAt(request: { readonly attempt: number; readonly workflowT
   return { answer: await environment.run(async () => 'done'), told };
 }
 
-test('tells a step how often its activity was attempted', async () => {
+test("the activity interceptor signals the attempt number of a retried activity to its step's workflow", async () => {
   const { answer, told } = await attemptAt({ attempt: 3 });
   expect(told).toEqual([{ workflow: 'cluster/demo/machine/w-1/join', run: 'run-1', signal: 'retried', attempt: 3 }]);
   expect(answer).toBe('done');
@@ -33,10 +33,10 @@ test.each([
   ["sends no signal for an activity's first attempt", { attempt: 1 }],
   ["sends no signal to a cluster's own workflow", { attempt: 2, workflowType: 'clusterWorkflow' }],
   ['sends no signal to a workflow of a CLI request', { attempt: 2, workflowType: 'readMachineLogs' }],
-])('%s', async (_, request) => {
+])('the activity interceptor %s', async (_, request) => {
   expect((await attemptAt(request)).told).toEqual([]);
 });
 
-test('the activity runs even if its step cannot be told', async () => {
+test("a retried activity runs even if the signal to its step's workflow fails", async () => {
   expect(await attemptAt({ attempt: 2, refuses: true })).toEqual({ answer: 'done', told: [] });
 });

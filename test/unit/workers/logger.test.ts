@@ -10,7 +10,7 @@ test.each([
   [{ workflowId: 'installation/take-over' }, { workflow: 'installation/take-over' }],
   [{ cluster: 'demo' }, { cluster: 'demo' }],
   [{}, {}],
-])('a line about %j has the fields %j, and no secret', (meta, fields) => {
+])('a log line with the context %j has the fields %j, and no secret', (meta, fields) => {
   const lines: string[] = [];
   createLogger({ write: (line) => lines.push(line) }).warn('password: hunter2', meta);
   const line = { level: 40, time: expect.any(String), ...fields, meta, msg: 'password: [removed: credential]' };

@@ -25,7 +25,7 @@ function workerThatRuns(taskQueue: string) {
 test.each([
   ['with an error', new Error('out of memory'), 'out of memory'],
   ['and never ends', undefined, 'no longer polls the task queue host'],
-])('if the worker of one queue fails %s, the others stop and the process fails', async (_, error, message) => {
+])('if the Temporal worker of one task queue fails %s, the others stop and the process fails', async (_, error, message) => {
   const [control, host] = [workerThatRuns('control'), workerThatRuns('host')];
   const running = runWorkers([control, host], times);
   host.fail(error);

@@ -37,11 +37,11 @@ test.each([
   [{ SLIPWAY_STORE_KEY_FILE: '/run/key' }, { kind: 'file', path: '/run/key', create: false }],
   [{ SLIPWAY_STORE_KEY: '{}' }, { kind: 'environment', text: '{}' }],
   [{ SLIPWAY_STORE_KEY_COMMAND: 'pass slipway' }, { kind: 'command', command: 'pass slipway' }],
-])('with %j the key comes from %j', (env, source) => {
+])("with the environment %j, the store's encryption key comes from %j", (env, source) => {
   expect(read(env).storeKey).toEqual(source);
 });
 
-test('refuses two sources of the key, and a relative path', () => {
+test("the worker refuses two sources for the store's encryption key, and a relative path", () => {
   expect(() => read({ SLIPWAY_STORE_KEY: '{}', SLIPWAY_STORE_KEY_FILE: '/run/key' })).toThrow('set only one of');
   expect(() => read({ SLIPWAY_STORE_KEY_FILE: 'key' })).toThrow('must be an absolute path');
 });

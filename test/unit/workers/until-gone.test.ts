@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { untilGone } from '../../../workers/until-gone.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
-test('waits until a file is removed or the wait is aborted', async () => {
+test('untilGone waits until a file is removed or the wait is aborted', async () => {
   const folder = scratchOfTest();
   const file = join(folder, 'key');
   writeFileSync(file, '');

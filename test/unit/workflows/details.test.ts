@@ -44,13 +44,13 @@ function largeState(): ClusterState {
 
 const details = (state: ClusterState): string => renderClusterDetails({ state, waiting: planSteps(state).waiting, namespace: 'default' });
 
-describe('current details of a cluster', () => {
+describe("the current details of a cluster in Temporal's Web UI", () => {
   it.each([
     ['cluster-creating', creatingState()],
     ['cluster-blocked', blockedState()],
     ['cluster-running', runningState()],
     ['cluster-changed', changedState()],
-  ])('%s', async (name, state) => {
+  ])('match the golden file %s', async (name, state) => {
     await expect(`${details(state)}\n`).toMatchFileSnapshot(`../../golden/web-ui/${name}.md`);
   });
 
@@ -62,7 +62,7 @@ describe('current details of a cluster', () => {
   });
 });
 
-describe('current details of a step', () => {
+describe("the current details of a step in Temporal's Web UI", () => {
   const phases = [
     { name: 'bootstrap data', startedAt: at(4), endedAt: at(4.3) },
     { name: 'kubeadm init', startedAt: at(4.3), endedAt: at(9), failed: true as const },
@@ -73,7 +73,7 @@ describe('current details of a step', () => {
     ['step-running', renderStepDetails({ phases })],
     ['step-blocked', renderStepDetails({ phases: phases.slice(0, 2), outcome: { kind: 'blocked', evidence } })],
     ['step-done', renderStepDetails({ phases: phases.slice(0, 1), outcome: { kind: 'done' } })],
-  ])('%s', async (name, text) => {
+  ])('match the golden file %s', async (name, text) => {
     await expect(`${text}\n`).toMatchFileSnapshot(`../../golden/web-ui/${name}.md`);
   });
 });
@@ -100,7 +100,7 @@ test('the fixed details of a step say what it does, why, and who asked for it', 
   );
 });
 
-describe('text from people in Markdown', () => {
+describe("text from users in the Markdown for Temporal's Web UI", () => {
   test('is escaped and stays on one line', () => {
     expect(plain('a\n|b| <img src=x> [l](u) `c` *d* _e_ # & \\')).toBe(
       'a \\|b\\| \\<img src=x\\> \\[l\\]\\(u\\) \\`c\\` \\*d\\* \\_e\\_ \\# \\& \\\\',
@@ -117,7 +117,7 @@ describe('text from people in Markdown', () => {
   });
 });
 
-test('waiting steps are listed apart from running ones', () => {
+test("Temporal's Web UI lists waiting steps apart from running ones", () => {
   const state = creatingState();
   const held = {
     ...state,

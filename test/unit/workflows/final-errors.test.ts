@@ -17,14 +17,14 @@ describe('errors that are not retried', () => {
     expect(named).toContain(name);
   });
 
-  test('no error that passes by itself is on this list, and each has a class', () => {
+  test('no transient error is among them, and each transient error has a class', () => {
     // An AbortSignal throws this error at its timeout.
     const platform = ['TimeoutError'];
     expect(passingErrors.filter((name) => !named.has(name))).toEqual(platform);
     expect(passingErrors.filter((name) => finalErrors.includes(name))).toEqual([]);
   });
 
-  test('the list has every SSH error that is marked as not retryable', () => {
+  test('include every SSH error that is marked as not retryable', () => {
     const classes = sources.flatMap((source) => source.split(/^export class /m).slice(1));
     const final = classes.filter((text) => /extends SshError/.test(text) && /retryable: false/.test(text));
     expect(final.length).toBeGreaterThan(0);

@@ -11,7 +11,7 @@ import {
 /** Workflow generation of each release. The next release needs a higher one, so that its workers take over existing clusters. */
 const released = { '8bf4e5a': 1, '8f7c8551': 9 };
 
-test('the current workflow generation is higher than that of every release', () => {
+test('the version number (generation) of the current workflow code is higher than that of every release', () => {
   expect(workflowGeneration).toBeGreaterThan(Math.max(...Object.values(released)));
 });
 
@@ -26,7 +26,7 @@ test.each([
   ['orders', undefined],
   ['slipway-orders', undefined],
   ['my-slipway', undefined],
-])('the workflows of task queue %s have generation %s', (queue, generation) => {
+])('the name of the task queue %s gives the workflow generation %s', (queue, generation) => {
   expect(generationOf(queue)).toBe(generation);
 });
 

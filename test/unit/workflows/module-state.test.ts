@@ -20,7 +20,7 @@ test.each([
   ['export let last: string | undefined;'],
   ['const seen = new Set<string>();'],
   ['const known: Map<string, number> = new Map();'],
-])('finds the mutable declaration %s', (line) => {
+])('the check for state in workflow modules finds the mutable declaration %s', (line) => {
   expect(declarations(`import { a } from './a.ts';\n${line}\n`)).toEqual([line]);
 });
 

@@ -40,15 +40,19 @@ export function describeMatrix(scenario: Scenario): void {
       expect([...ran].filter((subject) => !runsBeside(subject)).toSorted()).toEqual(subjectsOf(scenario.name));
     });
 
-    test.each(lives)(`life %i, seed ${seed}`, { timeout: lifeTimeoutMs }, async (life) => {
-      expect(operations, 'without the life before nobody knows what to strike').not.toEqual([]);
-      const faults = chooseFaults({ scenario: scenario.name, operations, seed, life });
-      note(`${scenario.name}, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${faults.flat().length} faults`);
-      const lived = await runStruckLives({ world: ready(), scenario, cluster: `${prefix}-${life}`, faults, seed: `${seed}/${life}` });
-      expect(lived.at(-1)?.missed).toEqual([]);
-      // Activities that run only after a fault need an entry in rows.ts, too.
-      const subjects = new Set(lived.flatMap(({ operations: all }) => all.flatMap((runs) => [...runs.keys()])));
-      expect([...subjects].filter((subject) => rowOf(subject) === undefined)).toEqual([]);
-    });
+    test.each(lives)(
+      `the cluster keeps its invariants with a fault in every activity: run %i, seed ${seed}`,
+      { timeout: lifeTimeoutMs },
+      async (life) => {
+        expect(operations, 'without the life before nobody knows what to strike').not.toEqual([]);
+        const faults = chooseFaults({ scenario: scenario.name, operations, seed, life });
+        note(`${scenario.name}, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${faults.flat().length} faults`);
+        const lived = await runStruckLives({ world: ready(), scenario, cluster: `${prefix}-${life}`, faults, seed: `${seed}/${life}` });
+        expect(lived.at(-1)?.missed).toEqual([]);
+        // Activities that run only after a fault need an entry in rows.ts, too.
+        const subjects = new Set(lived.flatMap(({ operations: all }) => all.flatMap((runs) => [...runs.keys()])));
+        expect([...subjects].filter((subject) => rowOf(subject) === undefined)).toEqual([]);
+      },
+    );
   });
 }

@@ -20,7 +20,7 @@ const { env, apply, until, untilEnded, handleOf } = useClusters();
  * Queries a cluster while no worker runs and one of its steps ends. The next worker sees this end with the query,
  * before the workflow task that handles it. Then another step ends. A replay sees both ends at once.
  */
-test('a cluster that was queried while no worker ran can be replayed', async () => {
+test("the history of a cluster's workflow that was queried while no Temporal worker ran can be replayed", async () => {
   const world = createFakeWorld();
   const running = await withWorkers(env(), world, async () => {
     await Promise.all(clusters.map((name) => apply(desiredCluster(name, 1, 0))));
@@ -68,7 +68,7 @@ test.each([
   ['ensureMachine', 'runKubeadm prepare'],
   ['runKubeadm prepare', 'ensureMachine'],
 ])(
-  'if %s ends before %s, the next steps begin in the same order',
+  'if the activity %s ends before %s, the next steps still begin in a deterministic order',
   async (first, second) => {
     const world = createFakeWorld();
     const names = clusters.slice(0, 3).map((name) => `${name}-${first === 'ensureMachine' ? 'a' : 'b'}`);

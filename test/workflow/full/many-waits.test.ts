@@ -9,7 +9,7 @@ const { startWorld, apply, send, handleOf } = useClusters();
  * Regression: in two hundred simultaneous creates, Nodes that waited for their network add-on blocked the steps that
  * install it.
  */
-test('any number of waits for Nodes leaves room for other activities', async () => {
+test('any number of activities that wait for Nodes leaves worker slots free for other activities', async () => {
   await using world = await startWorld();
   world.hanging.add('waitForNode');
   await apply(desiredCluster('crowded', 1, 50));

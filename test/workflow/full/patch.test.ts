@@ -9,7 +9,7 @@ const app = { app: 'web' };
 const web = { kind: 'Deployment', namespace: 'default', name: 'web', replicas: 4, labels: app, emptyDir: false, graceSeconds: 1 } as const;
 const budget = { kind: 'PodDisruptionBudget', namespace: 'default', name: 'web', selector: app, maxUnavailable: 0 } as const;
 
-test('a cancel during the drain uncordons the Node, and a Machine that dies in its reboot holds up nothing', async () => {
+test('cancelling an OS patch during the drain uncordons the Node, and a Machine that dies in its reboot holds up nothing', async () => {
   await using world = await startSimulation();
   const name = 'sim-patch-ends';
   const { uid, first, cordoned, updates } = await createTwoWorkers(world, name, 1);
@@ -38,7 +38,7 @@ test('a cancel during the drain uncordons the Node, and a Machine that dies in i
   expect(await cordoned()).toEqual([]);
 });
 
-test('an idle cluster starts a patch at the time of its schedule', async () => {
+test('an idle cluster starts an OS patch at the scheduled time', async () => {
   await using world = await startSimulation();
   const name = 'sim-patch-clock';
   const { updates } = await createTwoWorkers(world, name, 1);

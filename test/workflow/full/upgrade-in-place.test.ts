@@ -9,7 +9,7 @@ import { useClusters } from '../use-clusters.ts';
 
 const { env, startSimulation, send, until, untilEnded } = useClusters();
 
-test('a cancel after the start of kubeadm lets that Machine finish, and leaves the others as they are', async () => {
+test('cancelling an upgrade in place after kubeadm has started lets that Machine finish, and leaves the others as they are', async () => {
   await using world = await startSimulation();
   const name = 'sim-cancel';
   const before = ofVersion(simulatedDesired(name, 1, 1), releaseBefore);

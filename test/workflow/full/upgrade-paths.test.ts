@@ -6,7 +6,7 @@ import { useClusters } from '../use-clusters.ts';
 
 const { env, startSimulation, send, until, untilEnded } = useClusters();
 
-test('an agreed plan still applies after a Machine was replaced, and a step that would differ from it waits for a person', async () => {
+test('a confirmed plan still applies after a Machine was replaced, and a step that would differ from it waits for the user', async () => {
   const name = 'sim-held';
   await using world = await startSimulation(50);
   const before = ofVersion(simulatedDesired(name, 3, 1), 'v1.33.13');

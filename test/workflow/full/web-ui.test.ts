@@ -43,7 +43,7 @@ afterAll(async () => {
   await working;
 });
 
-test('one filter lists a cluster with its state and its steps, but no request that only reads', async () => {
+test("one filter in Temporal's Web UI lists a cluster with its state and its steps, but no read-only request", async () => {
   const rows = await ui().list('ClusterName="demo"', 3);
   const entity = {
     Type: 'clusterWorkflow',
@@ -77,7 +77,7 @@ test('a Blocked cluster is found by its search attribute, and shows where and wh
   await stepPage.getByRole('heading', { name: /^cluster\/stuck\/machine\/.*\/init$/ }).waitFor();
 });
 
-test("a cluster's page shows its operation, who started it, and each Machine", async () => {
+test("a cluster's page in Temporal's Web UI shows its operation, who started it, and each Machine", async () => {
   await ui().open('cluster/demo', 'user-metadata');
   const details = ui().metadata('Current Details');
   await details.getByRole('heading', { name: 'demo: Provisioned' }).waitFor();
@@ -91,7 +91,7 @@ test("a cluster's page shows its operation, who started it, and each Machine", a
   }
 });
 
-test("a cluster's page shows which steps are running, and why", async () => {
+test("a cluster's page in Temporal's Web UI shows which steps are running, and why", async () => {
   await ui().open('cluster/busy', 'user-metadata');
   const steps = ui().metadata('Current Details').getByRole('listitem');
   await steps.first().waitFor();
@@ -100,7 +100,7 @@ test("a cluster's page shows which steps are running, and why", async () => {
   for (const text of texts) expect(text).toMatch(/^machine\/busy-.*\/provision since .*Z, because Machines are provisioned side by side$/);
 });
 
-test("a step's page names its activities by Machine and purpose, and shows its phases", async () => {
+test("a step's page in Temporal's Web UI names its activities by Machine and purpose, and shows its phases", async () => {
   const [id = ''] = (await ui().list('ClusterName="demo" AND WorkflowType="initControlPlane"', 1)).keys();
   const machine = id.split('/')[3] ?? '';
   await ui().open(id);
@@ -118,7 +118,7 @@ test("a step's page names its activities by Machine and purpose, and shows its p
   expect(phases.find((row) => row.startsWith('kubeadm init'))).toMatch(/ s\s+done$/);
 });
 
-test("a request's page shows who sent it", async () => {
+test("the page of a CLI request in Temporal's Web UI shows who sent it", async () => {
   const [workflowId = ''] = (await ui().list('TemporalNamespaceDivision="requests"', 1)).keys();
   await ui().open(workflowId, 'user-metadata');
   const summary = ui().metadata('Summary').getByText('demo: history');

@@ -41,8 +41,8 @@ async function bash(
   return stdout.split('\n').filter((line) => line !== '');
 }
 
-describe('the completion script for', () => {
-  it.each(Object.entries(shellScripts))('%s', async (shell, script) => {
+describe('the shell completion script', () => {
+  it.each(Object.entries(shellScripts))('for %s matches its golden file', async (shell, script) => {
     await expect(script).toMatchFileSnapshot(`../../../golden/cli/completion/slipway.${shell}`);
   });
 });

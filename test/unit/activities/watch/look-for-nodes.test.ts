@@ -3,7 +3,7 @@ import { createNodesLook } from '../../../../activities/watch/look-for-drift.ts'
 import { createObserver } from '../../../../activities/watch/observer.ts';
 import { runningState } from '../../cli/support/sample-cluster.ts';
 
-test('after an outage of the API server, a silent Node counts only once its kubelet had time to report', async () => {
+test('after an outage of the API server, a silent Node counts as unhealthy only once its kubelet has had time to report', async () => {
   let time = 0;
   let answers = true;
   const now = () => time;

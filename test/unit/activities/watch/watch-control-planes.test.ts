@@ -53,7 +53,7 @@ const lookTwice = async (...watches: readonly ControlPlaneWatch[]): Promise<void
   for (const watch of [...watches, ...watches]) await watch.look(AbortSignal.timeout(180_000));
 };
 
-test('a fault reported by one worker can be withdrawn by another', async () => {
+test("a cluster fault that one Temporal worker's health watch has reported can be withdrawn by another worker", async () => {
   const cluster = createWatchedCluster();
   const [first, second] = [cluster.startWatch(), cluster.startWatch()];
   await lookTwice(first, second);
@@ -68,14 +68,14 @@ test('a fault reported by one worker can be withdrawn by another', async () => {
   expect(cluster.health()).toBeUndefined();
 });
 
-test('a healthy cluster is queried once and gets no report', async () => {
+test("the health watch queries a healthy cluster's workflow once and sends it no report", async () => {
   const cluster = createWatchedCluster();
   const watch = cluster.startWatch();
   await lookTwice(watch, watch, watch);
   expect(cluster.counts()).toEqual({ tellings: 0, asked: 1 });
 });
 
-test('a report has the time at which its observation began', async () => {
+test('a health report has the time at which its observation began', async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: 10_000 });
   onTestFinished(() => void vi.useRealTimers());
   const cluster = createWatchedCluster({ answerMs: 700 });

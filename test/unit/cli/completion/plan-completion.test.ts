@@ -12,7 +12,7 @@ async function values(...words: readonly string[]): Promise<readonly string[]> {
   return (await plan(...words)).candidates.map(({ value }) => value);
 }
 
-describe('completion from the command tree', () => {
+describe('shell completion from the command tree', () => {
   it('suggests every command with its summary', async () => {
     const { candidates } = await plan('');
     expect(candidates).toEqual([
@@ -76,7 +76,7 @@ describe('completion from the command tree', () => {
     [['get', 'clusters', '--timeout', ''], []],
     [['frobnicate', ''], []],
     [['get', 'clusters', '--', '-'], []],
-  ])('completes %j', async (words, expected) => {
+  ])('completes the words %j', async (words, expected) => {
     expect(await values(...words)).toEqual(expected);
   });
 
@@ -96,7 +96,7 @@ describe('completion from the command tree', () => {
   });
 });
 
-describe('completion of names, for which Temporal is asked', () => {
+describe('shell completion of names, for which Temporal is asked', () => {
   it.each([
     [['get', 'clusters', ''], { kind: 'cluster', prefix: '' }],
     [['rollout', 'status', ''], { kind: 'target', prefix: '' }],

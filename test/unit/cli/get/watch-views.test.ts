@@ -14,7 +14,7 @@ const away = new NoWorkerError({ what: 'no Slipway worker answers' });
 
 afterEach(() => vi.restoreAllMocks());
 
-describe('describeViewChanges', () => {
+describe('changes that get --watch reports', () => {
   const before = machines();
   const [first, second, third] = before;
 
@@ -63,7 +63,7 @@ async function follow(answers: readonly (readonly View[] | Error)[], facts: Part
   return shown;
 }
 
-describe('followViews', () => {
+describe('the loop of get --watch', () => {
   it('continues until it is stopped', async () => {
     expect(await follow([machines(), machines(), []])).toEqual([machines(), machines(), []]);
   });

@@ -25,7 +25,7 @@ function load(path: string): KubeConfig {
   return config;
 }
 
-describe('kubeconfigFiles', () => {
+describe("finding the user's kubeconfig files", () => {
   it.each([
     [{ HOME: '/home/ada' }, ['/home/ada/.kube/config']],
     [{ HOME: '/home/ada', KUBECONFIG: '' }, ['/home/ada/.kube/config']],
@@ -37,7 +37,7 @@ describe('kubeconfigFiles', () => {
   });
 });
 
-describe('the file that gets new entries', () => {
+describe("the kubeconfig file that gets a cluster's entries", () => {
   it('creates a missing file and its folder, readable only by the user', async () => {
     const path = scratch.path('new/config');
     expect(await merge([path])).toEqual({ files: [path], context: 'slipway-demo' });
@@ -66,7 +66,7 @@ describe('the file that gets new entries', () => {
   });
 });
 
-describe('existing entries', () => {
+describe('merging into an existing kubeconfig', () => {
   it('keeps other entries, comments and unknown fields', async () => {
     const path = scratch.write('config', grownKubeconfig);
     await merge([path]);
@@ -163,7 +163,7 @@ describe('refuses an invalid kubeconfig and leaves it unchanged', () => {
   });
 });
 
-describe('lock files', () => {
+describe('locking a kubeconfig during a merge', () => {
   it('waits until kubectl releases its lock', async () => {
     const path = scratch.write('config', grownKubeconfig);
     const lock = scratch.write('config.lock', '', 0);

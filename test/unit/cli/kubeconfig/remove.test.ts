@@ -16,7 +16,7 @@ async function merged(name = 'config', issued = issuedKubeconfig(), keepContext 
   return path;
 }
 
-describe('removeClusterEntries', () => {
+describe("removing a cluster's entries from a kubeconfig", () => {
   it('restores the file from before the merge', async () => {
     const path = await merged();
     await expect(removeClusterEntries(demo, [path])).resolves.toEqual({ kind: 'removed', files: [path], wasCurrent: true });

@@ -88,7 +88,7 @@ function settle(facts: AutoscalerInput): { readonly snapshot: Snapshot; readonly
   return { snapshot, facts: { ...facts, pods } };
 }
 
-test('placed Pods never request more than their Node has', () => {
+test('Pods that the autoscaler places never request more than their Node has', () => {
   fc.assert(
     fc.property(cluster, (facts) => {
       const { snapshot, facts: settled } = settle(facts);
@@ -121,7 +121,7 @@ function makeNodes(facts: AutoscalerInput, index: number, atOnce: number): { rea
   return { placed, nodes: used.reduce((sum, { count }) => sum + count, 0) };
 }
 
-test('Pods placed together need no more Nodes than Pods placed one by one', () => {
+test('the autoscaler needs no more Nodes for Pods placed together than for Pods placed one by one', () => {
   fc.assert(
     fc.property(cluster, (facts) => {
       for (const [index] of facts.classes.entries()) {
@@ -158,7 +158,7 @@ test('after a scale-down, the same Pods cause no scale-up', () => {
 
 const grown = (facts: AutoscalerInput) => decideAutoscaling(facts).scaleUp?.groups ?? [];
 
-test('the decision does not depend on the order of node groups, Pods and Nodes in the input', () => {
+test("the autoscaler's decision does not depend on the order of node groups, Pods and Nodes in the input", () => {
   const shuffled = cluster.chain((facts) =>
     fc.record({
       facts: fc.constant(facts),

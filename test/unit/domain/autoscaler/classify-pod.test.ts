@@ -29,7 +29,7 @@ describe('parseQuantity', () => {
     ['-1', 1, undefined],
     ['1 Gi', 1, undefined],
     ['constructor', 1, undefined],
-  ] as const)('%s times %i is %s', (text, scale, amount) => {
+  ] as const)('the quantity %s times %i is %s', (text, scale, amount) => {
     expect(parseQuantity(text, scale)).toBe(amount);
   });
 });
@@ -83,7 +83,7 @@ describe('requests of a Pod', () => {
   });
 });
 
-describe('classifyPod', () => {
+describe("the autoscaler's classes of equivalent Pods", () => {
   test("preferences, images and projected volumes do not change a Pod's class", () => {
     const plain = classifyPod(kubernetesPod());
     const spec = {
@@ -136,7 +136,7 @@ describe('classifyPod', () => {
   });
 });
 
-describe('PodTable', () => {
+describe("the autoscaler's table of Pods", () => {
   const nodes = [{ name: 'n-1' }, { name: 'n-2' }];
 
   test('Pods with the same specification share a class, however many classes their owner has', () => {

@@ -33,6 +33,6 @@ test.each([
     explainStay({ code: 'Pod', pod: 'kube-system/dns', rule: { code: 'Budget', budget: 'dns' } }, 0),
     'Pod kube-system/dns keeps it: PodDisruptionBudget dns allows no disruption',
   ],
-])('%s', (text, expected) => {
+])('the autoscaler explains its decision in words: %s', (text, expected) => {
   expect(text).toBe(expected);
 });

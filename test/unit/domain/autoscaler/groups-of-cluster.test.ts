@@ -25,7 +25,7 @@ function cluster(
 
 const groupOf = (state: ClusterState) => groupsOfCluster(state).nodeGroups[0];
 
-describe('groupsOfCluster', () => {
+describe("the autoscaler's node groups of a cluster", () => {
   test('a MachineDeployment without size annotations is no node group, and unreadable sizes cause a warning', () => {
     expect(groupsOfCluster(cluster({}, {}))).toEqual({ nodeGroups: [], warnings: [] });
     expect(groupsOfCluster(cluster({}, { [`${size}max-size`]: 'many' })).warnings).toEqual([

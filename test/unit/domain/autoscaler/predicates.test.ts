@@ -47,11 +47,11 @@ describe('node affinity', () => {
   });
 });
 
-describe('taints', () => {
+describe("taints in the autoscaler's scheduling simulation", () => {
   const taint = { key: 'gpu', value: 'yes', effect: 'NoSchedule' } as const;
 
   test.each<readonly [string, Toleration | undefined, Taint, boolean]>([
-    ['none', undefined, taint, false],
+    ['a Pod without a toleration does not fit', undefined, taint, false],
     ['PreferNoSchedule needs no toleration', undefined, { ...taint, effect: 'PreferNoSchedule' }, true],
     ['a toleration without a key matches all', { operator: 'Exists' }, taint, true],
     ['a toleration without an effect matches any', { key: 'gpu', operator: 'Exists' }, taint, true],
@@ -65,7 +65,7 @@ describe('taints', () => {
   });
 });
 
-describe('volumes', () => {
+describe("volumes in the autoscaler's scheduling simulation", () => {
   test.each<readonly [string, Readonly<Record<string, VolumeClaim>>, string | undefined]>([
     ["in the Node's zone", claim({ zones: { [zoneKey]: ['a', 'b'] } }), undefined],
     ['in another zone', claim({ zones: { [zoneKey]: ['c'] } }), 'VolumeZone'],
@@ -101,7 +101,7 @@ test('a Pod that uses ResourceClaims never fits, because they are not supported'
   expect(refuse({ dynamicResources: true })).toEqual({ code: 'DynamicResources' });
 });
 
-describe('how many Pods share an existing Node', () => {
+describe('how many equal Pods the autoscaler fits on an existing Node', () => {
   const own = { matchLabels: { app: 'web' } };
   const hostname = 'kubernetes.io/hostname';
   const selected = { labels: own, namespaces: ['default'] };

@@ -104,7 +104,7 @@ test.each([
   ['Pod', { kind: 'Pod', metadata: { name: 'a' }, spec }, 1, undefined],
   ['Deployment', { kind: 'Deployment', metadata: { name: 'a' }, spec: { replicas: 3, template } }, 3, 'ReplicaSet'],
   ['Job', { kind: 'Job', metadata: { name: 'a' }, spec: { parallelism: 5, completions: 2, template } }, 2, 'Job'],
-])('reads the Pods of a %s, using limits where requests are missing', (_kind, manifest, count, owner) => {
+])('the autoscaler reads the Pods of a %s, using limits where requests are missing', (_kind, manifest, count, owner) => {
   const { podClass, ...pods } = podsOf(workloadSchema.parse(manifest));
   expect(pods).toEqual({ name: 'a', count });
   expect(podClass).toMatchObject({ namespace: 'default', requests: { cpu: 500, memory: 2 ** 30 } });

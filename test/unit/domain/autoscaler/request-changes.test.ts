@@ -43,6 +43,6 @@ test.each([
     decision({ staying: ['a', 'b'].map((node) => ({ node, reason: { code: 'NoPlace', pod: 'default/web' } })) }),
     [growing],
   ],
-])('checks two Nodes again before their removal is requested: %s', (_what, now, confirmed) => {
+])('the autoscaler checks two Nodes again before it requests their removal: %s', (_what, now, confirmed) => {
   expect(confirmChanges([leaving, growing], now)).toEqual(confirmed);
 });

@@ -19,7 +19,7 @@ const decide = (facts: Facts) => decideAutoscaling(input({ ...idle, ...facts }))
 const leaving = (facts: Facts) => decide(facts).scaleDown?.nodes.map(({ node: name }) => name) ?? [];
 const reasonOf = (facts: Facts, name = 'n-1') => decide(facts).staying.find(({ node: each }) => each === name)?.reason;
 
-test('removes a Node whose Pods fit elsewhere once it has been unneeded for ten minutes', () => {
+test('the autoscaler removes a Node whose Pods fit elsewhere once it has been unneeded for ten minutes', () => {
   expect(decide({}).scaleDown).toEqual({ nodes: [{ node: 'n-1', group: 'md', pods: 1 }] });
   const first = decide({ memory: {} });
   expect(first.scaleDown).toBeUndefined();
@@ -27,7 +27,7 @@ test('removes a Node whose Pods fit elsewhere once it has been unneeded for ten 
   expect(decide({ memory: first.memory, now: now + 10 * minute }).scaleDown).toBeDefined();
 });
 
-describe('why a Node stays', () => {
+describe('the autoscaler keeps a Node because', () => {
   test.each<readonly [string, Facts, object]>([
     ['it belongs to no node group', { nodes: [{ ...node('n-1'), group: 'control-plane' }, node('n-2')] }, { code: 'NoGroup' }],
     ['its group is being rolled out', { nodeGroups: [group('md', { target: 2, rollingOut: true })] }, { code: 'RollingOut' }],
@@ -80,7 +80,7 @@ describe('why a Node stays', () => {
     expect(leaving(facts)).not.toContain('n-1');
   });
 
-  test('while most Nodes are not ready, scales nothing and restarts the timers', () => {
+  test('while most Nodes are not ready, the autoscaler scales nothing and restarts its timers for unneeded Nodes', () => {
     const lost = ['n-3', 'n-4', 'n-5', 'n-6'].map((name) => unreadyNode(name));
     const decision = decide({ nodes: [node('n-1'), node('n-2'), ...lost], pods: pods(0, -1, 90) });
     expect(decision).toMatchObject({
@@ -91,7 +91,7 @@ describe('why a Node stays', () => {
   });
 });
 
-test('a reason kept from an earlier decision says when it was found, until the Node is checked again', () => {
+test("the autoscaler's reason for keeping a Node says when it was found, until the Node is checked again", () => {
   const facts: Facts = { nodes: [node('n-1'), node('n-2', { cordoned: true })] };
   const first = decide(facts);
   expect(first.staying[0]).toEqual({ node: 'n-1', reason: { code: 'NoPlace', pod: 'default/pod-0-0-0' } });
@@ -101,7 +101,7 @@ test('a reason kept from an earlier decision says when it was found, until the N
   expect(again.staying[0]).not.toHaveProperty('lookedAt');
 });
 
-describe('which Pods keep their Node', () => {
+describe('whether a Pod keeps the autoscaler from removing its Node', () => {
   const old = { createdAt: now - 61 * minute };
   const young = { createdAt: now - 59 * minute };
   const system = { namespace: 'kube-system' };
@@ -133,7 +133,7 @@ describe('which Pods keep their Node', () => {
       { controllers: { 'default/ReplicaSet/web': 1 }, settings: { minReplicaCount: 2 } },
       'TooFewReplicas',
     ],
-    ['its annotation prevents it', { safeToEvict: 'false' }, {}, 'NotSafeToEvict'],
+    ['a Pod whose annotation forbids eviction does', { safeToEvict: 'false' }, {}, 'NotSafeToEvict'],
     ['a Pod whose annotation cannot be read does', { unreadable: { 'safe-to-evict': 'False' } }, {}, 'UnreadableAnnotation'],
     ['a Pod that may be evicted only on completion does', { safeToEvict: 'on-completion' }, {}, 'OnCompletion'],
     ['a young Pod of kube-system does', system, { age: young }, 'SystemPod'],
@@ -160,7 +160,7 @@ describe('which Pods keep their Node', () => {
     expect(reason?.code === 'Pod' ? reason.rule.code : reason?.code).toBe(code);
   });
 
-  test('a Pod that should have been gone for over 30 seconds no longer keeps its Node', () => {
+  test('a Pod that should have terminated over 30 seconds ago no longer keeps the autoscaler from removing its Node', () => {
     const classes = [app('web', { safeToEvict: 'false' })];
     expect(leaving({ classes, pods: pods(0, 0, 1, { deletionAt: now - 31_000 }) })).toContain('n-1');
     expect(reasonOf({ classes, pods: pods(0, 0, 1, { deletionAt: now - 29_000 }) })).toEqual({
@@ -171,7 +171,7 @@ describe('which Pods keep their Node', () => {
   });
 });
 
-test('removes ten empty Nodes at once, but only one Node that has Pods', () => {
+test('the autoscaler removes ten empty Nodes at once, but only one Node that has Pods', () => {
   const nodes = Array.from({ length: 16 }, (_, index) => node(`n-${String(index).padStart(2, '0')}`));
   const memory = { unneededSince: Object.fromEntries(nodes.map(({ name }) => [name, now - 11 * minute])) };
   const nodeGroups = [group('md', { target: 16, maxSize: 20 })];
@@ -180,7 +180,7 @@ test('removes ten empty Nodes at once, but only one Node that has Pods', () => {
   expect(drained.scaleDown?.nodes).toEqual([{ node: 'n-00', group: 'md', pods: 1 }]);
 });
 
-test('removes Nodes whose Pods can all be evicted at once before Nodes whose Pods must be evicted one by one', () => {
+test('the autoscaler prefers removing Nodes whose Pods can all be evicted at once to Nodes whose Pods must be evicted one by one', () => {
   const budget = { namespace: 'default', name: 'db', selector: { matchLabels: { app: 'db' } }, disruptionsAllowed: 1 };
   const facts: Facts = {
     nodes: [node('n-1'), node('n-2'), { ...node('n-3'), group: 'others' }],
@@ -201,7 +201,7 @@ test("a Node stays if its Pods' spread constraint would need a new Node after it
 
 const manifest = (tier: string) => ({ manifest: { labels: { tier }, taints: [] } });
 
-test('an empty group is expected to yield Nodes like its last one, with label changes of the manifest applied', () => {
+test('the autoscaler expects an empty node group to yield Nodes like its last one, with label changes of the manifest applied', () => {
   const real = node('n-1', {
     labels: { tier: 'old', 'topology.kubernetes.io/zone': 'a' },
     capacity: { ...size, memory: 8 * GiB },

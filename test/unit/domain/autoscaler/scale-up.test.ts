@@ -11,7 +11,7 @@ const zoneKey = 'topology.kubernetes.io/zone';
 const grown = (facts: AutoscalerInput) =>
   Object.fromEntries((decideAutoscaling(facts).scaleUp?.groups ?? []).map(({ group: name, from, to }) => [name, to - from]));
 
-describe('how many Nodes are added', () => {
+describe('how many Nodes the autoscaler adds', () => {
   test('adds as many Nodes for 51,000 Pods in one group as the published example of Cluster Autoscaler', () => {
     const capacity = { cpu: 1000, memory: 5000 * 2 ** 20, pods: 100 };
     const classes = [
@@ -185,7 +185,7 @@ describe('how many Nodes are added', () => {
   });
 });
 
-describe('which group grows', () => {
+describe('which node group the autoscaler grows', () => {
   const large = { cpu: 16_000, memory: 64 * GiB, pods: 110 };
   const nodeGroups = [group('large', { capacity: large }), group('small')];
   const facts = { classes: [app('web')], pods: pods(0, -1, 4), nodeGroups };
@@ -195,11 +195,11 @@ describe('which group grows', () => {
     ['most-pods, then least-nodes', { expander: ['most-pods', 'least-nodes', 'priority'], priorities: { 10: ['large'] } }, { large: 1 }],
     ['priority', { expander: ['priority'], priorities: { 10: ['/large$'], 20: ['default/small'] } }, { small: 1 }],
     ['price', { expander: ['price'], prices: { large: 0.1, small: 5 } }, { large: 1 }],
-  ])('%s', (_what, settings, nodes) => {
+  ])('follows the expander %s', (_what, settings, nodes) => {
     expect(grown(input({ ...facts, settings }))).toEqual(nodes);
   });
 
-  test('balances similar groups, and says why the others are not similar', () => {
+  test('the autoscaler balances similar node groups, and says why the others are not similar', () => {
     const similar = [
       group('md-a', { target: 2, maxSize: 4 }),
       group('md-b'),

@@ -8,7 +8,7 @@ const schedule = { cron: '*/10 * * * *', maxAgeMs: 30 * MINUTE, paused: false, s
 const at = (minutes: number) => ({ id: '20261121-110000-abcdef', createdAt: now - minutes * MINUTE });
 const failure = { at: now, message: 'the disk is full' };
 
-describe('backups are', () => {
+describe("the health check reports a cluster's backups as", () => {
   test.for<readonly [string, BackupFacts, string, RegExp]>([
     [
       'healthy while the newest is young enough',

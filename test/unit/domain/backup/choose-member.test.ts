@@ -29,7 +29,7 @@ type Row = readonly [
 
 const deletion = { actor: 'somebody', at: 0 };
 
-describe('chooseSnapshotMember', () => {
+describe('choosing the etcd member to take a snapshot from', () => {
   test.for<Row>([
     ['avoids the leader', { members: [member('a', { leader: true }), member('b'), member('c')] }, 'b'],
     [
@@ -104,7 +104,7 @@ describe('chooseSnapshotMember', () => {
     );
   });
 
-  test('Machines with a running removal step count as leaving', () => {
+  test('a Machine with a running removal step counts as being removed when the member for a snapshot is chosen', () => {
     expect(
       leavingMachines([
         { kind: 'RemoveMachine', state: 'Running', machine: 'a' },

@@ -19,7 +19,7 @@ const every = (period: number, count: number): readonly KeptBackup[] =>
 const hours = (ids: readonly { readonly id: string }[], from: readonly KeptBackup[]) =>
   ids.map(({ id }) => (noon - (from.find((one) => one.id === id)?.createdAt ?? 0)) / HOUR);
 
-describe('decideRetention', () => {
+describe('retention of backups', () => {
   const rule = { last: 4, hourly: 24, daily: 7 };
 
   test('of two weeks with a backup every ten minutes, the default rule keeps the newest 4, 24 hourly and 7 daily ones', () => {

@@ -49,7 +49,7 @@ describe('abort of a cancelled operation', () => {
   });
 });
 
-describe('what an abort restores', () => {
+describe('aborting an operation', () => {
   const scaled = inPhase(scaleTo(atRest, 1), 'Succeeded');
 
   test('an abort restores the record of who scaled before, so that a later apply reports the conflict', () => {
@@ -73,7 +73,7 @@ test('a replacement requested beside an aborted operation is still carried out',
   expect(planSteps(back, healthyFacts(back.machines)).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-2' }]);
 });
 
-test('once an abort has kept a Machine, its skipped drain is no longer skipped', () => {
+test('if an abort keeps a Machine, an earlier request to skip its drain is forgotten', () => {
   const removal = recordStarted(scaleTo(atRest, 1), { kind: 'RemoveMachine', machine: 'w-1', reasons: [] }, now + 20);
   const step = removal.steps.find(({ kind }) => kind === 'RemoveMachine');
   const skipped = [{ step: step?.id ?? '', phase: 'drain' }];
@@ -88,7 +88,7 @@ test('once an abort has kept a Machine, its skipped drain is no longer skipped',
   expect(abort(blocked).skipped).toBeUndefined();
 });
 
-test('a scale that succeeds beside a paused rollout also updates the pools that an abort of the rollout restores', () => {
+test('a scale that succeeds beside a paused rollout also updates the replicas to which an abort of the rollout would return', () => {
   const [deployment] = desired(3, 2).machineDeployments;
   if (deployment === undefined) throw new Error('no workers');
   const wanted = {

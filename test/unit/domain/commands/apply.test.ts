@@ -39,7 +39,7 @@ const rows: readonly Row[] = [
   ['Succeeded', 'delete', 'refused'],
 ];
 
-describe('apply', () => {
+describe('applying a manifest', () => {
   test('applying a manifest with a new cluster name starts a create', () => {
     expect(decide(undefined, desired())).toMatchObject({
       answer: { operationId: 'demo-create-1', result: 'started' },
@@ -47,7 +47,7 @@ describe('apply', () => {
     });
   });
 
-  test.each(rows)('applying the same manifest while the operation is %s (%s) gives: %s', (phase, verb, outcome) => {
+  test.each(rows)('applying the same manifest while the operation is %s (%s) gives the answer "%s"', (phase, verb, outcome) => {
     const decision = decide(cluster(phase, verb), desired());
     expect(resultOf(decision)).toBe(outcome);
     expect(decision.reasons.join('')).not.toBe('');
@@ -83,7 +83,7 @@ describe('apply', () => {
     ['Blocked', 'create', 'started'],
     ['Cancelled', 'create', 'started'],
     ['Running', 'delete', 'refused'],
-  ])('applying other replicas while the operation is %s (%s) gives: %s', (phase, verb, outcome) => {
+  ])('applying other replicas while the operation is %s (%s) gives the answer "%s"', (phase, verb, outcome) => {
     expect(resultOf(decide(cluster(phase, verb), desired(3, 2)))).toBe(outcome);
   });
 
@@ -116,7 +116,7 @@ describe('fields that a command has changed since the last apply', () => {
     });
   });
 
-  test('a manifest with the same value as the command takes the field over', () => {
+  test('a manifest with the same value as the command takes over ownership of the field', () => {
     const same = decide(scaled, desired(1, 5));
     expect(resultOf(same)).toBe('unchanged');
     expect(accepted(same)).not.toHaveProperty('overrides');
@@ -128,7 +128,7 @@ function start(state: ClusterState): ClusterState {
   return startOperation(state, { verb: 'create', actor: 'ada@laptop', onFailure: 'block', now });
 }
 
-describe('startOperation', () => {
+describe('starting an operation', () => {
   test('a new operation supersedes the open one, and leaves an ended one as it is', () => {
     const [first, second] = start(cluster('Blocked')).operations;
     expect(first).toMatchObject({ phase: 'Superseded', endedAt: now });

@@ -56,7 +56,7 @@ describe('scaling by the autoscaler', () => {
     expect(asked(state, more)).toBe(state);
   });
 
-  describe("beside a person's operation on the whole cluster", () => {
+  describe("autoscaling during a user's operation on the whole cluster", () => {
     const other = { role: 'worker', name: 'demo-md-1' } as const;
     /** A running apply that has changed both pools, and still drains a Machine of the other pool. */
     const applying = (machines: ClusterState['machines'] = atRest.machines): ClusterState => ({

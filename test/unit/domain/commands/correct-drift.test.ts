@@ -42,7 +42,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     expect(react(react(state, now + 1), now + 2).operations).toHaveLength(state.operations.length + 1);
   });
 
-  test('begins a repair for a setting that no operation has carried out', () => {
+  test("begins a repair if node-problem-detector's setup differs from the manifest and no operation has changed it", () => {
     const desired = { ...atRest.desired, remediation: { problemDetector: { monitors: [] } } };
     const state = { ...atRest, published: publishedBefore(atRest), desired };
     expect(begun(state)).toMatchObject([{ verb: 'repair', changes: ["node-problem-detector's setup differs from the manifest"] }]);

@@ -72,7 +72,7 @@ describe('the only control plane, while its own address is the endpoint', () => 
     expect(decide(onHosts({ host: '192.0.2.10', port: 6443 })).action).not.toBe('refuse');
   });
 
-  test('refuses a recovery in place, which would stop it for a Machine that no worker can reach', () => {
+  test('refuses a recovery in place, because workers could not reach the new Machine that would replace it', () => {
     expect(recovering(onHosts())).toMatchObject({
       action: 'refuse',
       reasons: [expect.stringContaining('slipway recover cluster/NEW --from b-1')],

@@ -64,15 +64,15 @@ function blockedAt(phase: string, last?: PhaseRecord): ClusterState {
   return end(pass(patching()), { kind: 'blocked', evidence }, last);
 }
 
-describe('the command', () => {
-  test('plans every host, one in each round, the workers first', () => {
+describe('the patch command, which installs OS updates on hosts', () => {
+  test('plans one host in each round, the workers first', () => {
     const state = patching();
     const { steps, waiting } = projectSteps(state, id, healthyFacts(state.machines));
     expect(steps.map(({ machine, round }) => `${round} ${machine}`)).toEqual(['1 w-1', '2 w-2', '3 cp-1', '4 cp-2', '5 cp-3']);
     expect(waiting).toEqual([]);
   });
 
-  test('warns that the only control plane takes the API with it', () => {
+  test('warns that patching the only control plane interrupts the API', () => {
     const state = after(onHosts(1), 'patch', { actor, machines: ['cp-1'] });
     expect(planSteps(state, healthyFacts(state.machines)).start).toMatchObject([
       { machine: 'cp-1', reasons: expect.arrayContaining([expect.stringContaining('interrupts the API')]) },
@@ -91,7 +91,7 @@ describe('the command', () => {
   });
 });
 
-describe('the next host', () => {
+describe('the OS patch of the next host', () => {
   const healthy = healthyFacts(onHosts().machines);
   const { etcd, components } = healthy;
   if (!etcd.known || !components.known) throw new Error('healthy facts are known');
@@ -136,20 +136,20 @@ describe('the next host', () => {
     ]);
   });
 
-  test('is the same one again if its reboot was put off', () => {
+  test("is repeated on the same host if that host's reboot was postponed", () => {
     expect(starts(end(pass(patching()), { kind: 'cancelled', reasons: ['etcd needs it'] }))).toEqual(['PatchMachine w-1']);
   });
 });
 
-describe('beside a patch', () => {
-  test('no control plane leaves while another one is being patched', () => {
+describe('other operations during an OS patch', () => {
+  test('no control plane is removed while another one is being patched', () => {
     const request = { actor, owner: controlPlaneOwner, replicas: 1 };
     const shrink = (state: ClusterState) => starts(after(state, 'scale', request));
     expect(shrink(patching(['cp-3']))).toEqual([expect.stringMatching(/^RemoveMachine cp-[12]$/)]);
     expect(shrink(pass(patching(['cp-3'])))).toEqual([]);
   });
 
-  test('a Machine that is to go ends its patch, and the patch goes on without it', () => {
+  test('replacing a Machine stops its patch step, and the patch continues with the other Machines', () => {
     const leaving = after(pass(patching()), 'replace', { actor, machine: 'w-1' });
     expect(starts(leaving)).toEqual([]);
     expect(stepsToStop(leaving)).toMatchObject([{ kind: 'PatchMachine' }]);
@@ -159,14 +159,14 @@ describe('beside a patch', () => {
     expect(starts(pass(replaced))).toEqual(['PatchMachine w-2']);
   });
 
-  test('the cancel of another operation does not stop it', () => {
+  test('cancelling another operation does not stop the patch', () => {
     const scaled = after(pass(patching()), 'scale', { actor, owner: poolOwner, replicas: 3 });
     const cancelled = after(scaled, 'cancel', { actor, operationId: 'demo-scale-3' });
     expect(stepsToStop(cancelled)).toEqual([]);
     expect(phaseOf(cancelled)).toBe('Running');
   });
 
-  test('a delete supersedes it and stops its step', () => {
+  test('a delete supersedes the patch and stops its step', () => {
     const deleting = after(pass(patching()), 'delete', { actor });
     expect(phaseOf(deleting)).toBe('Superseded');
     expect(stepsToStop(deleting)).toMatchObject([{ kind: 'PatchMachine' }]);
@@ -176,13 +176,13 @@ describe('beside a patch', () => {
     ['Running', patching()],
     ['Blocked', blockedAt('reboot')],
     ['Cancelled', pass(after(patching(), 'cancel', { actor, operationId: id }))],
-  ])('an apply of the same manifest changes nothing while it is %s', (phase, state) => {
+  ])('an apply of the same manifest changes nothing while the patch is %s', (phase, state) => {
     const placement = { ...state.identity, host: state.host };
     expect(phaseOf(state)).toBe(phase);
     expect(resultOf(decide('apply', state, { desired: state.desired, placement, actor, onFailure: 'block' }, now))).toBe('unchanged');
   });
 
-  test('the Machine is repaired neither during its patch nor on the signals from then', () => {
+  test('a Machine is not remediated during its patch, nor afterwards for symptoms that date from the patch', () => {
     const health = { lost: [], nodes: [{ machine: 'w-1', signal: 'Ready=Unknown', message: 'silent', since: now - 10 * minute }] };
     const rebooting = { ...pass(patching()), health };
     expect(beginRemediations(rebooting, now).remediations).toBeUndefined();
@@ -193,7 +193,7 @@ describe('beside a patch', () => {
   });
 });
 
-describe('a host that does not come back', () => {
+describe('a host that does not come back during an OS patch', () => {
   test('is reported with what it holds up, and each suggested command works', async () => {
     const state = blockedAt('reboot');
     const [notice] = currentNotices(state, now);
@@ -208,11 +208,11 @@ describe('a host that does not come back', () => {
     ['skip', 'reboot', ['PatchMachine w-2']],
     ['skip', 'drain', ['PatchMachine w-1']],
     ['abort', 'reboot', []],
-  ] as const)('--%s after a failed %s starts %j', (how, phase, expected) => {
+  ] as const)('resuming with --%s after a failed %s starts the steps %j', (how, phase, expected) => {
     expect(starts(after(blockedAt(phase), 'resume', { actor, how }))).toEqual(expected);
   });
 
-  test('after an abort nothing waits, and the next patch drains again', () => {
+  test('an abort leaves nothing waiting, and a drain skipped in one patch is not skipped in the next', () => {
     const skipped = after(blockedAt('drain'), 'resume', { actor, how: 'skip' });
     const cancelled = pass(after(skipped, 'cancel', { actor, operationId: id }));
     expect(cancelled.skipped).toHaveLength(1);
@@ -233,7 +233,7 @@ describe('a host that does not come back', () => {
   });
 });
 
-describe('the schedule', () => {
+describe('the schedule for OS patches', () => {
   const schedule = { cron: '0 3 * * *', timeZone: 'Europe/Berlin' };
   const due = Date.UTC(2026, 10, 21, 2);
   const scheduled = (state = onHosts()): ClusterState => after(state, 'schedulePatches', { actor, schedule });

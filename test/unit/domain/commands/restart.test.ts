@@ -18,8 +18,8 @@ const applying = (cluster: ClusterState, desired: DesiredCluster, force?: true) 
   return apply(cluster, { desired, placement, actor: 'ada@laptop', onFailure: 'block', ...(force === undefined ? {} : { force }) }, later);
 };
 
-describe('restart', () => {
-  test('a restart makes all Machines of its owner outdated, and no others', () => {
+describe('a rollout restart', () => {
+  test('a restart makes all Machines of the named control plane or MachineDeployment outdated, and no others', () => {
     const after = restarted();
     expect([...outdatedWorkers(after, after.desired.machineDeployments[0]).keys()]).toEqual(['w-1', 'w-2']);
     expect(outdatedControlPlanes(after).size).toBe(0);

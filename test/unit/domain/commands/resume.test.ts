@@ -41,7 +41,7 @@ const evidence = {
   attempts: 1,
 };
 
-describe('--skip', () => {
+describe('resuming a Blocked operation with --skip', () => {
   test.each([
     'drain',
     'volumes detached',
@@ -68,7 +68,7 @@ test('refuses to abort a create, and to retry an operation that is not Blocked',
   expect(ask(acceptedCluster(), 'retry').reasons).toEqual([expect.stringContaining('is not Blocked')]);
 });
 
-test('a phase skipped for one specification runs again for the next, except on a Machine that is already leaving', () => {
+test('a skipped phase is no longer skipped after the specification changes, except on a Machine that is already being removed', () => {
   const steps = [step('TakeBackup', { state: 'Blocked' }), step('RemoveMachine', { machine: 'w-1', state: 'Blocked' })];
   const skipped = steps.map(({ id }) => ({ step: id, phase: id.endsWith('remove') ? 'drain' : 'backup' }));
   const state = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Deleting')], { steps, skipped });
@@ -122,13 +122,13 @@ describe('--skip for a running removal', () => {
     expect(decision.reasons.join()).toMatch(reason);
   });
 
-  test('--skip means the Blocked phase only if it can be skipped and belongs to the named Machine', () => {
+  test('--skip applies to the Blocked phase only if that can be skipped and belongs to the named Machine', () => {
     const at = (phase: string) => blockNewest(removing, { at: '', step: removal.id, phase, error: '', message: '', attempts: 1 });
     expect([removing, at('kubeadm join'), at('drain')].map((state) => isMeant(state))).toEqual([false, false, true]);
     expect(['w-1', 'w-2'].map((name) => isMeant(at('drain'), name))).toEqual([true, false]);
   });
 
-  test('waitToCut returns the phase that has started last and not ended', () => {
+  test('--skip applies to a drain that is still running, but not to the removal of infrastructure', () => {
     const drain = { name: 'drain', startedAt: now };
     expect(waitToCut({ phases: [{ name: 'cordon', startedAt: now, endedAt: now }, drain] })).toBe('drain');
     expect(

@@ -17,7 +17,7 @@ const revision = (number: number, wanted: Revision['desired']): Revision => ({
 });
 const revisions = [revision(1, desired), revision(2, scaled), revision(3, upgraded), revision(4, fewer)];
 
-describe('revisionHistory', () => {
+describe("the history of a cluster's revisions", () => {
   test('lists what each revision changed, and for one owner only the revisions that changed it', () => {
     const all = revisionHistory(revisions);
     expect(all.leftOut).toBe(0);
@@ -56,7 +56,7 @@ describe('revisionHistory', () => {
   });
 });
 
-describe('chooseUndoTarget', () => {
+describe('choosing the revision that an undo restores', () => {
   const current = { revision: 4, desired: fewer };
 
   test.each([
@@ -73,7 +73,7 @@ describe('chooseUndoTarget', () => {
     expect(chooseUndoTarget(undone, { current: { revision: 5, desired: upgraded } })).toMatchObject({ target: { revision: 4 } });
   });
 
-  test('an undo does not go back past a restart, whose template was the same before, unless a revision is named', () => {
+  test('an undo does not go back past a rollout restart unless a revision is named', () => {
     const restarted = {
       ...upgraded,
       machineDeployments: upgraded.machineDeployments.map((deployment) => ({

@@ -29,7 +29,7 @@ const scaling = (state: ClusterState, owner: typeof workers | typeof controlPlan
 const scaled = (...of: Parameters<typeof scaling>): ClusterState => accepted(scaling(...of));
 const replacing = (state: ClusterState, name: string) => replace(state, { machine: name, actor: 'ada@laptop' }, now);
 
-describe('scale', () => {
+describe('the scale command', () => {
   test('refuses more replicas than a manifest could ask for, and always allows fewer', () => {
     const narrow = atRest((wanted) => ({ ...wanted, network: { ...wanted.network, podCIDR: '10.0.0.0/22' } }));
     expect(resultOf(scaling(narrow, workers, 2))).toBe('started');
@@ -91,14 +91,14 @@ describe('scale', () => {
     });
   });
 
-  test('scaling to the same replicas resumes no stopped operation of another owner', () => {
+  test('scaling to the same replicas resumes no stopped operation of another control plane or MachineDeployment', () => {
     expect(resultOf(scaling(ended(scaled(atRest(), workers, 3), 'Cancelled'), controlPlane, 1))).toBe('unchanged');
     expect(resultOf(scaling(ended(acceptedCluster(), 'Cancelled'), workers, 1))).toBe('unchanged');
     expect(resultOf(scaling(scaled(atRest(), workers, 3), workers, 3))).toBe('unchanged');
   });
 });
 
-test('refuses an apply if its replicas and those that it leaves out together exceed 1,000 Machines', () => {
+test('refuses an apply if its replicas, plus the current ones of pools for which it states none, exceed 1,000 Machines', () => {
   const roomy = atRest((wanted) => ({ ...wanted, network: { ...wanted.network, podCIDR: '10.0.0.0/13' } }));
   const state = scaled(roomy, workers, 600);
   const manifest = { ...desired(1, 1), network: roomy.desired.network };
@@ -120,7 +120,7 @@ test('refuses an apply if its replicas and those that it leaves out together exc
   });
 });
 
-test('aborting a replacement also goes back past an earlier change that was not carried out', () => {
+test('aborting a replacement restores the specification from before an earlier change that is still Blocked', () => {
   const changed = ended(scaled(atRest(), workers, 3), 'Blocked');
   expect(accepted(replacing(changed, 'w-1')).previous).toEqual(atRest().desired);
   expect(accepted(replacing(ended(changed, 'Succeeded'), 'w-1')).previous).toEqual(changed.desired);

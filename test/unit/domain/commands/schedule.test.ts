@@ -34,7 +34,7 @@ describe('a backup schedule that a command has set', () => {
     ['is stored', plain, set('5 * * * *'), { state: { backupSchedule: kept } }],
     ['replaces the previous one', commanded, set('6 * * * *'), { state: { backupSchedule: { schedule: schedule('6 * * * *') } } }],
     ['is unchanged if it is set again', commanded, set('5 * * * *'), { answer: { result: 'unchanged' } }],
-    ['goes', commanded, { kind: 'remove' }, { answer: { result: 'changed' } }],
+    ['can be removed', commanded, { kind: 'remove' }, { answer: { result: 'changed' } }],
     ['cannot be removed if there is none', plain, { kind: 'remove' }, { answer: { result: 'unchanged' } }],
     ['can be paused', commanded, pause(true), { state: { backupSchedule: { schedule: schedule('5 * * * *', { paused: true }) } } }],
     ['is unchanged by a resume if it is not paused', commanded, pause(false), { answer: { result: 'unchanged' } }],

@@ -25,7 +25,7 @@ function replaced(count: number, leaving = 0): ClusterState {
   return { ...upgrading, machines };
 }
 
-describe('undo and abort of a minor upgrade of the control plane', () => {
+describe('undo and abort of a minor-version upgrade of the control plane', () => {
   test.each([
     ['are accepted before the first Machine is replaced', replaced(0), 'started'],
     ['are accepted after the first Machine is replaced', replaced(1), 'started'],
@@ -144,7 +144,7 @@ describe('what an undo changes', () => {
     expect(undone.operations.at(-1)).toMatchObject({ verb: 'undo', phase: 'Running' });
   });
 
-  test('refuses to undo a change that no cluster can take, and any change of a cluster that is Provisioning or Deleting', () => {
+  test('refuses to undo a change of an immutable field, and any change of a cluster that is Provisioning or Deleting', () => {
     const network = { revision: 1, desired: { ...whole.desired, network: { ...whole.desired.network, podCIDR: '10.99.0.0/16' } } };
     expect(decide(changed, { target: network })).toMatchObject({ action: 'refuse', refusal: 'ChangeNotSupported' });
     for (const phase of ['Provisioning', 'Deleting'] as const) {

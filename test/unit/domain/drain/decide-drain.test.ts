@@ -16,23 +16,43 @@ const pod = (facts: Partial<DrainPod>): DrainPod => ({ ...web, ...facts });
 const { controller: _controller, ...bare } = web;
 const numbered = (index: number): DrainPod => pod({ name: `web-${index}`, uid: `uid-web-${index}` });
 
-describe('decidePod', () => {
+describe('what a drain does with a Pod', () => {
   type Row = readonly [string, DrainPod, Readonly<Record<'answers' | 'silent' | 'lost', PodDecision['action']>>];
   const rows: readonly Row[] = [
-    ["a ReplicaSet's", web, { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    ["a DaemonSet's", pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
+    ["a ReplicaSet's Pod is evicted, or deleted if its Node is lost", web, { answers: 'evict', silent: 'evict', lost: 'delete' }],
     [
-      'a static one',
+      "a DaemonSet's Pod stays",
+      pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }),
+      { answers: 'leave', silent: 'leave', lost: 'leave' },
+    ],
+    [
+      'a static Pod stays',
       pod({ mirror: true, controller: { kind: 'Node', name: 'w-1' } }),
       { answers: 'leave', silent: 'leave', lost: 'leave' },
     ],
-    ['one with emptyDir', pod({ emptyDir: true }), { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    ['one of nobody', bare, { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    ['one that waits to start', pod({ phase: 'Pending' }), { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    ['one that nobody knows anything of', pod({ phase: 'Unknown' }), { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    ['one that has ended', pod({ phase: 'Succeeded' }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
-    ['one that has failed', pod({ phase: 'Failed' }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
-    ['one that is being deleted', pod({ deletingSince: 1000 }), { answers: 'wait', silent: 'leave', lost: 'leave' }],
+    [
+      'a Pod with an emptyDir is evicted, or deleted if its Node is lost',
+      pod({ emptyDir: true }),
+      { answers: 'evict', silent: 'evict', lost: 'delete' },
+    ],
+    ['a Pod without a controller is evicted, or deleted if its Node is lost', bare, { answers: 'evict', silent: 'evict', lost: 'delete' }],
+    [
+      'a Pending Pod is evicted, or deleted if its Node is lost',
+      pod({ phase: 'Pending' }),
+      { answers: 'evict', silent: 'evict', lost: 'delete' },
+    ],
+    [
+      'a Pod in the phase Unknown is evicted, or deleted if its Node is lost',
+      pod({ phase: 'Unknown' }),
+      { answers: 'evict', silent: 'evict', lost: 'delete' },
+    ],
+    ['a Pod that has succeeded stays', pod({ phase: 'Succeeded' }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
+    ['a Pod that has failed stays', pod({ phase: 'Failed' }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
+    [
+      'a terminating Pod is waited for only while its kubelet answers',
+      pod({ deletingSince: 1000 }),
+      { answers: 'wait', silent: 'leave', lost: 'leave' },
+    ],
   ];
   test.each(rows)('%s', (_name, subject, actions) => {
     for (const standing of ['answers', 'silent', 'lost'] as const) expect(decidePod(subject, standing).action).toBe(actions[standing]);
@@ -66,7 +86,7 @@ const refused: EvictionAnswer = {
   message: "Cannot evict pod as it would violate the pod's disruption budget.",
 };
 
-describe("judgeNode: whether a Node's kubelet can still end Pods", () => {
+describe("judging whether a Node's kubelet can still end Pods", () => {
   const [since, minutes] = [Date.UTC(2026, 10, 20), 60_000];
   test.each([
     ['its kubelet reports', 'True', 'running', 60, 'answers'],
@@ -75,7 +95,7 @@ describe("judgeNode: whether a Node's kubelet can still end Pods", () => {
     ['its kubelet has been silent for long', 'Unknown', 'running', 5, 'lost'],
     ['its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
     ['its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
-  ] as const)('%s', (_name, ready, machine, after, standing) => {
+  ] as const)('when %s', (_name, ready, machine, after, standing) => {
     expect(judgeNode({ node: { ready, readySince: since }, machine, now: since + after * minutes })).toBe(standing);
   });
 
@@ -84,7 +104,7 @@ describe("judgeNode: whether a Node's kubelet can still end Pods", () => {
   });
 });
 
-describe('decideDrain', () => {
+describe('the progress of a drain', () => {
   test('a Node is drained once only DaemonSet Pods and finished Pods are left', () => {
     expect(round([pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }), pod({ phase: 'Succeeded' })])).toMatchObject({
       action: 'done',

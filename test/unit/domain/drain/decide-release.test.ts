@@ -16,10 +16,10 @@ const daemon = pod('logger', { claims: ['shop/logs'] });
 const data = { name: 'pv-1', claim: 'shop/data' };
 const logs = { name: 'pv-2', claim: 'shop/logs' };
 
-describe('Pods and volumes of a Node that is out of service', () => {
+describe('the wait for Pods and volumes of a Node that is out of service', () => {
   type Facts = Parameters<typeof decideRelease>[0];
   const rows: readonly (readonly [string, Partial<Facts>, ReleaseDecision])[] = [
-    ['nothing', {}, { action: 'done' }],
+    ['ends at once if there are none', {}, { action: 'done' }],
     ['waits for a Pod that is terminating', { pods: [ending] }, { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] }],
     [
       'waits for a volume after its Pod is gone',

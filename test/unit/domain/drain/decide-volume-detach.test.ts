@@ -20,7 +20,7 @@ describe('volumes of a Machine that is being removed', () => {
       { action: 'done' },
     ],
     [
-      'both',
+      "are waited for beside a DaemonSet's volume, which is ignored",
       { attached: [data, logs], claimsOfLeftPods: ['kube-system/logs'] },
       { action: 'wait', waitingFor: ['pv-1 (PersistentVolumeClaim shop/data)'] },
     ],

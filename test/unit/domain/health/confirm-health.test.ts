@@ -13,7 +13,7 @@ const names = ({ lost }: HealthReport): string =>
     .toSorted()
     .join('');
 
-describe('confirmHealth', () => {
+describe("confirming a change of a cluster's health", () => {
   test.each([
     { what: 'no new fault', told: 'a', before: 'a', seen: 'a', next: 'a' },
     { what: 'a fault seen once', told: '', before: '', seen: 'a', next: '' },
@@ -27,7 +27,7 @@ describe('confirmHealth', () => {
     expect(names(confirmHealth(report(told), { before: report(before), seen: report(seen) }))).toBe(next);
   });
 
-  test('a lost quorum is confirmed by two reports in a row, also if their messages differ', () => {
+  test('a lost etcd quorum is confirmed by two health reports in a row, even if their messages differ', () => {
     expect(confirmHealth(report(''), { before: report('', 'one of two'), seen: report('a', 'two of two') })).toEqual({
       uid: 'demo',
       lost: [],

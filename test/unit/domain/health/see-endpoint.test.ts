@@ -17,12 +17,12 @@ test.each([
     [...both, { name: 'cp-0', missingOn: ['lb-1'] }],
     'not all hosts of the load balancer forward to cp-0: lb-1 does not',
   ],
-])('judges a load balancer that %s', (_, value, reason) => {
+])('the health check judges a load balancer that %s', (_, value, reason) => {
   expect(seeEndpoint({ machines }, { known: true, value, at: 0 })).toEqual([
     { part: 'endpoint', ...(reason === undefined ? {} : { reason }) },
   ]);
 });
 
-test('reports nothing about a load balancer that could not be observed', () => {
+test('the health check reports nothing about a load balancer that could not be observed', () => {
   expect(seeEndpoint({ machines }, { known: false, reason: 'no answer', at: 0 })).toEqual([]);
 });

@@ -105,11 +105,15 @@ describe('a host chosen for the load balancer', () => {
   });
 });
 
-describe('whether a load balancer host serves', () => {
+describe('whether a load balancer on SSH hosts works', () => {
   const all = ['running', 'holds', 'reaches'];
 
   test.each<[string, readonly Standing[], string | undefined]>([
-    ['it does if one host has the address and all reach it', [standing('lb-1', 'running', 'reaches'), standing('lb-2', ...all)], undefined],
+    [
+      'it does if one host has the virtual address and all hosts reach it',
+      [standing('lb-1', 'running', 'reaches'), standing('lb-2', ...all)],
+      undefined,
+    ],
     [
       'it does not if two hosts have the address',
       [standing('lb-1', ...all), standing('lb-2', ...all)],
@@ -130,7 +134,7 @@ describe('whether a load balancer host serves', () => {
   });
 });
 
-describe('mergeBackends', () => {
+describe('merging the backends of several load balancer hosts', () => {
   test('takes the API servers from the host that holds the virtual address', () => {
     expect(
       mergeBackends([

@@ -13,7 +13,7 @@ const cluster = { installation: 'i', name: 'other', uid: 'u' };
 const labelled = (names: readonly string[]): Readonly<Record<string, string>> => Object.fromEntries(names.map((name) => [name, '']));
 const note = { at: 0, actor: 'anna', reason: 'new disk' };
 
-describe('chooseHosts', () => {
+describe('choosing SSH hosts for Machines', () => {
   test('takes the first free host by name, whatever the order of the inventory', () => {
     const { chosen, without } = chooseHosts([request('a'), request('b')], [host('h3'), host('h1'), host('h2')]);
     expect([...chosen]).toEqual([

@@ -81,8 +81,8 @@ const expected: HostFacts = {
   clock: 1797828053124,
 };
 
-describe('parseHostFacts', () => {
-  test('reads all facts that the look script prints', () => {
+describe('parsing the facts of a host', () => {
+  test('reads all facts that the inspection script prints', () => {
     expect(parseHostFacts(controlPlane, 'rack-1.example.com')).toEqual(expected);
     expect(parseHostFacts(controlPlane.replaceAll('\n', '\r\n'), 'rack-1.example.com')).toEqual(expected);
   });
@@ -111,7 +111,7 @@ describe('parseHostFacts', () => {
   });
 });
 
-test('summarizeFacts keeps the facts by which people choose hosts', () => {
+test('the summary of a host keeps the facts by which people choose hosts', () => {
   expect(summarizeFacts(expected, 7)).toEqual({
     at: 7,
     nodeAddress: '10.0.0.5',
@@ -126,7 +126,7 @@ test('summarizeFacts keeps the facts by which people choose hosts', () => {
   expect(summarizeFacts(unreachable, 7)).toBeUndefined();
 });
 
-test('the look script reports the facts of the machine that runs it', () => {
+test('the inspection script reports the facts of the machine that runs it', () => {
   const stdout = execFileSync('/bin/sh', { input: lookScript, encoding: 'utf8', stdio: ['pipe', 'pipe', 'pipe'] });
   const facts = parseHostFacts(stdout, '127.0.0.1');
   expect(facts?.kernel).toBe(execFileSync('uname', ['-r'], { encoding: 'utf8' }).trim());

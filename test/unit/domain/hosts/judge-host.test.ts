@@ -21,7 +21,7 @@ function judge(
   );
 }
 
-test('reports a Pod network that a former cluster has left behind, unless the host is a Machine of Slipway', () => {
+test('the host check reports a Pod network that a former cluster has left behind, unless the host is a Machine of Slipway', () => {
   const cluster = { files: [], networks: ['/etc/cni/net.d/10-calico.conflist'] };
   expect(judge({ cluster })).toEqual([
     'failure cluster: another cluster has left its Pod network configuration there (/etc/cni/net.d/10-calico.conflist)',
@@ -37,7 +37,7 @@ test.each([
   expect(judge({ system })).toEqual([]);
 });
 
-describe('a host with one fault', () => {
+describe('the check of a host with one fault reports it', () => {
   test.each<[string, Partial<HostFacts>]>([
     [
       'failure system: it runs Fedora Linux 41, which is not supported',
@@ -129,7 +129,7 @@ describe('a host with one fault', () => {
   });
 });
 
-test('returns all findings of a host at once', () => {
+test('the host check returns all findings of a host at once', () => {
   const all = judge({
     systemd: false,
     cpus: 1,

@@ -7,7 +7,7 @@ import { scratchOfTest } from '../../../scratch.ts';
 
 const withAddress = (address: string): string => `KUBELET_KUBEADM_ARGS="--node-ip=${address} --node-labels=a=b"\n`;
 
-test("changes the kubelet's node address and restarts it once, but leaves a kubelet without one as it is", () => {
+test("the script for a host with a new address changes the kubelet's node address and restarts it once, unless the kubelet has none", () => {
   const folder = scratchOfTest();
   const [flags, log] = [join(folder, 'flags.env'), join(folder, 'log')];
   writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho "$@" >>${log}\n`, { mode: 0o755 });

@@ -20,7 +20,7 @@ function writeSource(repository: PackageRepository, system: string): string {
 
 const [debian, ubuntu] = ['ID=debian\nVERSION_CODENAME=bookworm\n', 'ID=ubuntu\nVERSION_CODENAME=noble\n'];
 
-test("a repository without suites uses the release of the host's system", () => {
+test("a package repository without suites uses the release of the host's system", () => {
   expect(writeSource({ uri: 'http://mirror/debian' }, debian)).toBe(
     'Types: deb\nURIs: http://mirror/debian\nSuites: bookworm\nComponents: main\n\n',
   );
@@ -29,7 +29,7 @@ test("a repository without suites uses the release of the host's system", () => 
   );
 });
 
-test('writes the signing key for each suite, and no components for a suite that is a folder', () => {
+test('an apt source has the signing key for each suite, and no components for a suite that is a folder', () => {
   const repository = { uri: 'http://mirror/', suites: ['lab', './'], components: ['main', 'extra'], signingKey: 'BEGIN\n\nabc\nEND' };
   const key = 'Signed-By:\n BEGIN\n .\n abc\n END\n\n';
   expect(writeSource(repository, debian)).toBe(

@@ -303,6 +303,6 @@ test("ansible_ssh_host, _port and _user override the general variables, as in An
 test.each([
   ['a CSV file', 'address,name,pool\n192.0.2.1,Web_01,Rack_A\n'],
   ['an inventory', '[web]\nWeb_01 ansible_host=192.0.2.1 slipway_pool=Rack_A\n'],
-])('names and pools in capitals become lower case in %s', (_, text) => {
+])('host and pool names in capitals become lower case in %s', (_, text) => {
   expect(hostsOf(text)).toMatchObject([{ name: 'web-01', pool: 'rack-a' }]);
 });

@@ -36,12 +36,12 @@ test('a check lists CNI files that a cluster has left behind, but not those of o
   expect(run(forEachNetwork('echo "${file##*/}"', folder))).toBe('10-calico.conflist\n');
 });
 
-test('the scripts succeed on a host without a CNI folder', () => {
+test('the scripts that set CNI files aside and restore them succeed on a host without a CNI folder', () => {
   const none = join(folder, 'none');
   expect(run([setNetworksAside(none), forEachNetwork('echo "$file"', none), removeNetworks(none)].join('\n'))).toBe('');
 });
 
-test('cleaning deletes the leases of Pods, and keeps those of the owner’s containers', () => {
+test('cleaning a host deletes the IP leases of Pods, and keeps those of other containers on the host', () => {
   const [networks, leases] = [join(folder, 'net.d'), join(folder, 'cni')];
   const clean = (): string => run([nameOwnersNetworks(networks), removeLeases(leases)].join('\n'));
   const lease = (): void =>

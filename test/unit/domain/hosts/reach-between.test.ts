@@ -14,7 +14,7 @@ function see(name: string, facts: Partial<HostFacts> = {}, more: Partial<Host> =
   return { host, facts: createFacts({ nodeAddress: `10.0.0.${name.charCodeAt(0)}`, ...facts }) };
 }
 
-test('opens no test ports on a host in use, and tries the ports that it already serves', () => {
+test('the connectivity check opens no test ports on a host in use, and tries the ports that it already serves', () => {
   const used = { ...see('b', { ports: [{ port: 10250, process: 'kubelet' }] }), claim };
   const sites = planReach([see('a', { ports: [{ port: 6443, process: 'nginx' }] }), used], clusterPorts);
   expect(sites.map(({ opened, used: served }) => ({ opened, served }))).toEqual([
@@ -23,7 +23,7 @@ test('opens no test ports on a host in use, and tries the ports that it already 
   ]);
 });
 
-test('leaves out hosts without facts and hosts that share an address', () => {
+test('the connectivity check leaves out hosts that were not inspected and hosts that share an address', () => {
   const { facts: _none, ...unseen } = see('c');
   const twins = [see('d', { nodeAddress: '10.0.2.15' }), see('e', { nodeAddress: '10.0.2.15' })];
   expect(planReach([see('a'), unseen, ...twins], clusterPorts).map(({ host }) => host.name)).toEqual(['a']);
@@ -45,7 +45,7 @@ function judge(hosts: readonly SeenHost[], closed: readonly string[], change: Pa
   return judgeReach(trials, clusterPorts).map(({ host, severity, message }) => `${severity} ${host}: ${message}`);
 }
 
-test('a blocked port is a failure or a warning, depending on what needs it', () => {
+test('a blocked port between hosts is a failure or a warning, depending on which component needs it', () => {
   const hosts = [see('a'), see('b'), see('c')];
   expect(judge(hosts, [])).toEqual([]);
   expect(judge(hosts, ['c a UDP 8472', 'b a UDP 8472', 'a b TCP 2379'])).toEqual([
@@ -63,7 +63,7 @@ test('a port that could not be tested causes a warning, and is not reported as c
   ]);
 });
 
-test('ignores an answer that comes from another host than the expected one', () => {
+test('the connectivity check ignores an answer that comes from another host than the expected one', () => {
   const sites = planReach([see('a'), see('b')], clusterPorts);
   expect(parseConnected('a', 'open=10.0.0.98 6443 b\nopen=10.0.0.98 2379 a\n', sites)).toEqual([{ from: 'a', to: 'b', port: 'TCP 6443' }]);
   expect(parseConnected('a', undefined, sites)).toBeUndefined();

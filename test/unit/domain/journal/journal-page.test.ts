@@ -7,7 +7,7 @@ const journal = Array.from({ length: 10 }, (_, index) =>
 );
 const ids = (page: { readonly entries: readonly { readonly id: string }[] }): string => page.entries.map(({ id }) => id).join(' ');
 
-describe('pageOf', () => {
+describe("paging through a cluster's journal", () => {
   test.each([
     ['returns the newest entries, oldest first', { limit: 3 }, 'e7 e8 e9', 7],
     ['returns the entries before a given page', { limit: 3, before: 7 }, 'e4 e5 e6', 4],

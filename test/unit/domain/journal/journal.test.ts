@@ -11,7 +11,7 @@ import { blockNewest } from '../support/newest-operation.ts';
 
 const lines = (state: ClusterState) => journalOf(state).map(({ id, outcome }) => `${id} ${outcome}`);
 
-describe('journalOf', () => {
+describe('the journal of a cluster', () => {
   test('the journal of a create has its command and each step with their outcome', () => {
     const entries = journalOf(finish(acceptedCluster({ controlPlanes: 1, workers: 1 })));
     expect(entries.map(({ subject, action, outcome }) => `${subject} ${action} ${outcome}`).toSorted()).toEqual([
@@ -142,7 +142,7 @@ describe('decisions about a Blocked operation', () => {
   });
 });
 
-test('forgets ended steps of earlier operations only after the journal has stored them', () => {
+test("the cluster's state drops ended steps of earlier operations only after the journal has stored them", () => {
   const first = finish(acceptedCluster());
   const second = startOperation(first, { verb: 'scale', actor: 'ada@laptop', onFailure: 'block', now });
   expect(forgetJournaled(first, () => true).steps).toHaveLength(first.steps.length);

@@ -8,15 +8,15 @@ const newer = machine('cp-2', 'Running', { version: 'v1.33.13', createdAt: 2 });
 const next = (phase: Machine['phase']): Machine => machine('cp-3', phase, { version: 'v1.34.4', createdAt: 3 });
 
 test.each([
-  { name: 'a joined one of that version', machines: [old, newer, next('Running')], machine: 'cp-3', node: 'cp-3' },
+  { name: "a joined control plane of the configuration's version", machines: [old, newer, next('Running')], machine: 'cp-3', node: 'cp-3' },
   {
-    name: "else one of that version that has not joined, using another's Node",
+    name: "an unjoined control plane of that version, using another's Node, if no joined one has it",
     machines: [old, newer, next('Provisioned')],
     machine: 'cp-3',
     node: 'cp-2',
   },
   {
-    name: 'the newest joined one if that of the new version cannot be reached yet',
+    name: 'the newest joined control plane if the one of the new version cannot be reached yet',
     machines: [old, newer, next('Provisioning')],
     machine: 'cp-2',
     node: 'cp-2',
@@ -29,6 +29,6 @@ test.each([
   });
 });
 
-test('chooses no Machine if no control plane has joined', () => {
+test("no Machine is chosen to upload kubeadm's configuration if no control plane has joined", () => {
   expect(chooseUploader([next('Provisioned'), machine('w-1', 'Running')], 'v1.34.4')).toBeUndefined();
 });

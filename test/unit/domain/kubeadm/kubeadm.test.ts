@@ -93,7 +93,7 @@ const startupProbeOf = (name: string, failureThreshold: number) => ({
 const readPatches = (patches: ReturnType<typeof startupProbePatches>) =>
   patches.map(({ path, content }): unknown => ({ path, patch: JSON.parse(content) }));
 
-describe('startupProbePatches', () => {
+describe('kubeadm patches for the startup probes of static Pods', () => {
   const names = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
   test("probe each component every second while it starts, for as long as kubeadm's timeout allows", () => {
@@ -129,7 +129,7 @@ describe('kubeadm configuration', () => {
     [['addon'], { dns: { disabled: true }, proxy: { disabled: true } }],
     [['addon/coredns'], { dns: { disabled: true } }],
     [['addon/kube-proxy'], { proxy: { disabled: true } }],
-  ])('an upgrade installs no add-on that init has skipped: %j', (skipPhases, disabled) => {
+  ])('an upgrade installs no add-on that kubeadm init has skipped with the skipPhases %j', (skipPhases, disabled) => {
     const init = skipPhases === undefined ? {} : { skipPhases };
     const without = { ...plain.desired, controlPlane: { ...plain.desired.controlPlane, init } };
     for (const config of [
@@ -206,7 +206,7 @@ describe('kubeadm scripts', () => {
     expect(text.indexOf('kubeadm init phase upload-config kubeadm --config')).toBeGreaterThan(text.lastIndexOf('kubeadm init --config'));
   });
 
-  test('upgrades only one add-on if the script is for that one alone', () => {
+  test('the upgrade script for a single add-on upgrades only that one', () => {
     expect(upgradeScript({ part: 'addons', version: 'v1.34.4', addon: 'coredns' })).toContain(
       'kubeadm upgrade apply phase addon coredns --config ',
     );

@@ -43,13 +43,13 @@ describe.each(['sh', 'bash'])('preKubeadmCommands and postKubeadmCommands in %s'
   });
 });
 
-test('changed commands start again from the first one', () => {
+test('the commands start again from the first one if they have changed', () => {
   run(['echo one >>log', 'false']);
   run(['echo two >>log', 'true'], { hash: 'b' });
   expect(log()).toBe('one\ntwo\n');
 });
 
-test('quotes in a command do not let the script run other text', () => {
+test('quotes in a preKubeadmCommand or postKubeadmCommand do not let the script run other text', () => {
   expect(run([`echo '$(touch "stolen")' "it's"`]).said).toBe(`$(touch "stolen") it's\n`);
   expect(existsSync(join(folder, 'stolen'))).toBe(false);
 });

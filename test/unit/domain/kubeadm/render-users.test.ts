@@ -31,7 +31,7 @@ function play(users: readonly BootstrapUser[], hashes: readonly (string | undefi
   return execFileSync('sh', ['-eu'], { encoding: 'utf8', input: [...commands, renderUsers(users, hashes)].join('\n') });
 }
 
-describe('renderUsers', () => {
+describe('creating the users of a kubeadm configuration', () => {
   test('the script that creates users matches its golden file', async () => {
     const users = [
       everything,

@@ -89,7 +89,7 @@ describe('addresses of Machines', () => {
   });
 });
 
-test('lists each candidate port once, all below the ephemeral ranges', () => {
+test("the candidates for a cluster's host ports list each port once, all below the ephemeral ranges", () => {
   const candidates = listPortCandidates(seed);
   expect(candidates).toEqual(listPortCandidates(seed));
   expect([...candidates].sort((a, b) => a - b)).toEqual(

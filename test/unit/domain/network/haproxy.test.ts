@@ -96,7 +96,7 @@ describe('servers of the running HAProxy', () => {
   });
 });
 
-describe('planBackends', () => {
+describe("planning changes of HAProxy's backends", () => {
   test('puts a new API server through drain and down, so that HAProxy checks it before it gets connections', () => {
     expect(planBackends(empty, [a]).commands).toEqual([
       'set server api-servers/cp-1 addr 172.30.4.10 port 6443',

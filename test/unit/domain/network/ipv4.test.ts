@@ -22,7 +22,7 @@ test.each(['10.0.0.0', '10.0.0.0/', '10.0.0.0/33', '10.0.0.0/-1', '10.0.0.0/8x',
   expect(() => parseIpv4Network(text)).toThrow(RangeError);
 });
 
-test('removes the host bits of a network', () => {
+test('parsing an IPv4 network clears its host bits', () => {
   expect(parseIpv4Network('172.30.4.200/24')).toEqual({ base: parseIpv4('172.30.4.0'), prefix: 24, size: 256 });
   expect(parseIpv4Network('0.0.0.0/0').size).toBe(2 ** 32);
 });
@@ -33,7 +33,7 @@ test.each([
   ['172.30.4.0/24', '172.30.4.0/24', true],
   ['172.30.4.0/24', '172.30.5.0/24', false],
   ['0.0.0.0/0', '192.0.2.0/24', true],
-])('%s and %s overlap: %s', (a, b, expected) => {
+])('the IPv4 networks %s and %s overlap: %s', (a, b, expected) => {
   expect(networksOverlap(parseIpv4Network(a), parseIpv4Network(b))).toBe(expected);
   expect(networksOverlap(parseIpv4Network(b), parseIpv4Network(a))).toBe(expected);
 });

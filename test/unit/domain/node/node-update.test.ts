@@ -26,7 +26,7 @@ test('a Node with the wanted labels, annotations and taints is not updated', () 
   expect(decideNodeUpdate(node, same)).toBeUndefined();
 });
 
-test('removes labels that the Machine had set and no longer wants, but keeps labels of other origin', () => {
+test('a Node update removes labels that Slipway had set and the Machine no longer wants, but keeps labels that others have set', () => {
   const wanted = { labels: { 'node.cluster.x-k8s.io/pool': 'b' }, annotations: brought('node.cluster.x-k8s.io/pool', ''), taints: [] };
   expect(decideNodeUpdate(node, wanted)).toEqual({
     labels: { 'node.cluster.x-k8s.io/pool': 'b', 'node.cluster.x-k8s.io/old': null },
@@ -47,7 +47,7 @@ test.each([
     wanted: [own, { key: 'a', effect: 'NoSchedule' }],
     taints: [notReady, own, { key: 'a', effect: 'NoSchedule' }],
   },
-] as const)('taints: $name', ({ wanted, taints }) => {
+] as const)("updating a Node's taints: $name", ({ wanted, taints }) => {
   expect(decideNodeUpdate(node, { ...same, taints: wanted })?.taints).toEqual(taints);
 });
 
@@ -56,7 +56,7 @@ test('a wanted taint that the Node already has needs no update', () => {
   expect(decideNodeUpdate(untracked, { labels: {}, annotations: {}, taints: [own] })).toBeUndefined();
 });
 
-test('without wanted taints in the request, existing taints and their record stay', () => {
+test("a Node update that specifies no taints leaves the existing taints and Slipway's record of them", () => {
   expect(
     decideNodeUpdate(node, {
       labels: same.labels,

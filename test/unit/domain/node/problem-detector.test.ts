@@ -16,7 +16,7 @@ const disk: ProblemMonitor = {
 const contentOf = (setup: ReturnType<typeof renderProblemDetector>, path: string): string =>
   setup.files.find((file) => file.path === path)?.content ?? '';
 
-test('every permanent condition of the built-in monitors has a remediation rule', () => {
+test("every permanent condition of node-problem-detector's built-in monitors has a remediation rule", () => {
   const known = BUILT_IN_RULES.map(({ signal }) => signal);
   for (const { conditions, rules } of builtInMonitors(node)) {
     const types = conditions.map(({ type }) => type);
@@ -31,14 +31,14 @@ test.each([
   ['ReadonlyFilesystem', 'EXT4-fs (sda1): Remounting filesystem read-only'],
   ['XfsShutdown', 'XFS (sdb1): Corruption of in-memory data detected.  Shutting down filesystem'],
   ['CperHardwareErrorFatal', '{1}[Hardware Error]: event severity: fatal'],
-])('built-in monitors recognize %s in the log line: %s', (condition, line) => {
+])("node-problem-detector's built-in monitors recognize %s in the log line: %s", (condition, line) => {
   const rules = builtInMonitors(node).flatMap((monitor) => monitor.rules);
   // node-problem-detector matches a pattern up to the end of the line.
   const found = rules.filter(({ pattern }) => pattern !== undefined && new RegExp(`${pattern}$`).test(line));
   expect(found.map((rule) => rule.condition)).toContain(condition);
 });
 
-test("a user's monitor runs beside the built-in ones, or replaces the one with the same name", () => {
+test("a user's monitor for node-problem-detector runs beside the built-in ones, or replaces the one with the same name", () => {
   const beside = renderProblemDetector({ monitors: [disk] }, node);
   expect(beside.mark).toContain(
     '--config.custom-plugin-monitor=/etc/node-problem-detector/disk-monitor.json,/etc/node-problem-detector/service-monitor.json',
@@ -49,7 +49,7 @@ test("a user's monitor runs beside the built-in ones, or replaces the one with t
   expect(instead.mark).not.toContain('system-log-monitor');
 });
 
-test('a monitor whose program is missing on a Machine is left out there, and the others run', () => {
+test('a node-problem-detector monitor whose program is missing on a Machine is left out there, and the others run', () => {
   const other = {
     ...disk,
     source: 'gpu-monitor',
@@ -66,25 +66,25 @@ test('a monitor whose program is missing on a Machine is left out there, and the
   expect(renderProblemDetector({ monitors: [] }, node).findMissing).toBe('');
 });
 
-test('each setup has a mark of its own, which its last file contains', () => {
+test('each configuration of node-problem-detector has its own fingerprint, which the last file written contains', () => {
   const [one, other] = [renderProblemDetector({ monitors: [] }, node), renderProblemDetector({ monitors: [disk] }, node)];
   expect(one.mark).not.toBe(other.mark);
   expect(one.files.at(-1)?.content).toBe(one.mark);
 });
 
-test('a Machine stores the list of conditions to remove from its Node later', () => {
+test("node-problem-detector's files list its condition types, so that they can be removed from the Node later", () => {
   const types = contentOf(renderProblemDetector({ monitors: [disk] }, node), '/etc/node-problem-detector/conditions').split('\n');
   expect(types).toContain('DiskIsSlow');
 });
 
-test("the detector reports under its Node's name", () => {
+test("node-problem-detector reports under its Node's name", () => {
   expect(renderProblemDetector({ monitors: [] }, node).mark).toContain('--hostname-override=demo-md-0-x ');
 });
 
 test.each([
   [true, { plugin: 'kmsg', logPath: '/dev/kmsg' }],
   [false, { plugin: 'filelog', logPath: '/var/log/kern.log' }],
-])("the detector reads the kernel's log only if the machine has its own kernel: %s", (hasOwnKernel, log) => {
+])("node-problem-detector reads the kernel's log only if the machine has its own kernel: %s", (hasOwnKernel, log) => {
   const setup = renderProblemDetector({ monitors: [] }, { ...node, hasOwnKernel });
   expect(parse(contentOf(setup, '/etc/node-problem-detector/kernel-monitor.json'))).toMatchObject(log);
 });

@@ -115,12 +115,12 @@ describe('the order of a plan', () => {
     expect(hash({ ...state, machines: state.machines.slice(1) })).not.toBe(hash(state));
   });
 
-  describe('a plan continues past things that only need time, lists them, and keeps its hash', () => {
+  describe('a previewed plan looks past temporary waits, lists them, and keeps its hash', () => {
     test.for<readonly [name: string, seen: (facts: PlanFacts) => PlanFacts, waits: readonly string[]]>([
-      ['nothing', (facts) => facts, []],
-      ['starting static Pods on one Machine', pods('cp-2'), ['demo-control-plane: APIServerPodHealthy: cp-2: it starts']],
+      ['when nothing is waited for', (facts) => facts, []],
+      ['when static Pods are starting on one Machine', pods('cp-2'), ['demo-control-plane: APIServerPodHealthy: cp-2: it starts']],
       [
-        'starting static Pods on all Machines',
+        'when static Pods are starting on all Machines',
         pods('cp-1', 'cp-2', 'cp-3'),
         ['demo-control-plane: APIServerPodHealthy: cp-1: it starts; cp-2: it starts; cp-3: it starts'],
       ],
@@ -143,7 +143,7 @@ describe('the order of a plan', () => {
       ['an etcd whose state is unknown', silent('etcd'), 'no answer'],
       ['static Pods whose state is unknown', silent('components'), 'no answer'],
       ['a Machine that is off', off('cp-2'), 'cp-2: it starts'],
-    ])('a plan does not continue past %s', ([, seen, waiting]) => {
+    ])('a previewed plan stops at %s', ([, seen, waiting]) => {
       const state = upgrading();
       const projected = projectNewest(state, seen(healthyFacts(state)));
       expect(projected.steps.filter(({ kind }) => kind !== 'TakeBackup' && kind !== 'UploadConfig')).toEqual([]);
@@ -151,7 +151,7 @@ describe('the order of a plan', () => {
       expect(projected.waiting.flatMap(({ reasons }) => reasons).join('; ')).toContain(waiting);
     });
 
-    test('continues past a pool whose first new Machine is not available yet', () => {
+    test('a previewed plan continues past a pool whose first new Machine is not available yet', () => {
       const state = upgrading();
       const machines = state.machines.map((each) => (each.role === 'control-plane' ? { ...each, version: 'v1.34.4' } : each));
       const template = wantedTemplates({ ...state, machines }).workers.get('demo-md-0')?.hash ?? '';
@@ -191,7 +191,7 @@ describe('the order of a plan', () => {
     ]);
   });
 
-  test('an agreed plan is followed step by step, and any other step is stopped', () => {
+  test('a plan that the user has confirmed is followed step by step, and any other step is stopped', () => {
     const state = upgrading();
     const { steps } = projectNewest(state, healthyFacts(state));
     const agreed: ClusterState = {
@@ -212,8 +212,8 @@ describe('the order of a plan', () => {
     expect(followNewest(repaired, [{ kind: 'RemoveMachine', machine: 'cp-1', reasons: [] }]).action).toBe('follow');
   });
 
-  describe('an agreed plan during another operation', () => {
-    test('the remaining steps stay with the operation that they were agreed for', () => {
+  describe('a plan that the user has confirmed, while another operation begins', () => {
+    test('the remaining steps stay with the operation for which they were confirmed', () => {
       const begun = followed(agreedTo(), uploading);
       const replacing = replaced(begun, 'w-1');
       expect(currentOperation(replacing)?.verb).toBe('replace');
@@ -224,7 +224,7 @@ describe('the order of a plan', () => {
       });
     });
 
-    test('a replaced Machine counts as an agreed removal if the plan would have removed it anyway', () => {
+    test('a replaced Machine counts as a confirmed removal if the plan would have removed it anyway', () => {
       const lane = 'machinedeployment/demo-md-0';
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
       // A worker replaced before the control plane is upgraded gets the old version again, so the plan still has to replace both workers.
@@ -238,7 +238,7 @@ describe('the order of a plan', () => {
       expect(left(followed(member, removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
     });
 
-    describe('commands that leave the templates unchanged', () => {
+    describe('a plan that the user has confirmed, and commands that leave the templates unchanged', () => {
       test.each([
         ['a pool is scaled', () => scaled(underWay(), pool, 5)],
         ['the control plane is scaled', () => scaled(underWay(), controlPlane, 5)],
@@ -247,7 +247,7 @@ describe('the order of a plan', () => {
           'a scale that was stopped is asked for again',
           () => scaled(blockNewest(scaled(underWay(), pool, 5), { at: 'w-1', error: 'E', message: 'm', attempts: 1 }), pool, 5),
         ],
-      ])('%s: the next step must still be the agreed one', (_what, state) => {
+      ])('when %s, the next step must still be the confirmed one', (_what, state) => {
         expect(followNewest(state(), [{ kind: 'UpgradeAddons', reasons: [] }])).toMatchObject({
           action: 'stop',
           reasons: [expect.stringMatching(/agreed was RemoveMachine .*now it would be UpgradeAddons/)],
@@ -255,12 +255,12 @@ describe('the order of a plan', () => {
         expect(left(followed(state(), removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
       });
 
-      test('a restart agrees to the removal of all Machines of its owner', () => {
+      test('a restart counts as confirming the removal of all Machines that it restarts', () => {
         const state = restarted(underWay(), controlPlane);
         expect(left(followed(state, removalOf('cp-4')), 'kubeadmcontrolplane/demo-control-plane')).toBe(3);
       });
 
-      test('a scale during a paused rollout follows its own plan, not the agreed one', () => {
+      test("a scale during a paused rollout follows its own plan, not the rollout's", () => {
         const paused = accepted(pauseRollout(underWay(), { owner: controlPlane, paused: true, actor: 'ada' }, now));
         const upload = { ...paused, operations: agreedTo().operations };
         expect(followNewest(upload, removalOf('cp-1')).action).toBe('follow');

@@ -11,7 +11,7 @@ import { finish } from '../support/lifecycle.ts';
 const pool = Array.from({ length: 60 }, (_, index) => machine(`w-${index + 1}`, 'Pending'));
 const of = (kind: PlannedStep['kind'], name: string): PlannedStep => ({ kind, machine: name, reasons: [] });
 
-describe('beginAtOnce', () => {
+describe('limiting how many steps begin at once', () => {
   test('begins at most `workersAtOnce` steps on workers at the same time', () => {
     const state = clusterWith([machine('cp-1', 'Running'), ...pool]);
     const planned = planSteps(state).start.filter(({ machine: name }) => name?.startsWith('w-'));
@@ -49,10 +49,10 @@ test('a small pool begins all planned steps at once', () => {
   expect(finish(state).machines.every(({ phase }) => phase === 'Running')).toBe(true);
 });
 
-describe("whether a worker's report can wait for the next pass", () => {
+describe("whether the cluster's workflow may postpone reconciling after a worker's step has ended", () => {
   const hundred = Array.from({ length: 100 }, (_, index) => machine(`w-${index + 1}`, 'Pending'));
 
-  test('a report waits only if a pass would begin nothing on workers, and all workers join in the end', () => {
+  test('it does so only if no step on a worker could begin, and all workers join in the end', () => {
     let state = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const turns = { made: 0, spared: 0 };
     for (let isTurn = true; ;) {
@@ -70,7 +70,7 @@ describe("whether a worker's report can wait for the next pass", () => {
     expect(turns.spared).toBeGreaterThan(turns.made);
   });
 
-  test('a report is handled at once if a step is Blocked or few workers wait', () => {
+  test('it reconciles at once if a step is Blocked or few workers are waiting', () => {
     const many = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const begun = beginAtOnce(many, planSteps(many).start).reduce((before, step) => recordStarted(before, step, now), many);
     const [step] = begun.steps;

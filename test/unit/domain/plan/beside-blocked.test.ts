@@ -192,7 +192,7 @@ describe('repairs beside a Blocked operation', () => {
     expect(named(without(grown, 'b-1'))).toEqual(['b']);
   });
 
-  test('replaces a Machine of another pool beside the Blocked operation, which one of its own pool would supersede', () => {
+  test('replaces a Machine of another pool beside the Blocked operation, while replacing one of the same pool supersedes it', () => {
     expect(replacing(canary, 'b-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing(canary, 'cp-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing({ ...canary, paused: deletion }, 'b-1')).toMatchObject({
@@ -223,7 +223,7 @@ describe('any combination of Blocked steps and lost Machines', () => {
     asked: fc.subarray(['a-1', 'a-2', 'b-1', 'b-2', 'cp-1', 'cp-2']),
   });
 
-  test('starts neither a Blocked step, nor a surplus Machine, nor a control plane beside one that is Blocked', () => {
+  test('never restarts a Blocked step, creates a surplus Machine, or adds a control plane beside a Blocked one', () => {
     fc.assert(
       fc.property(lot, ({ rolls, stuck, workers, gone, asked }) => {
         const base = blocked({

@@ -33,7 +33,7 @@ function conclude({ verb = 'create', phase, onFailure = 'block', steps = [], pla
   return { before, after: concludeOperation(before, newestOperation(before).id, { plan, now: later }) };
 }
 
-describe('operations that change their phase', () => {
+describe('when an operation changes its phase', () => {
   type Row = {
     readonly name: string;
     readonly before: Before;
@@ -64,25 +64,43 @@ describe('operations that change their phase', () => {
       ends: true,
     },
     { name: 'an undo whose plan is finished', before: { phase: 'Undoing', plan: finished }, to: 'Undone', cluster: 'Deleting', ends: true },
-    { name: 'blocked, to be undone', before: { phase: 'Blocked', onFailure: 'undo' }, to: 'Undoing', cluster: 'Deleting', ends: false },
-    { name: 'blocked, to be retained', before: { phase: 'Blocked', onFailure: 'retain' }, to: 'Failed', cluster: 'Failed', ends: true },
-    { name: 'cancelling, nothing runs any more', before: { phase: 'Cancelling' }, to: 'Cancelled', cluster: 'Provisioning', ends: true },
     {
-      name: 'cancelling, to be undone',
+      name: 'a Blocked create with on-failure undo',
+      before: { phase: 'Blocked', onFailure: 'undo' },
+      to: 'Undoing',
+      cluster: 'Deleting',
+      ends: false,
+    },
+    {
+      name: 'a Blocked create with on-failure retain',
+      before: { phase: 'Blocked', onFailure: 'retain' },
+      to: 'Failed',
+      cluster: 'Failed',
+      ends: true,
+    },
+    {
+      name: 'a cancelled create whose steps have all ended',
+      before: { phase: 'Cancelling' },
+      to: 'Cancelled',
+      cluster: 'Provisioning',
+      ends: true,
+    },
+    {
+      name: 'a cancelled create with on-failure undo',
       before: { phase: 'Cancelling', onFailure: 'undo' },
       to: 'Undoing',
       cluster: 'Deleting',
       ends: false,
     },
     {
-      name: 'cancelling an adoption undoes nothing',
+      name: 'a cancelled adoption, even with on-failure undo',
       before: { verb: 'adopt', phase: 'Cancelling', onFailure: 'undo' },
       to: 'Cancelled',
       cluster: 'Provisioning',
       ends: true,
     },
   ];
-  test.each(rows)('$name: $to', ({ before, to, cluster, ends }) => {
+  test.each(rows)('$name becomes $to', ({ before, to, cluster, ends }) => {
     const { after } = conclude(before);
     expect(currentOperation(after)).toMatchObject({ phase: to });
     expect(currentOperation(after)?.endedAt).toBe(ends ? later : undefined);
@@ -112,7 +130,7 @@ describe('an operation keeps its phase', () => {
   });
 });
 
-test('a scale that began while a surge was planned continues until its own Machines are there', () => {
+test('a scale that began while surge Machines were planned keeps running until its own Machines exist', () => {
   const scaled = clusterWith([machine('w-1', 'Running'), machine('w-2', 'Pending')]);
   const id = currentOperation(scaled)?.id ?? '';
   const operations = new Map([[id, finished]]);

@@ -42,7 +42,7 @@ test.each([
       { of: 'w-1', how: 'is gone: its container or host no longer exists', next: [] },
     ],
   ],
-])('lists what is missing from a cluster when %s', (_what, facts, drift) => {
+])('the drift report lists what is missing from a cluster when %s', (_what, facts, drift) => {
   expect(findDrift(state, facts)).toEqual(
     drift.map(({ of, how, next }) => ({
       subject: expect.stringMatching(/^(KubeadmControlPlane|MachineDeployment)\//),

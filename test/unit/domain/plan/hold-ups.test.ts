@@ -24,7 +24,7 @@ const held = (checks: readonly Condition[]): StepPlan => {
   return { action: 'wait', start: [], waiting: [{ subject: 'demo-control-plane', reasons, recheck: true, checks }], reasons: [] };
 };
 
-test('a preflight check keeps its time until its status changes', () => {
+test('a preflight check keeps its timestamp until its status changes', () => {
   const first = recordHoldUps(acceptedCluster(), held([check('NoMachineDeleting', 'True'), check('NodeExists', 'False')]), now);
   const second = recordHoldUps(first, held([check('NoMachineDeleting', 'False'), check('NodeExists', 'False')]), now + 5000);
   expect(second.holdUps?.[0]?.checks).toMatchObject([
@@ -48,7 +48,7 @@ test('the cluster records since when a plan has been held up, and forgets it whe
   expect(free.version).toBe(other.version + 1);
 });
 
-test('facts are checked again soon after a change, and rarely while running steps will report', () => {
+test('a waiting cluster is observed again soon after its reason changes, and less often later or while steps run', () => {
   const starting = recordHoldUps(acceptedCluster(), plan('EtcdPodHealthy: it starts'), now);
   const after = (seconds: number, state = starting) => recheckAfterMs(state, { recheckMs: 5000 }, now + seconds * 1000);
   expect([after(0), after(14), after(15), after(3600)]).toEqual([500, 500, 5000, 5000]);
@@ -56,7 +56,7 @@ test('facts are checked again soon after a change, and rarely while running step
   expect(recheckAfterMs(starting, {}, now)).toBeUndefined();
 });
 
-test("a pass that changes nothing leaves the state as it is while repairs wait for etcd's majority", () => {
+test("a reconciliation that changes nothing leaves the state as it is while repairs wait for etcd's majority", () => {
   const atRest = wholeCluster(1, 3);
   const health = {
     lost: ['w-1', 'w-2'].map((name) => ({ name, state: 'stopped' as const, since: now })),
@@ -70,7 +70,7 @@ test("a pass that changes nothing leaves the state as it is while repairs wait f
   expect(turn(once)).toBe(once);
 });
 
-test('a reason is forgotten even if no operation changes its owner, unless a person holds that owner', () => {
+test('a reason for waiting is cleared even without an operation on its control plane, unless it waits for a person', () => {
   const wait = { subject: 'demo-control-plane', role: 'control-plane', reasons: ['why'] } as const;
   const left = (how: { readonly recheck?: true; readonly person?: true }) =>
     recordHoldUps(recordHoldUps(wholeCluster(3, 1), { ...plan(), waiting: [{ ...wait, ...how }] }, now), plan(), now + 1).holdUps;

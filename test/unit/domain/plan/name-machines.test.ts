@@ -15,7 +15,7 @@ function uuids(seed: number): () => string {
 
 const label = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
-describe('nameMissingMachines', () => {
+describe('naming new Machines', () => {
   test('each missing Machine gets a unique name that is a valid DNS label', () => {
     const check = fc.property(fc.constantFrom(1, 3, 5), fc.nat({ max: 40 }), fc.integer(), (controlPlanes, workers, seed) => {
       const names = nameMissingMachines({ desired: desired(controlPlanes, workers), existing: [], newUid: uuids(seed) }).map(

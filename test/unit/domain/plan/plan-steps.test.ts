@@ -32,13 +32,13 @@ const unready = 'its Node has not been Ready yet';
 
 const rows: readonly Row[] = [
   {
-    name: 'nothing but the infrastructure starts before it is there',
+    name: 'only the infrastructure step starts until the infrastructure exists',
     state: acceptedCluster({ controlPlanes: 3, workers: 2 }),
     action: 'start',
     start: ['EnsureInfrastructure: network, endpoint and secrets come first'],
   },
   {
-    name: 'infrastructure that is being made is waited for',
+    name: 'other steps wait while the infrastructure is being created',
     state: { ...acceptedCluster(), steps: [step('EnsureInfrastructure')] },
     action: 'wait',
     waiting: ['demo: cluster/demo/infrastructure is running'],
@@ -58,14 +58,14 @@ const rows: readonly Row[] = [
     start: [`ProvisionMachine cp-1: ${sideBySide}`],
   },
   {
-    name: 'the first control-plane Machine that is ready initializes; the rest wait for their turn',
+    name: 'the first provisioned control-plane Machine runs kubeadm init, and the others wait',
     state: clusterWith([machine('cp-1', 'Provisioned'), machine('cp-2', 'Provisioned'), machine('w-1', 'Provisioned')]),
     action: 'start',
     start: ['InitControlPlane cp-1: the first control-plane Machine starts the cluster'],
     waiting: [`cp-2: ${joinsFirst('cp-1')}`, `w-1: ${noApi}`],
   },
   {
-    name: 'whichever is ready first initializes: nobody waits for a slow Machine',
+    name: 'whichever control-plane Machine is provisioned first runs kubeadm init, without waiting for a slow one',
     state: clusterWith([machine('cp-1', 'Provisioning'), machine('cp-2', 'Provisioned')], {
       steps: [step('ProvisionMachine', { machine: 'cp-1' })],
     }),
@@ -73,7 +73,7 @@ const rows: readonly Row[] = [
     start: ['InitControlPlane cp-2: the first control-plane Machine starts the cluster'],
   },
   {
-    name: 'while it initializes, nobody joins and nobody else initializes',
+    name: 'while kubeadm init runs, no other Machine joins or initializes',
     state: clusterWith([machine('cp-1', 'Bootstrapping'), machine('cp-2', 'Provisioned'), machine('w-1', 'Provisioned')], {
       steps: [step('InitControlPlane', { machine: 'cp-1' })],
     }),
@@ -81,7 +81,7 @@ const rows: readonly Row[] = [
     waiting: ['cp-1: cluster/demo/machine/cp-1/init is running', `cp-2: ${joinsFirst('cp-1')}`, `w-1: ${noApi}`],
   },
   {
-    name: 'an init that was blocked is tried on the same Machine, not on another',
+    name: 'a Blocked kubeadm init is retried on the same Machine, not on another',
     state: clusterWith([machine('cp-1', 'Provisioned'), machine('cp-2', 'Bootstrapping')], {
       steps: [step('InitControlPlane', { machine: 'cp-2', state: 'Blocked' })],
     }),
@@ -90,7 +90,7 @@ const rows: readonly Row[] = [
     waiting: [`cp-1: ${joinsFirst('cp-2')}`],
   },
   {
-    name: 'once the API answers: add-ons, what further control planes need no turn for, and all workers',
+    name: 'once the API answers, the add-ons, the preparation of further control planes and all worker joins start',
     state: clusterWith(
       [
         machine('cp-1', 'Joined'),
@@ -111,7 +111,7 @@ const rows: readonly Row[] = [
     ],
   },
   {
-    name: 'whichever is prepared first joins first, while the other is still being prepared',
+    name: 'the control plane that is prepared first joins first, while the other is still being prepared',
     state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned'), machine('cp-3', 'Provisioned')], {
       addonsReady: true,
       steps: [step('PrepareControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
@@ -121,7 +121,7 @@ const rows: readonly Row[] = [
     waiting: [`cp-2: ${joinsFirst('cp-3')}`],
   },
   {
-    name: 'nobody joins before it is prepared',
+    name: 'no control plane joins before it is prepared',
     state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned')], {
       addonsReady: true,
       steps: [step('PrepareControlPlane', { machine: 'cp-2' })],
@@ -130,7 +130,7 @@ const rows: readonly Row[] = [
     waiting: ['cp-2: cluster/demo/machine/cp-2/prepare is running'],
   },
   {
-    name: 'a preparation that was blocked or cancelled is done again',
+    name: 'the preparation of a control plane is repeated if it was blocked or cancelled',
     state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned')], {
       addonsReady: true,
       steps: [step('PrepareControlPlane', { machine: 'cp-2', state: 'Cancelled' })],
@@ -139,7 +139,7 @@ const rows: readonly Row[] = [
     start: [`PrepareControlPlane cp-2: ${noTurn}`],
   },
   {
-    name: 'a control plane that joins keeps the lane, and workers do not care',
+    name: 'a joining control plane holds up other control planes, but not workers',
     state: clusterWith(
       [machine('cp-1', 'Running'), machine('cp-2', 'Bootstrapping'), machine('cp-3', 'Provisioned'), machine('w-1', 'Provisioned')],
       {
@@ -152,7 +152,7 @@ const rows: readonly Row[] = [
     waiting: [`cp-3: ${joinsFirst('cp-2')}`],
   },
   {
-    name: 'a join that has only just been started keeps the lane as well',
+    name: 'a control plane whose join has only just started also holds up the others',
     state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned'), machine('cp-3', 'Provisioned')], {
       addonsReady: true,
       steps: [prepared('cp-2'), step('JoinControlPlane', { machine: 'cp-3' })],
@@ -161,7 +161,7 @@ const rows: readonly Row[] = [
     waiting: ['cp-3: cluster/demo/machine/cp-3/join is running', 'cp-2: cp-3 joins first: one membership change at a time'],
   },
   {
-    name: 'a control plane that has joined frees the lane before its Node is Ready',
+    name: 'once a control plane has joined, the next one may join before its Node is Ready',
     state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Joined'), machine('cp-3', 'Provisioned')], {
       addonsReady: true,
       steps: [step('JoinControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
@@ -170,7 +170,7 @@ const rows: readonly Row[] = [
     start: ["JoinControlPlane cp-3: no other change of etcd's membership is running"],
   },
   {
-    name: 'Nodes that never became Ready are waited for again, each by the step that it came with',
+    name: 'Nodes that never became Ready are waited for again, each by the init or join step of its Machine',
     state: clusterWith([machine('cp-1', 'Joined'), machine('cp-2', 'Joined'), machine('w-1', 'Joined')], {
       addonsReady: true,
       steps: [
@@ -182,30 +182,30 @@ const rows: readonly Row[] = [
     start: [`InitControlPlane cp-1: ${unready}`, `JoinControlPlane cp-2: ${unready}`, `JoinWorker w-1: ${unready}`],
   },
   {
-    name: 'the only control plane that has joined is the one that was initialized, also when that step is forgotten',
+    name: 'the only joined control plane counts as the initialized one, even if its init step is no longer recorded',
     state: clusterWith([machine('cp-1', 'Joined'), machine('cp-2', 'Provisioned')], { addonsReady: true, steps: [prepared('cp-2')] }),
     action: 'start',
     start: [`InitControlPlane cp-1: ${unready}`, "JoinControlPlane cp-2: no other change of etcd's membership is running"],
   },
   {
-    name: 'add-ons that are still being applied hold up the end',
+    name: 'an operation does not finish while add-ons are still being applied',
     state: clusterWith([machine('cp-1', 'Running')], { steps: [step('InstallAddons')] }),
     action: 'wait',
     waiting: ['demo: cluster/demo/addons is running'],
   },
   {
-    name: 'all Nodes Ready, add-ons applied: finished',
+    name: 'an operation finishes when all Nodes are Ready and the add-ons are applied',
     state: clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')], { addonsReady: true }),
     action: 'finished',
   },
   {
-    name: 'adopt plans as create does',
+    name: 'an adopt plans the same steps as a create',
     state: inPhase(clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')]), 'Running', 'adopt'),
     action: 'start',
     start: ['InstallAddons: the API server answers'],
   },
   {
-    name: 'a delete waits for what is under way',
+    name: 'a delete waits for steps that are still running',
     state: inPhase(
       clusterWith([machine('cp-1', 'Provisioning')], { steps: [step('ProvisionMachine', { machine: 'cp-1' })] }),
       'Running',
@@ -221,19 +221,19 @@ const rows: readonly Row[] = [
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
-    name: 'a delete of a cluster that never got its infrastructure removes what there may be',
+    name: 'a delete of a cluster that never got its infrastructure still removes any leftovers',
     state: inPhase(acceptedCluster(), 'Running', 'delete'),
     action: 'start',
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
-    name: 'an undo removes as a delete does',
+    name: 'undoing a create removes the cluster as a delete does',
     state: inPhase(clusterWith([machine('cp-1', 'Bootstrapping')]), 'Undoing'),
     action: 'start',
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
-    name: 'a removal that is done is finished',
+    name: 'an operation finishes when the removal of the cluster is done',
     state: inPhase(clusterWith([machine('cp-1')], { steps: [step('DeleteCluster', { state: 'Done' })] }), 'Undoing'),
     action: 'finished',
   },
@@ -252,14 +252,14 @@ const rows: readonly Row[] = [
     state: inPhase(clusterWith([machine('cp-1')]), phase),
     action: 'finished' as const,
   })),
-  { name: 'without an operation there is nothing to do', state: { ...clusterWith([machine('cp-1')]), operations: [] }, action: 'finished' },
+  { name: 'no step is planned without an operation', state: { ...clusterWith([machine('cp-1')]), operations: [] }, action: 'finished' },
 ];
 
 function started(state: ClusterState): readonly string[] {
   return planSteps(state).start.map(({ kind, machine: name }) => `${kind} ${name}`);
 }
 
-describe('planSteps', () => {
+describe('planning the next steps of a cluster', () => {
   test.each(rows)('$name', ({ state, action, start = [], waiting = [] }) => {
     const plan = planSteps(state);
     expect(
@@ -285,7 +285,7 @@ describe('planSteps', () => {
     },
   );
 
-  test('a joining control plane is not initialized anew when the one before it is being removed', () => {
+  test('a joining control plane does not run kubeadm init when the previous control plane is being removed', () => {
     const machines = [machine('cp-1', 'Deleting'), machine('cp-2', 'Joined')];
     const steps = [step('RemoveMachine', { machine: 'cp-1' }), step('JoinControlPlane', { machine: 'cp-2' })];
     const state = { ...clusterWith(machines, { addonsReady: true, steps }), desired: desired(1, 0) };
@@ -315,7 +315,7 @@ describe('planSteps', () => {
     expect(started(inPhase(well, 'Running', 'scale'))).toEqual(['ProvisionMachine w-2', 'InstallAddons undefined']);
   });
 
-  test('a restart ends when its Machine is well, also while a replacement in the same pool is Blocked', () => {
+  test('a restart ends when its Machine is healthy, even while a replacement in the same pool is Blocked', () => {
     const evidence = { at: 'step: join', error: 'KubeadmFailedError', message: 'no', attempts: 3 };
     const replacing = accepted(replace(wholeCluster(3, 5), { machine: 'w-1', actor: 'ada@laptop' }, now));
     const blocked = blockNewest(replacing, evidence);

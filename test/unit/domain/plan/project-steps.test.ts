@@ -38,11 +38,11 @@ test.for([
   ['a larger pool', scaled(running(1, 1), pool, 2), false],
   ['a smaller control plane', scaled(running(3, 0), controlPlane, 1), true],
   ['a pool that is replaced', restarted(running(1, 2), pool), false],
-] as const)('%s: the plan may remove Machines for good: %j', ([, state, expected]) => {
+] as const)('whether the plan for %s may reduce the number of Machines: %j', ([, state, expected]) => {
   expect(mayLoseMachines(projectNewest(state, healthyFacts(state.machines)))).toBe(expected);
 });
 
-describe('projectSteps', () => {
+describe('previewing the steps of an operation', () => {
   test("a new cluster's plan has all steps of the create, and adds one etcd member at a time", () => {
     const { steps, waiting } = projectNewest(
       startOperation(acceptedCluster({ controlPlanes: 3, workers: 2 }), { verb: 'create', ...who }),

@@ -12,7 +12,7 @@ const made = (role: 'control-plane' | 'worker', to: string): ProjectedStep => ({
   round: 1,
 });
 
-test('lists each intermediate version of the control planes once, and none of the workers', () => {
+test('the versions that a plan passes through list each intermediate version of the control planes once, and none of the workers', () => {
   const steps = [
     made('control-plane', 'v1.33.13/0f3a52c1d7'),
     made('control-plane', 'v1.34.4/a'),

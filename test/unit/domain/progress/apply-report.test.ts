@@ -33,17 +33,17 @@ function block(state: ClusterState): ClusterState {
 }
 
 test.each([
-  ['with a temporary error, and is restarted in its own workflow,', 'DockerUnreachableError', { runsIn: 'cluster' }, 'Running'],
+  ['with a temporary error and is restarted in a workflow of its own', 'DockerUnreachableError', { runsIn: 'cluster' }, 'Running'],
   ['with a permanent error', 'AllocationError', { runsIn: 'cluster' }, 'Blocked'],
-  ['after its own workflow has retried', 'DockerUnreachableError', {}, 'Blocked'],
-] as const)('a step that fails %s leaves its operation %s', (_how, error, where, phase) => {
+  ['although its own workflow has retried', 'DockerUnreachableError', {}, 'Blocked'],
+] as const)('a step that fails %s (%s) is Blocked, and blocks its operation only if no retry is left', (_how, error, where, phase) => {
   const running = step('EnsureInfrastructure', where);
   const state = clusterWith([], { infrastructureReady: false, steps: [running] });
   const after = report(state, running, { kind: 'blocked', evidence: { ...evidence, error } });
   expect([currentOperation(after)?.phase, after.steps[0]?.state]).toEqual([phase, 'Blocked']);
 });
 
-describe('reports that change the state', () => {
+describe("reports of steps that change the cluster's state", () => {
   type Row = readonly [StepKind, MachinePhase, StepOutcome['kind'], MachinePhase, Step['state']];
   const rows: readonly Row[] = [
     ['ProvisionMachine', 'Provisioning', 'done', 'Provisioned', 'Done'],
@@ -57,13 +57,16 @@ describe('reports that change the state', () => {
     ['JoinWorker', 'Bootstrapping', 'done', 'Running', 'Done'],
     ['JoinWorker', 'Running', 'joined', 'Running', 'Running'],
   ];
-  test.each(rows)('%s on a Machine that is %s reports %s: the Machine is %s, the step is %s', (kind, before, outcome, after, stepState) => {
-    const { state, running } = during(kind, before);
-    const changed = report(state, running, outcome === 'blocked' ? { kind: outcome, evidence } : { kind: outcome });
-    expect(changed.machines[0]?.phase).toBe(after);
-    expect(changed.machines[0]?.phaseSince).toBe(after === before ? now : later);
-    expect(changed.steps[0]).toMatchObject({ state: stepState, phases, ...(stepState === 'Running' ? {} : { endedAt: later }) });
-  });
+  test.each(rows)(
+    'when the step %s on a Machine that is %s reports %s, the Machine is %s and the step is %s',
+    (kind, before, outcome, after, stepState) => {
+      const { state, running } = during(kind, before);
+      const changed = report(state, running, outcome === 'blocked' ? { kind: outcome, evidence } : { kind: outcome });
+      expect(changed.machines[0]?.phase).toBe(after);
+      expect(changed.machines[0]?.phaseSince).toBe(after === before ? now : later);
+      expect(changed.steps[0]).toMatchObject({ state: stepState, phases, ...(stepState === 'Running' ? {} : { endedAt: later }) });
+    },
+  );
 
   test.each([{ kind: 'blocked', evidence }, { kind: 'cancelled' }] as const)(
     'a worker that has joined counts as Joined, even if its step ended with %o',
@@ -82,21 +85,21 @@ describe('reports that change the state', () => {
     ['EnsureInfrastructure', { infrastructureReady: true, addonsReady: false }],
     ['InstallAddons', { infrastructureReady: false, addonsReady: true }],
     ['DeleteCluster', { infrastructureReady: false, addonsReady: false }],
-  ] as const)('the cluster records that %s is done', (kind, facts) => {
+  ] as const)("the cluster's state records that the step %s is done", (kind, facts) => {
     const running = step(kind);
     const state = clusterWith([], { infrastructureReady: false, steps: [running] });
     expect(report(state, running, { kind: 'done' })).toMatchObject(facts);
   });
 });
 
-describe('reports that change nothing', () => {
+describe('reports of steps that change nothing', () => {
   const { state, running } = during('InitControlPlane', 'Bootstrapping');
   test.each([
-    ['an earlier generation', state, { ...running, generation: 0 }],
-    ['a later generation', state, { ...running, generation: 2 }],
+    ['an earlier attempt of the step', state, { ...running, generation: 0 }],
+    ['a later attempt of the step than the recorded one', state, { ...running, generation: 2 }],
     ['an unknown step', state, { ...running, id: 'cluster/demo/machine/cp-9/init' }],
     ['a step that has ended', { ...state, steps: [{ ...running, state: 'Cancelled' as const }] }, running],
-  ])('ignores a report of %s', (_name, before, about) => {
+  ])('ignores a report from %s', (_name, before, about) => {
     expect(report(before, about, { kind: 'done' })).toBe(before);
   });
 
@@ -123,7 +126,7 @@ describe('a step that fails for good', () => {
     ['DeleteCluster', 'create', 'Undoing', 'Blocked'],
     // A step that fails while its operation is being cancelled does not make the operation Blocked.
     ['ProvisionMachine', 'create', 'Cancelling', 'Cancelling'],
-  ] as const)('after %s fails during a %s that is %s, the operation is %s', (kind, verb, phase, after) => {
+  ] as const)('after the step %s fails during a %s that is %s, the operation is %s', (kind, verb, phase, after) => {
     expect(phaseAfterBlocked(kind, verb, phase)).toBe(after);
   });
 
@@ -133,8 +136,8 @@ describe('a step that fails for good', () => {
   });
 });
 
-describe('recordStarted', () => {
-  test('the join of a Machine gets a higher generation than its preparation, because both run the same commands', () => {
+describe('recording that a step has started', () => {
+  test('the join of a Machine gets a higher attempt number (generation) than its preparation, because both run the same commands', () => {
     const prepared = step('PrepareControlPlane', { machine: 'cp-1', state: 'Done', generation: 4 });
     const state = clusterWith([machine('cp-1', 'Provisioned')], {
       steps: [prepared, step('PrepareControlPlane', { machine: 'cp-2', state: 'Done', generation: 7 })],
@@ -143,7 +146,7 @@ describe('recordStarted', () => {
     expect(started.steps.at(-1)).toMatchObject({ kind: 'JoinControlPlane', generation: 5 });
   });
 
-  test('a repeated step gets a new generation, and no data of the attempt before', () => {
+  test('a repeated step gets a new attempt number (generation), and no data of the previous attempt', () => {
     const ended = step('ProvisionMachine', { machine: 'cp-1', state: 'Blocked', endedAt: now, phases, generation: 3 });
     const state = recordStarted(
       clusterWith([machine('cp-1', 'Provisioning')], { steps: [ended] }),
@@ -165,7 +168,7 @@ describe('recordStarted', () => {
     ]);
   });
 
-  test('generations keep growing in later operations, although their earlier attempts are forgotten', () => {
+  test('attempt numbers (generations) keep growing in later operations, although earlier attempts are forgotten', () => {
     const planned = { kind: 'JoinControlPlane', machine: 'cp-1', reasons: [] } as const;
     let state = startOver(clusterWith([machine('cp-1', 'Bootstrapping')]));
     const generations: number[] = [];

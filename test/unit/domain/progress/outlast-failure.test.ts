@@ -34,7 +34,7 @@ test.each([
     { ...failure, error: 'SshUnreachableError', machine: 'stopped', patience: 'whileItRuns' },
     { action: 'stop', machine: 'stopped' },
   ],
-] as const)('%s', (_what, given, expected) => {
+] as const)('after a failure within a step, %s', (_what, given, expected) => {
   expect(decideAfterFailure(given)).toMatchObject(expected);
 });
 

@@ -20,14 +20,18 @@ function during(facts: Pick<Operation, 'verb' | 'phase'>, more: Partial<ClusterS
   return withOperation(state, { ...operation, ...facts });
 }
 
-describe('running steps are stopped', () => {
+describe('which running steps are stopped', () => {
   test.each([
-    ['all of them by a cancel', { verb: 'create', phase: 'Cancelling' }, [join, stop]],
-    ['all of them by a delete', { verb: 'delete', phase: 'Running' }, [join, stop]],
-    ['all of them by an undo', { verb: 'create', phase: 'Undoing' }, [join, stop]],
-    ['by a recovery if they began before it, because their API server does not come back', { verb: 'recover', phase: 'Running' }, [join]],
-    ['by no other command', { verb: 'scale', phase: 'Running' }, []],
-    ['not while the operation is Blocked', { verb: 'recover', phase: 'Blocked' }, []],
+    ['a cancel stops all running steps', { verb: 'create', phase: 'Cancelling' }, [join, stop]],
+    ['a delete stops all running steps', { verb: 'delete', phase: 'Running' }, [join, stop]],
+    ['an undo stops all running steps', { verb: 'create', phase: 'Undoing' }, [join, stop]],
+    [
+      'a recovery stops steps that began before it, because their API server does not come back',
+      { verb: 'recover', phase: 'Running' },
+      [join],
+    ],
+    ['other commands stop no step', { verb: 'scale', phase: 'Running' }, []],
+    ['no step is stopped while the operation is Blocked', { verb: 'recover', phase: 'Blocked' }, []],
   ] as const)('%s', (_what, operation, expected) => {
     expect(stepsToStop(during(operation))).toEqual(expected);
   });

@@ -54,7 +54,7 @@ const abort = (state: ClusterState): ClusterState => accepted(aborting(state));
 const retry = (state: ClusterState): ClusterState => accepted(resume(state, { how: 'retry', actor: 'ada@laptop' }, now));
 const phaseOf = (state: ClusterState, name: string) => state.machines.find((each) => each.name === name)?.phase;
 
-describe('an abort that cancels a removal', () => {
+describe('an abort that cancels the removal of a Machine', () => {
   test.each([['w-1'], ['cp-2']])('an abort cancels a removal that has only cordoned and drained its Node: %s', (name) => {
     const stopped = ended(removing(name), blocked, 'cordon', 'drain');
     expect(aborting(stopped)).toMatchObject({
@@ -95,7 +95,7 @@ describe('an abort that cancels a removal', () => {
   });
 });
 
-describe('a removal that is postponed', () => {
+describe('the postponed removal of a Machine', () => {
   const putOff: StepOutcome = { kind: 'cancelled', reasons: ['no other is well'] };
 
   test('a Machine stays in service each time its removal is postponed', () => {
@@ -118,7 +118,7 @@ describe('a removal that is postponed', () => {
   });
 });
 
-describe('an abort completes a removal', () => {
+describe('an abort completes the removal of a Machine', () => {
   test.each<readonly [string, string, StepOutcome, readonly string[]]>([
     ['whose container may already be deleted', 'w-1', blocked, ['cordon', 'drain', 'volumes detached', 'infrastructure']],
     [
@@ -127,8 +127,13 @@ describe('an abort completes a removal', () => {
       blocked,
       ['cordon', 'drain', 'volumes detached', 'preflight', 'load balancer backend'],
     ],
-    ['that was stopped at that phase', 'w-1', { kind: 'cancelled' }, ['cordon', 'drain', 'infrastructure']],
-    ['whose progress is unknown', 'w-1', blocked, []],
+    [
+      'whose removal was stopped while its infrastructure was being deleted',
+      'w-1',
+      { kind: 'cancelled' },
+      ['cordon', 'drain', 'infrastructure'],
+    ],
+    ['whose removal has made unknown progress', 'w-1', blocked, []],
   ])('%s', (_name, machineName, outcome, phases) => {
     const stopped = ended(removing(machineName), outcome, ...phases);
     expect(sortRemovals(stopped, newestOperation(stopped))).toMatchObject({ back: [], tooFar: [{ name: machineName }] });
@@ -155,7 +160,7 @@ describe('an abort completes a removal', () => {
     expect([phaseOf(abort(running), 'w-1'), phaseOf(abort(running), 'w-2')]).toEqual(['Running', 'Deleting']);
   });
 
-  test('an abort completes the removal of a Machine that never joined', () => {
+  test('that never joined', () => {
     const unjoined = removing();
     const bootstrapping = { ...unjoined, machines: [...unjoined.machines, machine('w-3', 'Bootstrapping')] };
     const started = recordStarted(bootstrapping, { kind: 'RemoveMachine', machine: 'w-3', reasons: [] }, now);

@@ -12,7 +12,7 @@ function member(name: string, facts: Partial<EtcdMember> = {}): EtcdMember {
 const joining = machine('cp-3');
 const unstarted = (name: string) => member(name, { name: '', learner: true, healthy: false });
 
-describe('decideJoin', () => {
+describe('whether a control plane may join etcd', () => {
   type Row = readonly [string, readonly EtcdMember[], 'join' | 'wait', readonly string[]];
   const rows: readonly Row[] = [
     ['one healthy voter', [member('cp-1')], 'join', ['every voter is healthy']],
@@ -22,7 +22,7 @@ describe('decideJoin', () => {
     ['a learner that never started', [member('cp-1'), unstarted('cp-2')], 'wait', ['unstarted member id-cp-2 is still a learner']],
     ['its own learner from an earlier attempt', [member('cp-1'), unstarted('cp-3')], 'join', ['every voter is healthy']],
     ['its own started member', [member('cp-1'), member('cp-3', { learner: true })], 'join', ['every voter is healthy']],
-    ['nobody', [], 'wait', ['etcd lists no member yet']],
+    ['an empty member list', [], 'wait', ['etcd lists no member yet']],
     ['only its own member', [unstarted('cp-3')], 'wait', ['etcd lists no member yet']],
   ];
   test.each(rows)('decides whether a control-plane Machine may join beside %s', (_name, members, action, reasons) => {
@@ -40,7 +40,7 @@ describe('decideJoin', () => {
   });
 });
 
-describe('isMemberOf', () => {
+describe('matching etcd members to Machines', () => {
   test("recognizes a Machine's etcd member by name, or by address if it has never started", () => {
     expect(isMemberOf(member('cp-3'), joining)).toBe(true);
     expect(isMemberOf(unstarted('cp-3'), joining)).toBe(true);

@@ -16,7 +16,7 @@ const machines = [machine('cp-1', 'Running'), joining, machine('w-1', 'Running')
 const asked = { machines, joining };
 const both = [member('cp-1'), member('cp-2')];
 
-test('finds no difference if every member list matches the Machines', () => {
+test("comparing etcd's member lists finds no difference if every list matches the Machines", () => {
   expect(
     findMemberListDifferences(
       [
@@ -39,7 +39,7 @@ test('reports a removed member that appears in the list of only one etcd member'
 test.each([
   ['the member is missing', [member('cp-1')]],
   ['the member is a learner', [member('cp-1'), member('cp-2', { learner: true })]],
-])('reports a list in which the new member does not vote: %s', (_name, members) => {
+])('reports an etcd member list in which the new member does not vote: %s', (_name, members) => {
   const lists = [
     { machine: 'cp-1', members },
     { machine: 'cp-2', members: both },
@@ -47,7 +47,7 @@ test.each([
   expect(findMemberListDifferences(lists, asked)).toEqual(['etcd of cp-1 does not list cp-2 as a voter']);
 });
 
-test('accepts a Machine that is being removed with or without its member', () => {
+test("comparing etcd's member lists accepts a Machine that is being removed, with or without its member", () => {
   const leaving = { machines: [...machines, machine('cp-3', 'Deleting')], joining };
   for (const members of [both, [...both, member('cp-3')]]) {
     expect(findMemberListDifferences([{ machine: 'cp-1', members }], leaving)).toEqual([]);

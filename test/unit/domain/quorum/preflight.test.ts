@@ -15,8 +15,8 @@ const down: PreflightRequest = { kind: 'scaleDown', machine: cp1 };
 const remediate: PreflightRequest = { kind: 'remediate', machine: cp2 };
 const unknown = { known: false, reason: 'etcdctl: context deadline exceeded', at: now } as const;
 
-describe('preflight checks and their order', () => {
-  test('before a control plane is added', () => {
+describe('preflight checks of the control plane', () => {
+  test('run in a fixed order before a control plane is added', () => {
     expect(preflight(view(running(3)), up).checks.map(({ type }) => type)).toEqual([
       'CertificatesAvailable',
       'NoMachineDeleting',
@@ -35,7 +35,7 @@ describe('preflight checks and their order', () => {
     ]);
   });
 
-  test('before a healthy control plane is removed', () => {
+  test('run in a fixed order before a healthy control plane is removed', () => {
     expect(preflight(view(running(3)), down).checks.map(({ type }) => type)).toEqual([
       'NoMachineDeleting',
       'NoChangeInFlight',
@@ -53,7 +53,7 @@ describe('preflight checks and their order', () => {
     ]);
   });
 
-  test('before a broken control plane is removed', () => {
+  test('are fewer, in a fixed order, before a broken control plane is removed', () => {
     expect(preflight(view(running(3)), remediate).checks.map(({ type }) => type)).toEqual([
       'NoChangeInFlight',
       'MoreThanOneReplica',
@@ -74,7 +74,12 @@ describe('whether a change of the control plane may begin', () => {
     ['adding if the certificates could not be checked', up, view(running(1), { certificates: 'Unknown' }), ['CertificatesAvailable']],
     ['adding during a deletion', up, view([cp1, cp2, controlPlane('cp-3', 'Deleting')]), ['NoMachineDeleting']],
     ['adding during another join', up, view(running(3), { inFlight: [{ machine: 'cp-5', change: 'add' }] }), ['NoChangeInFlight']],
-    ['a join that checks again for itself', up, view(running(3), { inFlight: [{ machine: 'cp-4', change: 'add' }] }), []],
+    [
+      'a join that repeats its checks while it is itself in flight',
+      up,
+      view(running(3), { inFlight: [{ machine: 'cp-4', change: 'add' }] }),
+      [],
+    ],
     ['adding with an API server down', up, view([cp1, broken, cp3]), ['APIServerPodHealthy']],
     [
       'adding beside a Machine that was not observed',
@@ -206,7 +211,7 @@ describe('whether a change of the control plane may begin', () => {
       [],
     ],
   ];
-  test.each(rows)('%s', (_name, request, observed, waitsFor) => {
+  test.each(rows)('the preflight checks decide on %s', (_name, request, observed, waitsFor) => {
     const result = preflight(observed, request);
     expect(result.checks.filter(({ status }) => status !== 'True').map(({ type }) => type)).toEqual(waitsFor);
     expect(result.action).toBe(waitsFor.length === 0 ? 'go' : 'wait');

@@ -16,6 +16,6 @@ test.each([
   ['a learner that has become a voter stays', [...voters, member('cp-4')], 'id-cp-4', 'refuse'],
   ['a member without a Machine is removed', [...voters.slice(0, 2), member('cp-9')], 'id-cp-9', 'remove'],
   ['a member that is already gone', voters, 'id-cp-4', 'gone'],
-] as const)('decides again just before an etcd member is removed: %s', (_moment, members, memberId, action) => {
+] as const)('the removal of an etcd member is checked again just before it happens: %s', (_moment, members, memberId, action) => {
   expect(decideStrayRemoval(members, { memberId, machines, expected: members.map(({ id }) => id) })).toMatchObject({ action });
 });

@@ -10,7 +10,7 @@ function voters(count: number, failing: number): readonly EtcdMember[] {
   return Array.from({ length: count }, (_, index) => (index >= count - failing ? dead(`cp-${index + 1}`) : member(`cp-${index + 1}`)));
 }
 
-describe("the same answers as Cluster API's table (remediation_test.go)", () => {
+describe("the safety of etcd membership changes agrees with Cluster API's table (remediation_test.go)", () => {
   type Row = readonly [change: 'add' | 'remove', count: number, otherFailing: number, safe: boolean];
   const rows: readonly Row[] = [
     ['remove', 1, 0, false],
@@ -36,7 +36,7 @@ describe("the same answers as Cluster API's table (remediation_test.go)", () => 
     ['add', 7, 2, true],
     ['add', 7, 3, false],
   ];
-  test.each(rows)('to %s a member with %i voters, %i others failing, is safe: %s', (kind, count, failing, safe) => {
+  test.each(rows)('whether it is safe to %s a member with %i voters, of which %i others fail: %s', (kind, count, failing, safe) => {
     const members = voters(count, failing);
     const change = kind === 'add' ? ({ kind } as const) : ({ kind, memberId: 'id-cp-1' } as const);
     expect(targetMembershipSafe(members, change).safe).toBe(safe);
@@ -52,7 +52,7 @@ describe("the same answers as Cluster API's table (remediation_test.go)", () => 
     ['a learner that never started', unstarted('cp-4')],
     ['a learner that answers', learner('cp-4', { healthy: true })],
     ['a voter that never started', member('cp-4', { name: '', healthy: false })],
-  ])('beside %s, only the removal of this member is safe', (_name, learning) => {
+  ])('if etcd has %s, removing that member is the only safe change', (_name, learning) => {
     const members = [...voters(3, 0), learning];
     expect(targetMembershipSafe(members, { kind: 'add' }).safe).toBe(false);
     expect(targetMembershipSafe(members, { kind: 'remove', memberId: 'id-cp-1' }).safe).toBe(false);
@@ -90,7 +90,7 @@ describe('how a membership change is described', () => {
   });
 });
 
-describe('hasLostQuorum', () => {
+describe('whether etcd has lost its quorum', () => {
   test('members that cannot write because of an alarm still form a majority', () => {
     const full = [1, 2, 3].map((index) => member(`cp-${index}`, { healthy: false, alarms: ['NOSPACE'] }));
     expect(hasLostQuorum(full)).toBe(false);
@@ -123,7 +123,7 @@ function hasHealthyMajority(members: readonly EtcdMember[]): boolean {
   return voting.filter((candidate) => candidate.healthy && candidate.alarms === undefined).length * 2 > voting.length;
 }
 
-describe('any combination of members', () => {
+describe('for any combination of etcd members', () => {
   test('an allowed removal always leaves a healthy majority', () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const victim = members[pick % members.length];

@@ -6,7 +6,7 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { accepted, desired } from '../support/clusters.ts';
 import { backup, recovering, recoveredAt, running } from './recoveries.ts';
 
-describe('a recovery that was accepted', () => {
+describe('an accepted recovery from a backup', () => {
   test('removes every control-plane Machine for good, and leaves the workers as they are', () => {
     const before = running(3, 2);
     const state = recovering(before);

@@ -49,14 +49,17 @@ const sights: readonly Sight[] = [
   ['nothing', 'Running', 'Running'],
 ];
 
-describe('adopt', () => {
-  test.each(sights)('a Machine of which %s is found, recorded as %s, is %s after the adoption', (seen, recorded, expected) => {
-    const found = adoptable([machine('cp-1', recorded)], {
-      nodes: seen === 'Node and machine' ? ['cp-1'] : [],
-      provisioned: seen === 'nothing' ? [] : ['cp-1'],
-    });
-    expect(adopt(found).machines.map(({ phase }) => phase)).toEqual([expected]);
-  });
+describe('adopting a cluster again after its workflow was lost', () => {
+  test.each(sights)(
+    'a Machine for which the adoption finds "%s", and that was recorded as %s, is %s afterwards',
+    (seen, recorded, expected) => {
+      const found = adoptable([machine('cp-1', recorded)], {
+        nodes: seen === 'Node and machine' ? ['cp-1'] : [],
+        provisioned: seen === 'nothing' ? [] : ['cp-1'],
+      });
+      expect(adopt(found).machines.map(({ phase }) => phase)).toEqual([expected]);
+    },
+  );
 
   test('adopting a complete cluster only applies the network add-on again', () => {
     const state = adopt(adoptable(whole));

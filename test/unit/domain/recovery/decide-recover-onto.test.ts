@@ -62,7 +62,7 @@ describe('a new cluster from a backup that is allowed', () => {
     expect(decide({ checked: checked(standing), answers, allowClone }).action).toBe('recover');
   });
 
-  test('in place of the old cluster, the answer lists what is restored, what is lost and what remains to do', () => {
+  test('if it replaces the old cluster, the answer lists what is restored, what is lost and what remains to do', () => {
     expect(decide({ checked: checked('managed') }).reasons).toEqual([
       'cluster new is made from backup 20261120-130000-abcdef of cluster demo (UID uid-demo): 3 control-plane Machines and 2 workers, all new, with a network, an endpoint and SSH keys of its own',
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
@@ -73,7 +73,7 @@ describe('a new cluster from a backup that is allowed', () => {
     ]);
   });
 
-  test('beside the old cluster, the answer warns that both will run the same workloads', () => {
+  test('if it runs beside the old cluster, the answer warns that both will run the same workloads', () => {
     const { reasons } = decide({
       checked: checked('managed', { backup: { ...checked().backup, desired: desired(1, 0) } }),
       answers: true,

@@ -32,7 +32,7 @@ function lost(facts: Partial<LostCluster> = {}): LostCluster {
   };
 }
 
-describe('stateOfLostCluster', () => {
+describe('the state of a lost cluster, rebuilt from its backup', () => {
   test('has the Machines that still exist, as the backup records them', () => {
     const { machines } = lost();
     expect(stateOfLostCluster(lost(), who).machines).toEqual(machines);
@@ -82,7 +82,7 @@ const hashes = (of: DesiredCluster) => ({
   'w-1': of.machineDeployments.map((owner) => workerTemplate(owner, 'v1.34.4').hash)[0] ?? '',
 });
 
-describe('keepTemplates', () => {
+describe('template hashes of restored Machines', () => {
   const [older, newer] = [
     { before: withFile('uid/1'), now: withFile('uid/a') },
     { before: withFile('uid/2'), now: withFile('uid/b') },

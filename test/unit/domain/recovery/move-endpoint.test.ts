@@ -25,7 +25,7 @@ users:
 `;
 const to = 'https://172.30.9.2:6443';
 
-describe('moveKubeconfig', () => {
+describe('moving a kubeconfig to a new API address', () => {
   test('replaces the API address in a kubeconfig, and nothing else', () => {
     const moved = moveKubeconfig(kubeProxy, to) ?? '';
     expect(parse(moved)).toEqual(parse(kubeProxy.replace('https://172.30.4.2:6443', to)));
@@ -41,7 +41,7 @@ const env = (value: string) => [{ name: 'POD_NAME' }, { name: 'KUBERNETES_SERVIC
 const move = { from: '172.30.4.2', to: '172.30.9.2' };
 const moved = (name: string) => ({ name, env: [{ name: 'KUBERNETES_SERVICE_HOST', value: '172.30.9.2' }] });
 
-describe('moveContainers', () => {
+describe('moving containers to a new API address', () => {
   test.each<[string, PodTemplateSpec, ReturnType<typeof moveContainers>]>([
     [
       'in containers with the old address',

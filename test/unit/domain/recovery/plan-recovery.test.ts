@@ -38,7 +38,7 @@ test('the first control plane is restored during a recovery, and initialized oth
   expect(planFirstMachine(restored(recovering(running(1, 0))), 'cp-9').kind).toBe('InitControlPlane');
 });
 
-describe('until the restored API answers', () => {
+describe('during a recovery, until the restored API server answers', () => {
   /** Two workers are missing, one is being removed and one waits for its Node; all of them must wait for the recovery. */
   const before = running(3, 3);
   const busy: ClusterState = {

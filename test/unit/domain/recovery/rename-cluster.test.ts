@@ -14,12 +14,16 @@ function named(controlPlaneName: string, ...deployments: readonly string[]): Des
   };
 }
 
-describe('a cluster under another name', () => {
+describe("renaming a cluster's specification", () => {
   test.each<[string, DesiredCluster, readonly string[]]>([
-    ['renames the owners of a generated manifest', named('demo-control-plane', 'demo-md-0'), ['new-control-plane', 'new-md-0']],
+    [
+      'renames the control plane and MachineDeployments of a generated manifest',
+      named('demo-control-plane', 'demo-md-0'),
+      ['new-control-plane', 'new-md-0'],
+    ],
     ["renames a control plane that has the cluster's own name", named('demo', 'demo-md-0'), ['new', 'new-md-0']],
     [
-      'keeps the names of owners that are not named after the cluster',
+      'keeps the names of control planes and MachineDeployments that are not named after the cluster',
       named('masters', 'demolition', 'web-demo'),
       ['masters', 'demolition', 'web-demo'],
     ],
@@ -30,7 +34,7 @@ describe('a cluster under another name', () => {
     expect(renameCluster(renameCluster(cluster, 'new'), 'demo')).toEqual(cluster);
   });
 
-  test('health checks follow their renamed owners', () => {
+  test('health checks follow their renamed control planes and MachineDeployments', () => {
     const cluster: DesiredCluster = {
       ...named('masters', 'demo-md-0'),
       remediation: {
@@ -54,13 +58,13 @@ describe('a cluster under another name', () => {
   test.each<[string, DesiredCluster, string, readonly string[]]>([
     ['is refused if the new name is invalid', named('cp'), 'New', [expect.stringContaining('cluster New: must be a DNS-1123 label')]],
     [
-      "is refused if an owner's name would be too long for its Machines",
+      'is refused if the name of a control plane or MachineDeployment would be too long for its Machines',
       named('cp', 'demo-a'.padEnd(45, 'a')),
       'new-and-longer',
       [expect.stringMatching(/^MachineDeployment new-and-longer-aa*: has 55 characters/)],
     ],
     [
-      'is refused if two owners would get the same name',
+      'is refused if two control planes or MachineDeployments would get the same name',
       named('cp', 'demo-md', 'new-md'),
       'new',
       ['two MachineDeployments would be called new-md'],

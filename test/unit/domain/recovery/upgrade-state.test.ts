@@ -3,7 +3,7 @@ import { upgradeState } from '../../../../domain/recovery/upgrade-state.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
 
-test('removes deleted Nodes from the stored drift, because they have signals of their own now', () => {
+test('loading a state of an earlier release drops deleted Nodes from its drift, because remediation handles them now', () => {
   const state = wholeCluster(1, 1);
   // State as an earlier release stored it, when a deleted Node was recorded as drift.
   const stored: ClusterState = {

@@ -37,7 +37,7 @@ function decide(state: ClusterState, name: string, at = now) {
   return decideRemediation(state, found, at);
 }
 
-describe('alerts', () => {
+describe('alerts from Alertmanager', () => {
   test.each([
     ['alert/KubeNodeNotReady', 'restart'],
     ['alert/KubeNodeUnreachable', 'restart'],
@@ -144,7 +144,7 @@ describe('alerts', () => {
   });
 });
 
-describe('which Machine an alert belongs to', () => {
+describe('finding the Machine that an alert belongs to', () => {
   const demo = { identity: { name: 'demo' }, machines: [machine('w-1'), machine('w-2')] };
   const other = { identity: { name: 'other' }, machines: [machine('w-3'), { ...machine('w-4'), address: machine('w-1').address }] };
   const find = alertedMachines([demo, other]);

@@ -67,7 +67,7 @@ const operationOf = (id: string): Operation => ({
   startedAt: now,
 });
 
-describe('decideRemediation', () => {
+describe('deciding on the remediation of a Machine', () => {
   test.each<readonly [string, Partial<ClusterState>, string, string, RegExp]>([
     ['starts a Machine that was switched off', { health: stopped('w-1') }, 'w-1', 'restart', /is stopped/],
     ['restarts a Machine whose kubelet is silent', { health: tells('Ready=Unknown', 'w-1') }, 'w-1', 'restart', /Ready=Unknown/],
@@ -115,7 +115,7 @@ describe('decideRemediation', () => {
     expect(decide({ ...state, remediations: [helped] }, 'w-1', now + 12 * minute)).toMatchObject({ action: 'restart' });
   });
 
-  test('a Node that becomes unreachable again within an hour gets another minute before its Machine is replaced', () => {
+  test('a Node that becomes unreachable again within an hour of a restart gets one more minute before its Machine is replaced', () => {
     const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
       endedAt: now - 49 * minute,
       phase: 'Recovered',
@@ -141,7 +141,7 @@ describe('decideRemediation', () => {
     expect(decide(state, 'w-1', now + 5 * minute)).toMatchObject({ action: 'reprovision' });
   });
 
-  test('a Machine is replaced without that minute if another signal confirms the fault', () => {
+  test('a Machine that fails again soon is replaced without a grace period if a second symptom confirms the fault', () => {
     const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
       endedAt: now - 49 * minute,
       phase: 'Recovered',
@@ -158,7 +158,7 @@ describe('decideRemediation', () => {
     });
   });
 
-  test('signals from before the end of a repair get time to disappear', () => {
+  test('symptoms that date from before the end of a repair get time to disappear', () => {
     const recovered = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + 10 * second }], {
       endedAt: now + 10 * second,
       phase: 'Recovered',
@@ -170,7 +170,7 @@ describe('decideRemediation', () => {
   });
 });
 
-describe('nothing is repaired', () => {
+describe('no Machine is remediated', () => {
   const check: MachineHealthCheck = {
     name: 'check',
     owners: [poolOwner],
@@ -455,7 +455,7 @@ describe('a repair that replaces a Machine', () => {
     ]);
   });
 
-  test('ends as Removed if its owner has enough Machines without a new one', () => {
+  test('ends as Removed if its control plane or pool has enough Machines without a new one', () => {
     const machines = [...gone.machines, machineNamed('w-0', 'Running')];
     expect(beginRemediations({ ...gone, machines }, now + minute).remediations).toMatchObject([{ phase: 'Removed' }]);
   });
@@ -553,7 +553,7 @@ describe('a Machine that does not become a Node', () => {
     expect([goneAfter(installed, 30 * minute - 1), goneAfter(installed, 30 * minute)]).toEqual([[], ['w-1']]);
   });
 
-  test('the startup timeout ends when the watch sees a Node, even before the join has reported', () => {
+  test('the startup timeout ends when the health watch sees a Node, even before the join has reported', () => {
     const machines = [machineNamed('w-1', 'Bootstrapping')];
     const conditions = [{ type: 'Ready', status: 'False', reason: '', message: '' }] as const;
     const value = [{ name: 'w-1', labels: {}, annotations: {}, taints: [], conditions }];
@@ -561,7 +561,7 @@ describe('a Machine that does not become a Node', () => {
     expect(goneAfter(recordHealth(checked(), { uid: atRest.identity.uid, lost: [], nodes }, now), 15 * minute)).toEqual([]);
   });
 
-  test('a person can have a late Machine replaced, which stops its join', () => {
+  test('a user can have the Machine replaced, which stops its join', () => {
     const request = { machine: 'w-1', actor: 'ada@laptop' };
     expect(remediate(checked(), request, now + minute).action).toBe('refuse');
     expect(stepsToStop(accepted(remediate(checked(), request, now + 10 * minute)))).toMatchObject([{ machine: 'w-1' }]);

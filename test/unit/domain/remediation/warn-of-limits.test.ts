@@ -34,7 +34,7 @@ test.each([
   [1, /replicas 1 is below its min-size 2/],
   [2, /^$/],
   [5, /replicas 5 is above its max-size 4/],
-])('warns only of replicas outside of the sizes 2 to 4: %i', (workers, warning) => {
+])("warns only if the replicas are outside the autoscaler's sizes of 2 to 4: %i replicas", (workers, warning) => {
   const size = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-';
   const metadata = { labels: {}, annotations: { [`${size}min-size`]: '2', [`${size}max-size`]: '4' } };
   const machineDeployments = desired(1, workers).machineDeployments.map((deployment) => ({ ...deployment, metadata }));

@@ -61,7 +61,7 @@ test.each<readonly [string, ClusterState, readonly string[]]>([
   ['its drain is Blocked', blockedAt('drain', replacing()), ['UncordonNode w-1']],
   ['a new worker has already joined', withNew('w-4', replacing()), ['RemoveMachine w-4']],
   ['a new control plane has already joined', withNew('cp-4', replacing('APIServerDown', 'cp-1')), ['RemoveMachine cp-4']],
-])('a Machine that recovers stays, and its operation continues, when %s', (_when, before, steps) => {
+])('a Machine that recovers during its replacement is kept, and the operation continues, when %s', (_when, before, steps) => {
   const state = afterLook(before);
   expect(state.remediations).toMatchObject([{ phase: 'Recovered' }]);
   expect(state.operations.at(-1)?.phase).toBe('Running');
@@ -74,9 +74,9 @@ test.each<readonly [string, ClusterState, Partial<WatchedFacts>]>([
   ['its API server is still down', replacing('APIServerDown', 'cp-1'), { backends: known([{ name: 'cp-1', state: 'down' }]) }],
   ['a person has asked for it too', accepted(replace(replacing(), { machine: 'w-1', actor }, later)), {}],
   ['the Node was deleted and has registered again', replacing('NodeGone'), {}],
-  ['the drain may have ended the signal', blockedAt('drain', replacing('DiskPressure=True')), {}],
+  ['the drain may have made the symptom disappear', blockedAt('drain', replacing('DiskPressure=True')), {}],
   ['the removal has gone beyond the drain', blockedAt('infrastructure', replacing()), {}],
-])('a replacement continues if %s', (_when, state, facts) => {
+])('the replacement of an unhealthy Machine continues if %s', (_when, state, facts) => {
   expect(afterLook(state, facts).remediations?.[0]?.phase).toBe('Replacing');
 });
 

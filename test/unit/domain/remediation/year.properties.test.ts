@@ -64,7 +64,7 @@ const settings = [
 ] as const;
 
 test.each(settings)(
-  'in a year of failures with %s, repairs never make an outage worse, and a person is called when needed',
+  'in a simulated year of failures with %s, repairs never make an outage worse, and a person is notified when needed',
   (_name, remediation, least) => {
     const alone = whileAlone(least);
     fc.assert(
@@ -156,7 +156,7 @@ function callForNothingShort({ calls }: FailingWorld): void {
   expect(short.map(({ kind, subject }) => `${kind} ${subject}`)).toEqual([]);
 }
 
-test('does not restart a running control plane if etcd would lose its majority', () => {
+test('remediation does not restart a running control plane if etcd would lose its majority', () => {
   const { state } = failingWorld(3, 0);
   const [first, second] = state.machines;
   if (first === undefined || second === undefined) throw new Error('there are three');

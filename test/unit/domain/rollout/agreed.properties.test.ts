@@ -96,7 +96,7 @@ const restartedOnTheWay: readonly Event[] = [
   ...steps(3),
 ];
 
-test('an agreed upgrade runs to its end, whatever other commands come, and the agreed plan never stops it', () => {
+test('an upgrade with a confirmed plan runs to its end, whatever other commands come, and is never stopped for leaving the plan', () => {
   const check = fc.property(stories, fc.constantFrom(undefined, undefined, '3.5.21'), (story, etcd) => {
     let world = upgrading(etcd);
     for (const event of [...story, ...end]) {

@@ -43,34 +43,34 @@ const by = (facts: Partial<OutdatedBy> = {}): OutdatedBy => ({
 });
 const made = { version: newer, template: 'aaaa', createdAt: now - day };
 
-describe('why a Machine is replaced', () => {
+describe('whether and why a Machine is outdated', () => {
   const rows: readonly (readonly [why: string, made: object, wanted: Partial<OutdatedBy>, reasons: readonly string[]])[] = [
-    ['it is not, if it is up to date', made, {}, []],
-    ['its version differs', { ...made, version: older }, {}, [`version ${older} → ${newer}`]],
-    ['its template differs', { ...made, template: 'bbbb' }, {}, ['template bbbb → aaaa']],
-    ['it is from before templates were recorded', { version: newer }, {}, []],
+    ['a Machine that is up to date is not outdated', made, {}, []],
+    ['a Machine with another version is outdated', { ...made, version: older }, {}, [`version ${older} → ${newer}`]],
+    ['a Machine with another template is outdated', { ...made, template: 'bbbb' }, {}, ['template bbbb → aaaa']],
+    ['a Machine of a release that recorded no templates is not outdated if its version matches', { version: newer }, {}, []],
     [
-      'it is from before templates were recorded, and its image differs',
+      'a Machine of a release that recorded no templates is outdated if its image differs',
       { version: newer },
       { infrastructure: { extraMounts: [], customImage: 'b' } },
       ['its infrastructure template has changed'],
     ],
     [
-      'it was created before rollout.after',
+      'a Machine created before rollout.after is outdated',
       made,
       { rollout: { after: now } },
       ['created before 2026-11-20 12:00:00 UTC, the time after which all older Machines are replaced'],
     ],
-    ['it is not, if rollout.after is in the future', made, { rollout: { after: now + 1 } }, []],
-    ['it is not, if it was created after rollout.after', { ...made, createdAt: now }, { rollout: { after: now } }, []],
+    ['a Machine is not outdated while rollout.after is in the future', made, { rollout: { after: now + 1 } }, []],
+    ['a Machine created after rollout.after is not outdated', { ...made, createdAt: now }, { rollout: { after: now } }, []],
     [
-      'its certificates expire soon',
+      'a Machine whose certificates expire soon is outdated',
       { ...made, createdAt: now - 351 * day },
       { rollout: { certificatesExpiryDays: 14 } },
       ['its certificates expire within 14 days'],
     ],
     [
-      'it is not, if its certificates are valid for long enough',
+      'a Machine whose certificates are valid for long enough is not outdated',
       { ...made, createdAt: now - 350 * day },
       { rollout: { certificatesExpiryDays: 14 } },
       [],
@@ -81,7 +81,7 @@ describe('why a Machine is replaced', () => {
   });
 });
 
-describe('what new Machines are made from', () => {
+describe('the template of new Machines', () => {
   const cluster = wanted(3, [{ replicas: 2 }]);
   const both = upgraded(cluster);
   const workerOf = (machines: Parameters<typeof wantedTemplates>[0]['machines'], desired = both): string | undefined =>

@@ -94,7 +94,7 @@ const changes = [
   ...detector.map((change) => ['RemediationPolicy spec.nodeProblemDetector', () => change] as const),
 ];
 
-test.each(changes)('%s is carried out completely, although another operation is running', (_name, read) => {
+test.each(changes)('the change "%s" is carried out completely, although another operation is running', (_name, read) => {
   const change = read();
   const lost = Object.entries(others)
     .slice(isFull ? 0 : 1)

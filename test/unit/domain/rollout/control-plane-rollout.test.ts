@@ -240,8 +240,8 @@ test('the member of a Machine that is gone is removed first, because etcd accept
 
 describe('before a control plane with a newer etcd joins', () => {
   test.each<readonly [string, ClusterState, readonly string[]]>([
-    ['all existing members are checked', unseen().state, ['cp-1', 'cp-2', 'cp-3']],
-    ['once', upgrading(), []],
+    ['the etcd versions of all existing members are checked', unseen().state, ['cp-1', 'cp-2', 'cp-3']],
+    ['members whose etcd versions are known are not checked again', upgrading(), []],
     [
       'nothing is checked if the minor versions of Kubernetes and etcd stay',
       unseen({}, withControlPlane({ version: 'v1.33.14' })).state,
@@ -383,7 +383,7 @@ describe('configuration stored in the cluster', () => {
     expect(planInPlace({ ...done, desired }, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector', brings: 'none' }]);
   });
 
-  test('only an UploadConfig, UpgradeAddons or UpdateNodes step with content changes what is recorded as published', () => {
+  test('only an UploadConfig, UpgradeAddons or UpdateNodes step with content changes the record of the uploaded configuration', () => {
     expect(recordPublished(up, { kind: 'UploadConfig' })).toBe(up);
     expect(recordPublished(up, { kind: 'RemoveMachine', brings: 'x' })).toBe(up);
     expect(publishedBefore(worldOf(wanted(1, [])).state)).toEqual(wantedPublished(wanted(1, []), wanted(1, []).controlPlane));
@@ -428,7 +428,7 @@ describe('order of a rollout, pauses and gates', () => {
     ]);
   });
 
-  test('a pause applies to one owner, and its reason names the person', () => {
+  test('a pause applies to one control plane or MachineDeployment, and its reason names the user', () => {
     const held = paused(up);
     expect(pauseReasons(held, { role: 'control-plane', name: controlPlane })).toEqual(['its rollout is paused by ada@laptop']);
     expect(pauseReasons(held, { role: 'worker', name: pool })).toEqual([]);
@@ -436,7 +436,7 @@ describe('order of a rollout, pauses and gates', () => {
     expect(outdatedControlPlanes(held).size).toBe(3);
   });
 
-  test('an approved gate lets only the approved change pass', () => {
+  test('an approval gate lets only the approved change pass', () => {
     const metadata = { labels: {}, annotations: { [APPROVE_BEFORE_ANNOTATION]: 'control-plane' } };
     const gated: ClusterState = { ...up, desired: { ...up.desired, metadata } };
     expect(gateReasons(up, 'control-plane')).toEqual([]);
@@ -480,7 +480,7 @@ describe('joins that are not repeated', () => {
   });
 });
 
-test('places a new control plane as if the outdated ones were already gone', () => {
+test('a rollout chooses the failure domain of a new control plane as if the outdated ones were already gone', () => {
   const failureDomains = ['a', 'b', 'c'].map((name) => ({ name, controlPlane: true }));
   const start = happen(worldOf({ ...wanted(3, []), failureDomains }), {
     kind: 'want',

@@ -33,56 +33,68 @@ const goal = (replicas: number, maxSurge: number, maxUnavailable: number, delete
 type Row = readonly [moment: string, machines: string, goal: PoolGoal, create: number, remove: readonly string[]];
 
 const canary: readonly Row[] = [
-  ['surge: the canary comes before anything goes', 'ooo', goal(3, 1, 0), 1, []],
-  ['however much surge there may be, it is one', 'ooooo', goal(5, 3, 0), 1, []],
-  ['until it is available nothing more happens', 'ooooo n-', goal(5, 3, 0), 0, []],
-  ['nor when its Node was Ready and is not any more', 'ooooo n!', goal(5, 3, 0), 0, []],
-  ['without surge one goes first, though more might be missing', 'ooooo', goal(5, 0, 3), 0, ['o1']],
-  ['and none more until its successor is available', 'oooo n-', goal(5, 0, 3), 0, []],
-  ['with both, one comes and one goes', 'ooooo', goal(5, 2, 2), 1, ['o1']],
-  ['and no more', 'oooo n-', goal(5, 2, 2), 0, []],
+  ['with surge, the first new Machine is created before an old one is removed', 'ooo', goal(3, 1, 0), 1, []],
+  ['only one new Machine is created at first, however large maxSurge is', 'ooooo', goal(5, 3, 0), 1, []],
+  ['nothing more happens until the first new Machine is available', 'ooooo n-', goal(5, 3, 0), 0, []],
+  ['nothing more happens if the Node of the first new Machine is no longer Ready', 'ooooo n!', goal(5, 3, 0), 0, []],
+  ['without surge, only one old Machine is removed at first, although maxUnavailable allows more', 'ooooo', goal(5, 0, 3), 0, ['o1']],
+  ['without surge, no second old Machine is removed until the first new one is available', 'oooo n-', goal(5, 0, 3), 0, []],
+  ['with maxSurge and maxUnavailable, one Machine is created and one is removed at first', 'ooooo', goal(5, 2, 2), 1, ['o1']],
+  ['with maxSurge and maxUnavailable, nothing follows until the first new Machine is available', 'oooo n-', goal(5, 2, 2), 0, []],
 ];
 
 const rolling: readonly Row[] = [
-  ['surge 1: the next old one goes when the new one is available', 'ooo n', goal(3, 1, 0), 0, ['o1']],
-  ['surge 1: another new one comes when an old one has left', 'oo n', goal(3, 1, 0), 1, []],
-  ['surge 2: as many come as there is room for', 'oooo n', goal(5, 2, 0), 2, []],
-  ['no more come than are wanted at all', 'o nnnn', goal(5, 3, 0), 1, []],
-  ['without surge none comes beside those on their way out', 'oo n', goal(5, 0, 2), 0, []],
-  ['unavailable 2: as many go as may be missing', 'oooo n', goal(5, 0, 2), 0, ['o1', 'o2']],
-  ['a new one that is not available counts as missing', 'oo nn-', goal(4, 0, 2), 0, ['o1']],
-  ['surge and unavailable: up and down at once', 'oooooooo nn', goal(10, 3, 2), 3, ['o1', 'o2']],
-  ['the last old one goes', 'o nnn', goal(3, 1, 0), 0, ['o1']],
-  ['the last old one stays until the last new one is available', 'o nnn-', goal(3, 1, 0), 0, []],
+  ['with maxSurge 1, the next old Machine is removed when the new one is available', 'ooo n', goal(3, 1, 0), 0, ['o1']],
+  ['with maxSurge 1, another new Machine is created when an old one is gone', 'oo n', goal(3, 1, 0), 1, []],
+  ['with maxSurge 2, two Machines are created at once', 'oooo n', goal(5, 2, 0), 2, []],
+  ['no more new Machines are created than the replicas need', 'o nnnn', goal(5, 3, 0), 1, []],
+  ['without surge, no Machine is created while old ones are being removed', 'oo n', goal(5, 0, 2), 0, []],
+  ['with maxUnavailable 2, two old Machines are removed at once', 'oooo n', goal(5, 0, 2), 0, ['o1', 'o2']],
+  ['a new Machine that is not available counts towards maxUnavailable', 'oo nn-', goal(4, 0, 2), 0, ['o1']],
+  ['with maxSurge and maxUnavailable, Machines are created and removed at once', 'oooooooo nn', goal(10, 3, 2), 3, ['o1', 'o2']],
+  ['the last old Machine is removed when all new ones are available', 'o nnn', goal(3, 1, 0), 0, ['o1']],
+  ['the last old Machine stays until the last new one is available', 'o nnn-', goal(3, 1, 0), 0, []],
 ];
 
 const order: readonly Row[] = [
-  ['an old one that is not Ready goes before those that are, although it is younger', 'ooo! n', goal(3, 1, 0), 0, ['o3']],
-  ['it goes although nothing that is available may', 'oo! n', goal(2, 1, 0), 0, ['o2']],
-  ['it may go before the canary is there, as the one that may be missing', 'ooo!', goal(3, 1, 1), 1, ['o3']],
-  ['it does not go where none may be missing: its successor comes first', 'ooo!', goal(3, 1, 0), 1, []],
-  ['two that are not Ready do not both go at once for one that came', 'oo!o! n', goal(3, 1, 0), 0, ['o2']],
-  ['one that is marked goes first', 'ooo* n', goal(3, 1, 0), 0, ['o3']],
-  ['a drain that a budget holds up has its place: nobody is made meanwhile', 'oo n', { ...goal(3, 1, 0), leaving: 1 }, 0, []],
-  ['half of the surge is taken by it', 'oooo nnn', { ...goal(10, 4, 0), leaving: 5 }, 2, []],
-  ['deletion.order Newest', 'ooo n', goal(3, 1, 0, 'Newest'), 0, ['o3']],
-  ['deletion.order Random is decided by UIDs', 'ooo n', goal(3, 1, 0, 'Random'), 0, ['o1']],
+  ['an old Machine that is not Ready is removed before Ready ones, although it is younger', 'ooo! n', goal(3, 1, 0), 0, ['o3']],
+  ['an old Machine that is not Ready is removed although no available one may be', 'oo! n', goal(2, 1, 0), 0, ['o2']],
+  ['with maxUnavailable 1, a Machine that is not Ready is removed before the first new one exists', 'ooo!', goal(3, 1, 1), 1, ['o3']],
+  ['with maxUnavailable 0, a Machine that is not Ready stays until its successor exists', 'ooo!', goal(3, 1, 0), 1, []],
+  ['of two old Machines that are not Ready, only one is removed for one new Machine', 'oo!o! n', goal(3, 1, 0), 0, ['o2']],
+  ['a Machine that is marked for deletion is removed first', 'ooo* n', goal(3, 1, 0), 0, ['o3']],
+  ['a Machine that is still draining counts as surge, so no new one is created', 'oo n', { ...goal(3, 1, 0), leaving: 1 }, 0, []],
+  ['Machines that are still draining take up half of the surge', 'oooo nnn', { ...goal(10, 4, 0), leaving: 5 }, 2, []],
+  ['deletion.order Newest removes the newest old Machine', 'ooo n', goal(3, 1, 0, 'Newest'), 0, ['o3']],
+  ['deletion.order Random chooses by UID', 'ooo n', goal(3, 1, 0, 'Random'), 0, ['o1']],
 ];
 
 const together: readonly Row[] = [
-  ['fewer replicas: old ones that are too many go at once', 'oooooo', goal(3, 1, 0), 0, ['o1', 'o2', 'o3']],
-  ['fewer replicas, the canary not available: it stands in for nobody', 'oooooo n-', goal(3, 1, 0), 0, ['o1', 'o2', 'o3']],
-  ['fewer replicas than new ones: those that are not available go first', 'o nnn-n-', goal(2, 1, 0), 0, ['n4', 'n5', 'o1']],
-  ['no replicas: all go', 'o nn', goal(0, 1, 0), 0, ['n2', 'n3', 'o1']],
-  ['more replicas: what is missing is made as such, and surge beyond it', 'ooo nnn-', goal(5, 1, 0), 0, []],
-  ['taken back with a bad canary: the canary goes, those that were there stay', 'nnn o-', goal(3, 1, 0), 0, ['o4']],
-  ['taken back half-way: the younger ones are replaced by what they had replaced', 'nn oo', goal(3, 1, 0), 0, ['o3']],
-  ['another template while one is rolled out: the canary that never served goes first', 'ooo o-', goal(3, 1, 0), 0, ['o4']],
+  ['with fewer replicas, surplus old Machines are removed at once', 'oooooo', goal(3, 1, 0), 0, ['o1', 'o2', 'o3']],
+  ['with fewer replicas, a new Machine that is not available replaces no old one', 'oooooo n-', goal(3, 1, 0), 0, ['o1', 'o2', 'o3']],
+  [
+    'with fewer replicas than new Machines, those that are not available are removed first',
+    'o nnn-n-',
+    goal(2, 1, 0),
+    0,
+    ['n4', 'n5', 'o1'],
+  ],
+  ['with no replicas, all Machines are removed', 'o nn', goal(0, 1, 0), 0, ['n2', 'n3', 'o1']],
+  ['with more replicas, no surge Machine is created while the surge is used up', 'ooo nnn-', goal(5, 1, 0), 0, []],
+  ['after an undo, the failed first new Machine is removed, and the original ones stay', 'nnn o-', goal(3, 1, 0), 0, ['o4']],
+  ['after an undo half-way, the Machines of the undone template are replaced', 'nn oo', goal(3, 1, 0), 0, ['o3']],
+  [
+    'after a second template change, the first new Machine that never became available is removed first',
+    'ooo o-',
+    goal(3, 1, 0),
+    0,
+    ['o4'],
+  ],
 ];
 
 const tables: Readonly<Record<string, readonly Row[]>> = { canary, rolling, order, together };
 
-describe.each(Object.entries(tables))('%s', (_name, rows) => {
+describe.each(Object.entries(tables))('the rollout of a MachineDeployment: %s', (_name, rows) => {
   test.each(rows)('%s', (_moment, machines, wanted, create, remove) => {
     const decision = decideWorkerRollout(pool(machines), wanted);
     expect({ create: decision.create, remove: decision.remove.map(({ machine }) => machine) }).toEqual({ create, remove });

@@ -56,7 +56,7 @@ describe('a control plane and a pool with the same name', () => {
     expect(surge.map(({ owner, role }) => `${role}/${owner}`)).toEqual(['worker/demo']);
   });
 
-  test('have separate lanes in a plan', () => {
+  test('have separate sequences of steps in a plan', () => {
     const state = rolling();
     const { lanes } = orderOf(state.desired, projectNewest(state, healthyFacts(state.machines)).steps);
     expect(Object.keys(lanes).toSorted()).toEqual(['kubeadmcontrolplane/demo', 'machinedeployment/demo']);
@@ -78,7 +78,7 @@ describe('a control plane and a pool with the same name', () => {
   });
 });
 
-describe('state that an earlier version stored with names but without roles', () => {
+describe('state that an earlier release stored with names of control planes and pools, but without their roles', () => {
   const state = rolling();
   const stored: Omit<RolloutPause, 'role'> = { owner: name, actor: 'ada@laptop', at: now };
 
@@ -93,7 +93,7 @@ describe('state that an earlier version stored with names but without roles', ()
     expect(upgradeState(upgraded)).toBe(upgraded);
   });
 
-  test('an agreed plan is still followed', () => {
+  test('a confirmed plan is still followed', () => {
     const { desired } = happen(worldOf(wanted(1, [{ replicas: 1 }])), { kind: 'want', what: '', desired: withPools(image('b')) }).state;
     const order = orderOf(desired, [
       { kind: 'UploadConfig', reasons: [], round: 1 },
@@ -111,7 +111,7 @@ describe('state that an earlier version stored with names but without roles', ()
   });
 });
 
-test('reads the stored field `troubles` of earlier versions as `failures`', () => {
+test('the field `troubles` in a cluster state of an earlier release is read as `failures`', () => {
   const state = rolling();
   const failures = [
     { chore: 'plan', since: now, evidence: { at: 'plan', error: 'RecordConflictError', message: 'two writers', attempts: 1 } },

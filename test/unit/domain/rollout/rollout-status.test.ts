@@ -27,7 +27,7 @@ const ownerOf = (state: ClusterState, name: string, notReady: readonly string[] 
   return found;
 };
 
-describe('rolloutStatus', () => {
+describe('the status of a rollout', () => {
   test('a rollout is complete when every Machine has the current template and is available', () => {
     expect(rolloutStatus(older, nodesOf(older))).toEqual({
       complete: true,
@@ -131,7 +131,7 @@ const conditionsOf = (state: ClusterState, owner: 'controlPlane' | 'pool') => {
   return found?.conditions.filter(({ type }) => type.startsWith('Roll')).map(({ type, status, reason }) => `${type} ${status} ${reason}`);
 };
 
-describe('rolloutConditions', () => {
+describe('the conditions of a rollout', () => {
   const rolling = rollTo(older, newer);
 
   test.each([
@@ -165,7 +165,7 @@ describe('rolloutConditions', () => {
     expect(conditionsOf(state, owner)).toEqual(expected);
   });
 
-  test('a paused rollout does not change whether its owner is Available', () => {
+  test('a paused rollout does not change whether its control plane or pool is Available', () => {
     const paused = accepted(pauseRollout(rolling, { owner: controlPlaneOwner, paused: true, actor: 'ada' }, now));
     expect(clusterConditions(paused, observe(paused)).controlPlane.conditions[0]).toEqual(
       clusterConditions(older, observe(older)).controlPlane.conditions[0],

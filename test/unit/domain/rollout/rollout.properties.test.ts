@@ -69,7 +69,7 @@ function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Parameters
     : '';
 }
 
-describe('after each pass', () => {
+describe('in random rollouts, after each reconciliation', () => {
   // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
   const luck = fc.nat({ max: 99 });
   const broken = new Set<string>();
@@ -78,7 +78,7 @@ describe('after each pass', () => {
     runs,
   );
 
-  test('no rollout story throws an error', () => expect(errors).toBe(''));
+  test('no rollout throws an error', () => expect(errors).toBe(''));
 
   test.each([...Object.keys(ofEachLook), itEnds])('%s', (name) => {
     const check = fc.property(clusters, happenings, luck, (...story) => !findBroken(...story).has(name));
@@ -98,7 +98,7 @@ const scaleTo = (count: number): Happening => ({
 const imageA = (name: string): Happening => ({ kind: 'want', what: `image a of ${name}`, desired: withPools(image('a'), name) });
 const ends = (...picks: readonly number[]): readonly Happening[] => picks.map((pick) => ({ kind: 'step', pick }));
 
-describe('stories that random seeds have found', () => {
+describe('regressions that random rollouts have found', () => {
   const empty = { replicas: 0, maxSurge: 0, maxUnavailable: 0 };
 
   test.each<readonly [name: string, cluster: ClusterOptions, events: readonly Happening[], luck: number]>([
@@ -125,7 +125,7 @@ describe('stories that random seeds have found', () => {
       0,
     ],
     [
-      'a control plane that was asked to go waits for one whose join failed and whose template is not wanted any more (seed 1259088311)',
+      'a control plane that a user removes waits for an outdated one whose join has failed (seed 1259088311)',
       { controlPlanes: 3, pools: [{ ...empty, replicas: 1, minReadySeconds: 0 }], surge: 1 },
       [
         { kind: 'replace', pick: 0 },
@@ -136,7 +136,7 @@ describe('stories that random seeds have found', () => {
       0,
     ],
     [
-      'a requested replacement resumes a cancelled upgrade, and a second one that of its control plane (seed 534454540)',
+      'one requested replacement resumes a cancelled upgrade, and a second one that of its control plane (seed 534454540)',
       { controlPlanes: 1, pools: [{ ...empty, replicas: 1, minReadySeconds: 0 }], surge: 0 },
       [
         { kind: 'want', what: 'upgrade', desired: upgraded },

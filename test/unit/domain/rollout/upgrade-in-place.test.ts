@@ -123,7 +123,7 @@ const withFlag = ({ desired }: ClusterState): Shape => ({
   controlPlane: { joinNodeRegistration: { ...desired.controlPlane.joinNodeRegistration, kubeletExtraArgs: { v: '4' } } },
 });
 
-describe('the way of each Machine', () => {
+describe('whether a Machine on an SSH host is replaced or upgraded in place', () => {
   const [inPlace, noHost, spare] = ['UpgradeMachine', 'no host is free', 'not upgraded in place: a host is free'];
   test.each<readonly [string, Shape, Shape, number, readonly [string, string], readonly [string, string]]>([
     ['no free host', {}, {}, 0, [inPlace, noHost], [inPlace, noHost]],
@@ -164,7 +164,7 @@ describe('the way of each Machine', () => {
     expect(planOf(upgraded({ ...state, machines })).map(({ kind }) => kind)).not.toContain('UpgradeMachine');
   });
 
-  test('nothing starts until the free hosts are counted, and a host that becomes free later does not change the way', () => {
+  test('nothing starts until the free hosts are counted, and a host that becomes free later does not change the choice', () => {
     const state = upgraded(onHosts({ controlPlanes: 3 }));
     expect(planSteps(state)).toMatchObject({ action: 'observe' });
     expect(pass(state, { ...factsOf(state), freeHosts: { known: false, reason: 'no store', at: later } }).steps).toEqual([]);
@@ -244,7 +244,7 @@ describe('the order of an upgrade in place', () => {
   });
 });
 
-describe("the Machine's record", () => {
+describe('the record of a Machine that is upgraded in place', () => {
   const running = untilUpgrade(upgraded(onHosts({ lone: true })));
 
   test('has the new version, template and date of certificates when the step is done', () => {
@@ -266,18 +266,18 @@ describe("the Machine's record", () => {
     expect(marked(state)).toHaveLength(marks);
   });
 
-  test('stays marked if a retry stops before kubeadm', () => {
+  test('stays marked as half upgraded if a retry stops before kubeadm', () => {
     const retried = pass(accepted(resume(end(running, blocked, inKubeadm), { how: 'retry', actor }, later)));
     expect(runningSteps(retried).map(({ kind }) => kind)).toEqual(['UpgradeMachine']);
     expect(marked(end(retried, blocked, beforeKubeadm))).toHaveLength(1);
   });
 
-  test('asks for an UncordonNode step if the step could not uncordon the Node itself', () => {
+  test('leads to an UncordonNode step if the upgrade step could not uncordon the Node itself', () => {
     expect(planSteps(end(running, blocked, [...beforeKubeadm, 'uncordon'])).start).toMatchObject([{ kind: 'UncordonNode' }]);
   });
 });
 
-describe('the way back', () => {
+describe('aborting or superseding an upgrade in place', () => {
   test.each<readonly [string, Shape, number, readonly string[], string]>([
     ['the only control plane, before kubeadm', { lone: true }, 1, beforeKubeadm, 'accept'],
     ['the only control plane, in kubeadm', { lone: true }, 1, inKubeadm, 'refuse'],
@@ -294,7 +294,7 @@ describe('the way back', () => {
     expect(applying(state, before.desired).reasons.join().includes('point of no return')).toBe(action === 'refuse');
   });
 
-  test('replaces the control planes on which kubeadm has run, and no others', () => {
+  test('an abort replaces the control planes on which kubeadm has run, and no others', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })), 2), blocked, inKubeadm);
     const steps = planOf(accepted(resume(state, { how: 'abort', actor }, later))).filter(({ from: before }) => before !== undefined);
     expect(steps.map(({ kind, machine }) => `${kind} ${machine?.slice(-5)}`).toSorted()).toEqual([
@@ -325,7 +325,7 @@ describe('remediation', () => {
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });
 
-  test('by a person is refused while the Machine is being upgraded', () => {
+  test('by a user is refused while the Machine is being upgraded in place', () => {
     expect(remediate(running, { machine: marked(running)[0]?.name ?? '', actor }, later)).toMatchObject({ action: 'refuse' });
   });
 });

@@ -16,7 +16,7 @@ const decidePause = (state: ClusterState, paused: boolean, reason = 'it is Frida
   pauseRollout(state, { owner: poolOwner, paused, actor: 'ada@laptop', reason }, now + 1);
 const pause = (state: ClusterState, paused: boolean, reason?: string) => accepted(decidePause(state, paused, reason));
 
-describe('a pause of one owner', () => {
+describe('a pause of one control plane or MachineDeployment', () => {
   test('a paused rollout stays paused until somebody resumes it', () => {
     expect(resultOf(decidePause(whole, true))).toBe('started');
     const paused = pause(whole, true);
@@ -34,7 +34,7 @@ describe('a pause of one owner', () => {
     });
   });
 
-  test('a pause is forgotten when its owner is removed', () => {
+  test('is forgotten when that control plane or MachineDeployment is removed', () => {
     expect(rollTo(pause(whole, true), { ...whole.desired, machineDeployments: [] }).rollouts?.paused).toEqual([]);
     expect(rollTo(pause(whole, true), withVersion(whole.desired, 'v1.34.4')).rollouts?.paused).toHaveLength(1);
   });

@@ -68,7 +68,7 @@ function findBroken(start: World, events: readonly Happening[]): ReadonlySet<str
   return broken;
 }
 
-describe('after each tick', () => {
+describe('in random scaling of the control plane, after each simulated tick', () => {
   const seed = Date.now() % 2 ** 31;
   // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
   const broken = new Set<string>();
@@ -88,7 +88,7 @@ function isRecoverable(world: World): boolean {
   return hasMajority(world) && world.machines.some(({ phase, power }) => power === 'on' && (phase === 'Joined' || phase === 'Running'));
 }
 
-describe('once failures stop', () => {
+describe('in random scaling of the control plane, once failures stop', () => {
   test('every control plane that can recover reaches the wanted size and keeps it', () => {
     const check = fc.property(worlds, happenings, fc.nat({ max: 99 }), (start, events, luck) => {
       const failing = wakeAll(play(start, events, () => undefined));

@@ -28,25 +28,25 @@ test('while etcd has an alarm, the reason for waiting says how to clear it', () 
 describe('a join that failed leaves its learner behind (CAPI#13221, #13667)', () => {
   const rows: readonly Row[] = [
     [
-      'its Machine is gone: the learner is removed before anything joins',
+      "if the learner's Machine is gone, the learner is removed before another Machine joins",
       view([cp1, controlPlane('cp-3', 'Provisioned')], { members: [leading, unstarted('cp-2')] }),
       3,
       { action: 'removeMember', memberId: 'id-cp-2' },
     ],
     [
-      'its Machine is there: its join goes on before any other',
+      "if the learner's Machine still exists, its join continues before any other",
       view([cp1, controlPlane('cp-3', 'Provisioned'), controlPlane('cp-4', 'Bootstrapping')], { members: [leading, unstarted('cp-4')] }),
       3,
       { action: 'join', machine: 'cp-4' },
     ],
     [
-      'its Machine is to go: the learner goes before it',
+      "if the learner's Machine is to be removed, the learner is removed first",
       view([cp1, controlPlane('cp-2', 'Bootstrapping', { deletion })], { members: [leading, unstarted('cp-2')] }),
       1,
       { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember' },
     ],
     [
-      'a voter has died meanwhile: the learner goes, then the voter',
+      'if a voter has died meanwhile, the learner is removed before that voter',
       view([cp1, cp2, controlPlane('cp-3', 'Running', { gone: true }), controlPlane('cp-4', 'Bootstrapping')], {
         members: [leading, member('cp-2'), dead('cp-3'), unstarted('cp-4')],
       }),
@@ -88,17 +88,27 @@ describe('a broken control plane whose member votes', () => {
   const coming = controlPlane('cp-4', 'Provisioned', { prepared: true });
   const rows: readonly Row[] = [
     ['stays until its replacement has joined', led([first, cp2, cp3, coming]), 3, { action: 'join', machine: 'cp-4' }],
-    ['stays while its replacement is being made', led([first, cp2, cp3, controlPlane('cp-4', 'Provisioning')]), 3, { action: 'wait' }],
-    ['goes once that votes', led([first, cp2, cp3, controlPlane('cp-4')]), 3, { action: 'removeMachine', machine: 'cp-1' }],
-    ['goes first where nothing can come before it has gone', led([first, cp2, cp3]), 3, { action: 'removeMachine', machine: 'cp-1' }],
     [
-      'stays where another has gone already: two voters would become one',
+      'stays while its replacement is being provisioned',
+      led([first, cp2, cp3, controlPlane('cp-4', 'Provisioning')]),
+      3,
+      { action: 'wait' },
+    ],
+    [
+      'is removed once its replacement votes',
+      led([first, cp2, cp3, controlPlane('cp-4')]),
+      3,
+      { action: 'removeMachine', machine: 'cp-1' },
+    ],
+    ['is removed first if no replacement exists beside it', led([first, cp2, cp3]), 3, { action: 'removeMachine', machine: 'cp-1' }],
+    [
+      'stays if another was already removed, because two voters would become one',
       led([second, cp3, coming]),
       3,
       { action: 'join', machine: 'cp-4' },
     ],
     [
-      'is replaced beside another that is broken, also where only a health check tells of it',
+      'is replaced beside another broken one, even if only a health check has reported that',
       led([
         controlPlane('cp-1', 'Running', { deletion: { ...deletion, keep: true } }),
         controlPlane('cp-2', 'Running', { conditions: broken.conditions }),
@@ -108,7 +118,7 @@ describe('a broken control plane whose member votes', () => {
       3,
       { action: 'join', machine: 'cp-4' },
     ],
-    ['stays even where nothing can join yet', led([second, cp3]), 3, { action: 'wait' }],
+    ['stays as one of two voters, even if no replacement can join yet', led([second, cp3]), 3, { action: 'wait' }],
   ];
   test.each(rows)('%s', (_moment, observed, replicas, decision) => {
     expect(next(observed, replicas)).toMatchObject(decision);
@@ -118,31 +128,31 @@ describe('a broken control plane whose member votes', () => {
 describe('a removal that stopped half-way (CAPI#4365)', () => {
   const rows: readonly Row[] = [
     [
-      'before its member was removed',
+      'continues by removing the etcd member if that still exists',
       view([cp1, cp2, controlPlane('cp-3', 'Deleting')], { members: [leading, member('cp-2'), member('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember' },
     ],
     [
-      'after that: the member is not looked for again',
+      'continues by deleting the Machine if its etcd member is already gone',
       view([cp1, cp2, controlPlane('cp-3', 'Deleting')], { members: [leading, member('cp-2')] }),
       1,
       { action: 'removeMachine', machine: 'cp-3', stage: 'deleteMachine' },
     ],
     [
-      'it leads again: the leader is moved again',
+      "moves the leadership again if the Machine's member has become leader again",
       view([controlPlane('cp-1', 'Deleting'), cp2, cp3], { members: [leading, member('cp-2'), member('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-1', stage: 'moveLeader' },
     ],
     [
-      'another has died since: nothing is removed',
+      'waits if another etcd member has died since',
       view([cp1, cp2, controlPlane('cp-3', 'Deleting')], { members: [leading, dead('cp-2'), member('cp-3')] }),
       3,
       { action: 'wait' },
     ],
     [
-      '3 → 1 → 3: what was begun is finished, then another joins',
+      'is finished before another Machine joins if the scale is reverted (3 → 1 → 3)',
       view([cp1, cp2, controlPlane('cp-3', 'Deleting'), controlPlane('cp-4', 'Provisioned')], { members: [leading, member('cp-2')] }),
       3,
       { action: 'removeMachine', machine: 'cp-3' },
@@ -160,7 +170,7 @@ test('an interrupted join with a learner continues first, although there are too
   expect(next(view(machines, { members }), 3)).toMatchObject({ action: 'join', machine: 'cp-5' });
 });
 
-describe("a member's name that is not its Machine's (CAPI#4239)", () => {
+describe("an etcd member whose name differs from its Machine's (CAPI#4239)", () => {
   const members = [leading, member('cp-2'), member('cp-3', { name: 'ip-10-0-0-3' })];
 
   test('an etcd member with an unknown name belongs to the Machine with its address, and is removed with it', () => {
@@ -186,31 +196,31 @@ describe('a change of size that is reverted seconds later (CAPI#11772)', () => {
   const newer = controlPlane('cp-2', 'Bootstrapping', { outdated: true });
   const rows: readonly Row[] = [
     [
-      'while the new one joins: that ends first',
+      'waits until the running join of the new control plane has ended',
       view([cp1, newer], { members: [leading], inFlight: joining('cp-2') }),
       1,
       { action: 'wait', checks: [{ type: 'NoChangeInFlight' }] },
     ],
     [
-      'it has a learner: the learner goes before the Machine',
+      "removes the new control plane's learner before its Machine",
       view([cp1, newer], { members: [leading, unstarted('cp-2')] }),
       1,
       { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember', after: { voters: 1 } },
     ],
     [
-      'it votes: its member goes before the Machine',
+      "removes the new control plane's voting member before its Machine",
       view([cp1, newer], { members: [leading, member('cp-2')] }),
       1,
       { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember', after: { voters: 1 } },
     ],
     [
-      'it leads: the leader is moved first',
+      'first moves the leadership if the new control plane leads etcd',
       view([cp1, newer], { members: [member('cp-1'), member('cp-2', { leader: true })] }),
       1,
       { action: 'removeMachine', machine: 'cp-2', stage: 'moveLeader' },
     ],
     [
-      'it votes and has died: nobody tries anything',
+      'waits if the new control plane votes and has died, because etcd has no majority',
       view([cp1, newer], { members: [member('cp-1', { healthy: false }), dead('cp-2')] }),
       1,
       { action: 'wait', checks: [{ type: 'EtcdHasQuorum', status: 'False' }] },
@@ -273,21 +283,21 @@ describe('decisions made at the same time (CAPI#8250)', () => {
 describe('a voter that is removed while its replacement is a learner (k0smotron#1481)', () => {
   const old = controlPlane('cp-1', 'Running', { deletion });
   const rows: readonly Row[] = [
-    ['the replacement is to be made first', view([old], { members: [leading] }), 1, { action: 'wait' }],
+    ['the old voter stays while its replacement does not exist yet', view([old], { members: [leading] }), 1, { action: 'wait' }],
     [
-      'the replacement learns, however old it is',
+      'the join of the replacement continues while it is a learner',
       view([old, controlPlane('cp-2', 'Bootstrapping')], { members: [leading, learner('cp-2')] }),
       1,
       { action: 'join', machine: 'cp-2' },
     ],
     [
-      'its etcd member votes, but its join has not finished',
+      'the join of the replacement continues if its member votes but the join has not finished',
       view([old, controlPlane('cp-2', 'Bootstrapping')], { members: [leading, member('cp-2')] }),
       1,
       { action: 'join', machine: 'cp-2' },
     ],
     [
-      'its API server still starts',
+      'the old voter stays while the API server of its replacement is starting',
       view([old, controlPlane('cp-2', 'Joined', { conditions: components({ APIServerPodHealthy: 'False' }) })], {
         members: [leading, member('cp-2')],
       }),
@@ -295,13 +305,13 @@ describe('a voter that is removed while its replacement is a learner (k0smotron#
       { action: 'wait' },
     ],
     [
-      'it serves: the old one hands over',
+      'the old voter hands the leadership over once its replacement serves',
       view([old, cp2], { members: [leading, member('cp-2')] }),
       1,
       { action: 'removeMachine', machine: 'cp-1', stage: 'moveLeader' },
     ],
     [
-      'another is not well: the old one stays',
+      "the old voter stays while another control plane's API server is unhealthy",
       view([old, cp2, cp3, controlPlane('cp-4', 'Running', { conditions: components({ APIServerPodHealthy: 'False' }) })], {
         members: [leading, member('cp-2'), member('cp-3'), member('cp-4')],
       }),
@@ -309,7 +319,7 @@ describe('a voter that is removed while its replacement is a learner (k0smotron#
       { action: 'wait', reasons: ['APIServerPodHealthy: cp-4: APIServerPodHealthy is False'] },
     ],
     [
-      'and goes',
+      'the old voter is removed once its replacement leads',
       view([old, cp2], { members: [member('cp-1'), member('cp-2', { leader: true })] }),
       1,
       { action: 'removeMachine', machine: 'cp-1', stage: 'removeMember', after: { voters: 1, tolerance: 0 } },
@@ -344,7 +354,7 @@ describe('joins that kubeadm left unfinished', () => {
 describe('faults of etcd and of machines', () => {
   const rows: readonly Row[] = [
     [
-      'a container was removed by force: its member goes before its replacement joins',
+      "if a control plane's container was removed by force, its member is removed before its replacement joins",
       view([cp1, cp2, controlPlane('cp-3', 'Running', { gone: true }), controlPlane('cp-4', 'Provisioned')], {
         members: [leading, member('cp-2'), dead('cp-3')],
       }),
@@ -352,13 +362,13 @@ describe('faults of etcd and of machines', () => {
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember' },
     ],
     [
-      'a member is down, then 3 → 1: the dead one is removed first',
+      'scaling 3 → 1 with a dead member removes the dead one first',
       view(running(3), { members: [leading, member('cp-2'), dead('cp-3')] }),
       1,
       { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember', after: { voters: 2, unhealthy: 0 } },
     ],
     [
-      'a member is down, then 3 → 5: refused with the reason',
+      'scaling 3 → 5 with a dead member is refused with the reason',
       view([...running(3), controlPlane('cp-4', 'Provisioned')], { members: [leading, member('cp-2'), dead('cp-3')] }),
       5,
       { action: 'wait' },
@@ -370,13 +380,13 @@ describe('faults of etcd and of machines', () => {
       { action: 'removeMachine', machine: 'cp-1', stage: 'moveLeader' },
     ],
     [
-      'two of three are lost: everything stops',
+      'no change begins if two of three members are lost',
       view(running(3), { members: [leading, dead('cp-2'), dead('cp-3')] }),
       1,
       { action: 'wait' },
     ],
     [
-      'all of them are gone: everything stops',
+      'no change begins if all control planes are gone',
       view([controlPlane('cp-1', 'Running', { gone: true })], { members: [] }),
       1,
       { action: 'stop' },
@@ -390,13 +400,13 @@ describe('faults of etcd and of machines', () => {
       { action: 'removeMachine', machine: 'cp-4', stage: 'removeMember', after: { voters: 3 } },
     ],
     [
-      'etcd cannot be seen: no voter is removed',
+      'no voter is removed while etcd cannot be observed',
       view(running(3), { etcd: { known: false, reason: 'ssh: connection refused', at: now } }),
       1,
       { action: 'wait', checks: [{ type: 'EtcdMembersKnown', status: 'Unknown', message: 'ssh: connection refused' }] },
     ],
     [
-      'no space: growth is refused, the alarm named',
+      'growth is refused while etcd has a NOSPACE alarm, and the reason names the alarm',
       view([cp1, controlPlane('cp-2', 'Provisioned')], { members: [member('cp-1', { leader: true, alarms: ['NOSPACE'] })] }),
       3,
       { action: 'wait' },

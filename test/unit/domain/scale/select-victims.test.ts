@@ -122,7 +122,7 @@ describe('which control-plane Machine is removed', () => {
   });
 });
 
-describe('nextFailureDomain', () => {
+describe('the failure domain for the next Machine', () => {
   test.each<readonly [string, readonly ControlPlaneMachine[], string | undefined]>([
     [
       'returns the domain with the fewest Machines',
@@ -166,7 +166,7 @@ function firstFive(machines: readonly WorkerMachine[], deletePolicy: DeletePolic
 
 const deletion = { actor: 'ada@laptop', at: now };
 
-describe('selectWorkerVictims', () => {
+describe('which workers a scale-down removes', () => {
   const three = [worker('w-1', { uid: 'b' }), worker('w-2', { uid: 'c' }), worker('w-3', { uid: 'a' })];
 
   test.each<readonly [DeletePolicy, readonly string[]]>([

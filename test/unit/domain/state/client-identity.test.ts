@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { clientLifetimes, findIdentityProblem, findLifetimeProblem } from '../../../../domain/state/client-identity.ts';
 
-describe('findIdentityProblem', () => {
+describe('validating the identity for a client certificate', () => {
   it.each([
     ['ada', []],
     ['ada@example.org', ['viewers', 'team:blue']],
@@ -29,7 +29,7 @@ describe('findIdentityProblem', () => {
   });
 });
 
-describe('findLifetimeProblem', () => {
+describe('validating the lifetime of a client certificate', () => {
   const { minimum, maximum, user, admin } = clientLifetimes;
   it.each([minimum, maximum, user, admin])('accepts a client certificate lifetime of %d ms', (ttl) => {
     expect(findLifetimeProblem(ttl)).toBeUndefined();

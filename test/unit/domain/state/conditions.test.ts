@@ -24,12 +24,12 @@ function available({ conditions: [first] }: ReturnType<typeof clusterConditions>
   return `${first?.type} ${first?.status}`;
 }
 
-describe('summarize', () => {
+describe('summarizing conditions', () => {
   test.each([
     ['all True', [yes, yes], 'True'],
     ['partly False', [yes, no, unsure], 'False'],
     ['partly Unknown, and none False', [yes, unsure], 'Unknown'],
-    ['nothing', [], 'True'],
+    ['an empty list', [], 'True'],
   ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])(
     'summarizes conditions that are %s',
     (_, parts, status) => {
@@ -53,7 +53,7 @@ describe('summarize', () => {
   });
 });
 
-describe('machineConditions', () => {
+describe('the conditions of a Machine', () => {
   const state = runningState();
   const good = goodObservation(state);
   const running = sampleMachine('demo-control-plane-x2f9k', 'Running');
@@ -101,7 +101,7 @@ describe('machineConditions', () => {
   });
 });
 
-describe('clusterConditions', () => {
+describe('the conditions of a cluster', () => {
   it('a cluster is Available if all its parts are', () => {
     const state = runningState();
     expect(available(clusterConditions(state, goodObservation(state)))).toBe('Available True');

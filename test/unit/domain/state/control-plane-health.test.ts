@@ -25,7 +25,7 @@ const members = (...down: readonly (string | undefined)[]) => {
 };
 const stopped = (...names: readonly (string | undefined)[]) => names.map((name) => ({ name, state: 'stopped' }));
 
-describe('judgeControlPlane', () => {
+describe('judging the health of a control plane', () => {
   const cases: readonly (readonly [string, WatchedFacts, HealthReport, object])[] = [
     ['all Machines are healthy', { infrastructure: running(), apiServer: seen(true) }, well, { lost: [], quorumLost: undefined }],
     [

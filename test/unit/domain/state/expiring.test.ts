@@ -11,7 +11,7 @@ const now = Date.UTC(2027, 0, 1);
 const authority = (days: number): CertificateEnd => ({ kind: 'authority', name: 'kubernetes', endsAt: now + days * day });
 const machine = (days: number): CertificateEnd => ({ kind: 'machine', name: 'cp-1', endsAt: now + days * day });
 
-describe('findExpiring', () => {
+describe('warnings about expiring certificates', () => {
   test.for<readonly [string, CertificateEnd, object, boolean]>([
     ['a certificate authority that expires in 364 days', authority(364), {}, true],
     ['a certificate authority that expires in a year', authority(365), {}, false],

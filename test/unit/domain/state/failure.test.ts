@@ -4,7 +4,7 @@ import { sampleState } from '../../cli/support/sample-cluster.ts';
 
 const evidence = { at: 'cluster/demo: plan', error: 'StoreKeyError', message: 'the key does not fit', attempts: 4 };
 
-test('a repeated failure keeps its first time, and does not count as a change of the cluster', () => {
+test("a repeated failure of a cluster's workflow keeps the time of its first occurrence, and does not count as a change", () => {
   const before = sampleState({});
   const first = recordFailure(before, { chore: 'plan', evidence, now: 1_000 });
   const again = recordFailure(first, { chore: 'plan', evidence: { ...evidence, message: 'another' }, now: 9_000 });
@@ -18,6 +18,6 @@ test('a repeated failure keeps its first time, and does not count as a change of
   expect(managedConditions(before)).toEqual([]);
 });
 
-test('the pause after repeated failures doubles up to one minute', () => {
+test("the pause after repeated failures of a cluster's workflow doubles up to one minute", () => {
   expect([1, 2, 3, 4, 5, 6, 60].map(failurePauseMs)).toEqual([2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]);
 });

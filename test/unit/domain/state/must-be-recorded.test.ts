@@ -37,7 +37,7 @@ describe('changes that the store must record at once', () => {
     expect(mustBeRecorded(recorded, undefined)).toBe(true);
   });
 
-  test('does not record at once that one of several steps has ended', () => {
+  test('the end of one of several running steps need not be recorded at once', () => {
     expect(mustBeRecorded(end(recorded, 'w-1'), recorded)).toBe(false);
   });
 });

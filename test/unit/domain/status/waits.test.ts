@@ -239,8 +239,20 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     /could not be seen/,
     'show',
   ],
-  ['a worker in breakfix', { ...whole, ...inBreakfix('w-9') }, /Machine w-9, in breakfix/, /takes no writes/, 'started breakfix'],
-  ['a control plane in breakfix', { ...whole, ...inBreakfix('cp-9') }, /Machine cp-9, in breakfix/, /takes no writes/, 'started breakfix'],
+  [
+    'a worker that is set aside for manual repair',
+    { ...whole, ...inBreakfix('w-9') },
+    /Machine w-9, in breakfix/,
+    /takes no writes/,
+    'started breakfix',
+  ],
+  [
+    'a control plane that is set aside for manual repair',
+    { ...whole, ...inBreakfix('cp-9') },
+    /Machine cp-9, in breakfix/,
+    /takes no writes/,
+    'started breakfix',
+  ],
   [
     'a cluster workflow that fails',
     { ...whole, failures: [{ chore: 'plan', since: now, evidence }] },
@@ -250,21 +262,21 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ],
 ];
 
-describe('findWaits', () => {
-  test.each(cases)('%s: says what waits and why, and suggests a command that works', async (_name, state, what, why, first) => {
+describe('the explanation of what a cluster waits for', () => {
+  test.each(cases)('for %s, it says what waits and why, and suggests a command that works', async (_name, state, what, why, first) => {
     const waits = findWaits({ state }, later);
     const wait = waits.find((each) => what.test(each.what));
     expect(wait?.why.join('\n')).toMatch(why);
     expect(await tryCommand(state, wait?.next[0] ?? '', later)).toBe(first);
   });
 
-  test.each(cases)('%s: none of the suggested commands is refused', async (_name, state) => {
+  test.each(cases)('for %s, none of the suggested commands is refused', async (_name, state) => {
     const commands = [...findWaits({ state }, later), ...currentNotices(state, later)].flatMap(({ next = [] }) => next);
     const answers = await Promise.all(commands.map(async (command) => [command, await tryCommand(state, command, later)]));
     expect(answers.filter(([, answer]) => /^(refused|unchanged): /.test(answer ?? ''))).toEqual([]);
   });
 
-  test('a decision that could mean several Blocked operations is refused with a command that works', async () => {
+  test('a retry that could mean several Blocked operations is refused, and the refusal suggests a command that works', async () => {
     const state = blockNewest(replaced(blockNewest(scaled(whole, 6), evidence), 'cp-1'), evidence);
     const [reason = ''] = resume(state, { how: 'retry', actor: who.actor }, later).reasons;
     expect(reason).toMatch(/^2 operations are Blocked \(demo-scale-2, demo-replace-3\): say which, /);
@@ -308,7 +320,7 @@ describe('findWaits', () => {
   });
 });
 
-describe('commands within reasons', () => {
+describe('commands that refusals and errors suggest', () => {
   const blockedScale = blockNewest(scaled(whole, 6), evidence);
   const blockedRemediation = blockNewest(
     startOperation({ ...whole, ...silent('w-1') }, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }),
@@ -325,12 +337,12 @@ describe('commands within reasons', () => {
     ],
     ['a retry names none of two Blocked operations', two, resume(two, { how: 'retry', actor: 'ada' }, later)],
     ['a second recovery is asked for while one is Blocked', blockedRecovery, recover(blockedRecovery, { backup, actor: 'ada' }, later)],
-  ])('name a command that works: %s', async (_name, state, { reasons }) => {
+  ])('work when %s', async (_name, state, { reasons }) => {
     const [command = ''] = /slipway resume operation \S+ --retry/.exec(reasons.join('\n')) ?? [];
     expect(await tryCommand(state, command, later)).toBe('resumed resume');
   });
 
-  test('a changed plan names the commands that decide about it', async () => {
+  test('the error for a plan that changed after its confirmation suggests a retry command that works', async () => {
     const changed = blockNewest(scaled(whole, 6), planChanged('demo', ['w-6 first']));
     const message = changed.operations.at(-1)?.evidence?.message ?? '';
     const [command = ''] = /slipway resume cluster \S+ --retry/.exec(message) ?? [];
@@ -338,7 +350,7 @@ describe('commands within reasons', () => {
   });
 });
 
-describe('notices about what holds up nothing', () => {
+describe('notifications about problems that block no operation', () => {
   const expiring = { certificates: [{ kind: 'machine' as const, name: 'cp-1', endsAt: now + 30 * 24 * 60 * minute }], since: now };
 
   test.each([
@@ -350,7 +362,7 @@ describe('notices about what holds up nothing', () => {
   });
 });
 
-describe('notices about waits', () => {
+describe('notifications about long waits', () => {
   const held = { ...whole, ...silent('w-1', 'w-2', 'w-3') };
 
   test('a repair that has waited for five minutes causes one notice for its pool, and a timer wakes the workflow for it', () => {
@@ -387,7 +399,7 @@ describe('notices about waits', () => {
     expect(currentNotices(answers, later)).toEqual([]);
   });
 
-  test("a gate causes a notice at once, a wait for time or a person's pause causes none", () => {
+  test("an approval gate causes a notification at once, a timed wait or a user's pause causes none", () => {
     expect(currentNotices(gated, now)).toMatchObject([{ kind: 'HeldUp', subject: 'kubeadmcontrolplane/demo-control-plane' }]);
     expect(currentNotices(storm, later)).toEqual([]);
     expect(currentNotices(pausedRollout, later)).toEqual([]);

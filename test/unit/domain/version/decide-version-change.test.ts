@@ -7,7 +7,7 @@ import { desired, machine } from '../support/clusters.ts';
 
 const REAL = ['v1.33.13', 'v1.34.4'] as const;
 
-describe('decideVersionChange', () => {
+describe('deciding on a change of the Kubernetes version', () => {
   type Row = readonly [current: string, wanted: string, known: KnownVersions, action: VersionChange['action'], hops: readonly string[]];
   test.for<Row>([
     ['v1.34.4', 'v1.34.4', REAL, 'keep', []],
@@ -27,7 +27,7 @@ describe('decideVersionChange', () => {
     ['v1.36.7', 'v1.39.0', 'any', 'chain', ['v1.37.3', 'v1.38.0', 'v1.39.0']],
     ['v1.34.4', 'v2.0.0', 'any', 'refuse', []],
     ['v1.34.4', 'latest', 'any', 'refuse', []],
-  ])('%s → %s with the known releases %j: %s %j', ([current, wanted, known, action, hops]) => {
+  ])('the change %s → %s with the known releases %j is decided as: %s %j', ([current, wanted, known, action, hops]) => {
     expect(decideVersionChange({ current, wanted, known })).toMatchObject({ action, hops });
   });
 
@@ -36,7 +36,7 @@ describe('decideVersionChange', () => {
     ['v1.34.4', 'v1.33.13', 'downgrade'],
     ['v1.35.1', 'v1.33.13', 'refuse'],
     ['v1.33.13', 'v1.34.4', 'upgrade'],
-  ])('an undo from %s to %s is: %s', ([current, wanted, action]) => {
+  ])('an undo from Kubernetes %s to %s is decided as: %s', ([current, wanted, action]) => {
     expect(decideVersionChange({ current, wanted, known: 'any', undo: true }).action).toBe(action);
   });
 
@@ -74,11 +74,11 @@ test.for<readonly [string, KnownVersions, boolean]>([
   ['v2.33.0', REAL, false],
   ['v1.99.0', 'any', true],
   ['v1.99', 'any', false],
-])('%s among the known releases %j is known: %s', ([version, known, expected]) => {
+])('whether the Kubernetes version %s is supported, given the known releases %j: %s', ([version, known, expected]) => {
   expect(isKnown(version, known)).toBe(expected);
 });
 
-test('returns the newest known release of a minor version', () => {
+test('the newest known Kubernetes patch release is chosen for a minor version', () => {
   expect(newestOf({ major: 1, minor: 33 }, ['v1.33.9', 'v1.33.13', 'v1.34.4'])).toBe('v1.33.13');
   expect(newestOf({ major: 1, minor: 32 }, REAL)).toBeUndefined();
 });
@@ -104,7 +104,7 @@ const machines = (versions: Readonly<Record<string, string>>) =>
 const DEPLOYMENT = 'MachineDeployment/demo-md-0 spec.template.spec.version';
 const CONTROL_PLANE = 'KubeadmControlPlane/demo-control-plane spec.version';
 
-describe('decideClusterVersions', () => {
+describe('validating the Kubernetes versions of a cluster', () => {
   type Row = readonly [
     name: string,
     wanted: DesiredCluster,

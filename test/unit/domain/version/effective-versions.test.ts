@@ -48,7 +48,7 @@ const withImage = (before: DesiredCluster, customImage: string): DesiredCluster 
   controlPlane: { ...before.controlPlane, infrastructure: { extraMounts: [], customImage } },
 });
 
-describe('the version of new Machines', () => {
+describe('the Kubernetes version of new Machines', () => {
   type Row = readonly [
     name: string,
     wanted: DesiredCluster,
@@ -131,7 +131,7 @@ describe('the version of new Machines', () => {
     ['when an upgrade is undone half way', cluster('v1.33.13', 'v1.33.13'), '1.33.13 1.34.4', '1.33.13', 'v1.33.13', ['v1.33.13']],
     ['when a patch is undone', cluster('v1.34.4', 'v1.34.4'), '1.34.5 1.34.5', '1.34.5', 'v1.34.4', ['v1.34.4']],
     ['when workers have to go back first', cluster('v1.33.13', 'v1.33.13'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.33.13']],
-  ])('%s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
+  ])('is chosen correctly %s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
     const versions = effectiveVersions(facts(wanted, controlPlanes, workers));
     expect(versions.controlPlane.version).toBe(controlPlane);
     expect([...versions.workers.values()].map(({ version }) => version)).toEqual(pools);

@@ -5,7 +5,7 @@ import { releaseOf, supportedMinors } from '../../../../node-image/versions.mjs'
 const members = (...versions: readonly (string | undefined)[]) =>
   versions.map((version, index) => ({ id: `id-${index + 1}`, name: `cp-${index + 1}`, ...(version === undefined ? {} : { version }) }));
 
-describe('EtcdUpgradeSafe', () => {
+describe('the preflight check EtcdUpgradeSafe', () => {
   type Row = readonly [kubernetes: string, imageTag: string | undefined, versions: readonly (string | undefined)[], status: string];
   test.for<Row>([
     ['v1.34.4', undefined, ['3.5.26', '3.5.26', '3.5.26'], 'True'],
@@ -57,7 +57,7 @@ describe('EtcdUpgradeSafe', () => {
     expect(etcdOf({ version, imageTag })).toBe(etcd);
   });
 
-  test('the etcd versions in this table are those of the Kubernetes releases', () => {
+  test('the etcd minor version assumed for each Kubernetes release is the one that the release ships', () => {
     const releases = supportedMinors().map((minor) => releaseOf(`${minor}.0`));
     expect(releases.map(({ kubernetes }) => `3.${etcdMinorOf({ version: kubernetes })}`)).toEqual(
       releases.map(({ etcd }) => etcd.slice(1, 4)),

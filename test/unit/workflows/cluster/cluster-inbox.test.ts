@@ -17,7 +17,7 @@ test.each([
   { what: 'a create that has just been undone', state: inPhase(acceptedCluster(), 'Undone'), result: 'attached' },
   { what: 'a delete that is Blocked', state: inPhase(deleting, 'Blocked'), result: 'started' },
   { what: 'a create that runs', state: acceptedCluster(), result: 'started' },
-])('the answer to a delete request beside $what is $result', ({ state, result }) => {
+])('a delete request during or after $what gets the answer "$result"', ({ state, result }) => {
   const inbox = new ClusterInbox({ name: 'demo', state });
   expect(inbox.carryOut('delete', { actor: 'grace@laptop' }).result).toBe(result);
 });
@@ -28,7 +28,7 @@ test.each([
   { what: 'a create that is being undone', state: inPhase(acceptedCluster(), 'Undoing'), phase: 'Undoing' },
   { what: 'a create that has ended', state: inPhase(acceptedCluster(), 'Succeeded'), phase: 'Succeeded' },
   { what: 'a delete', state: deleting, phase: 'Running' },
-])('a cancel from the Web UI leaves $what $phase', ({ state, phase }) => {
+])("after a cancel from Temporal's Web UI, $what has the phase $phase", ({ state, phase }) => {
   const inbox = new ClusterInbox({ name: 'demo', state });
   inbox.cancelFromOutside();
   expect(currentOperation(inbox.current())?.phase).toBe(phase);
@@ -38,7 +38,7 @@ test.each([
 test.each([
   { said: 'nothing', command: { onFailure: 'undo', onFailureByDefault: true }, kept: 'block' },
   { said: 'undo', command: { onFailure: 'undo' }, kept: 'undo' },
-] as const)('a create resumed by an apply with on-failure $said has on-failure=$kept', ({ command, kept }) => {
+] as const)('a create with on-failure=block that an apply resumes, specifying $said, then has on-failure=$kept', ({ command, kept }) => {
   const state = inPhase(acceptedCluster(), 'Blocked');
   const inbox = new ClusterInbox({ name: 'demo', state });
   const placement = { ...state.identity, host: state.host };
@@ -48,7 +48,7 @@ test.each([
 
 const phases = (seen: ClusterState) => seen.machines.map(({ phase }) => phase);
 
-test('handles messages one by one, and passes all that are left to the next run', () => {
+test("a cluster's workflow handles queued messages one by one, and passes the remaining ones on when it continues as new", () => {
   const state = clusterWith([machine('w-1', 'Provisioning'), machine('w-2', 'Provisioning')], {
     steps: ['w-1', 'w-2'].map((name) => step('ProvisionMachine', { machine: name })),
   });

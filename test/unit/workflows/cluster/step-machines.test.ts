@@ -6,10 +6,10 @@ test.each([
   { kind: 'JoinWorker', machine: 'w-40', names: ['cp-1', 'cp-2', 'cp-3', 'w-40'] },
   { kind: 'JoinControlPlane', machine: 'cp-2', names: ['cp-1', 'cp-2', 'cp-3'] },
   { kind: 'InstallAddons', names: ['cp-1', 'cp-2', 'cp-3'] },
-] as const)('$kind of $machine in a cluster of a hundred workers gets only the Machines $names', ({ names, ...step }) => {
+] as const)('the step $kind of $machine in a cluster of a hundred workers gets only the Machines $names as input', ({ names, ...step }) => {
   expect(machinesFor(pendingMachines(3, 100), step).map(({ name }) => name)).toEqual(names);
 });
 
-test.each(['UpgradeAddons', 'UpdateNodes'] as const)('%s gets all Machines', (kind) => {
+test.each(['UpgradeAddons', 'UpdateNodes'] as const)('the step %s gets all Machines of the cluster as input', (kind) => {
   expect(machinesFor(pendingMachines(3, 100), { kind })).toHaveLength(103);
 });

@@ -17,7 +17,7 @@ test.each([
   { details: { phase: 'Node ready', waitingFor: 'Node cp-1 to register' }, message: 'still waiting for: Node cp-1 to register' },
   { details: { phase: 'kubeadm init' }, message: 'still waiting for: kubeadm init' },
   { details: undefined, message: 'activity StartToClose timeout' },
-])('the evidence of a timeout says what the activity waited for: $message', ({ details, message }) => {
+])("the error report of an activity's timeout says what it waited for, if that is known: $message", ({ details, message }) => {
   expect(toEvidence(timedOut(details), 'cluster/demo')).toMatchObject({
     error: 'TimeoutFailure',
     message: `timed out (START_TO_CLOSE): ${message}`,

@@ -154,7 +154,7 @@ test('control planes without taints keep accepting Pods', () => {
   expect(described(untainted).desired.controlPlane.joinNodeRegistration.taints).toEqual([]);
 });
 
-test('a single control plane whose own address is the endpoint is recorded as such', () => {
+test('a single control plane whose own address is the endpoint is recorded as having no separate endpoint', () => {
   const { controlPlaneEndpoint: _endpoint, ...silent } = configuration;
   const facts = {
     ...withCluster({ configuration: silent, nodes: [sampleNode(1), sampleNode(4)], members: sampleCluster.members.slice(0, 1) }),

@@ -13,7 +13,7 @@ function controlPlane(number: number, change: Partial<SeenControlPlane>) {
   return sampleHost(number, { controlPlane: { ...seen.controlPlane, ...change } });
 }
 
-test('finds no obstacle to the adoption of an ordinary kubeadm cluster', () => {
+test('the adoption of an ordinary kubeadm cluster finds no obstacle', () => {
   expect(messages(sampleFacts)).toEqual([]);
 });
 
@@ -133,7 +133,7 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     [/^its endpoint, 10\.0\.0\.2:6443, is the address of node-2 only/],
   ],
   ['an unreachable endpoint', { ...sampleFacts, isReached: false }, [/^its endpoint, api\.lab\.example:6443, cannot be reached/]],
-])('reports %s as an obstacle to a take-over', (_, facts, expected) => {
+])('reports %s as an obstacle to adopting a kubeadm cluster', (_, facts, expected) => {
   expect(messages(facts)).toEqual(expected.map((message) => expect.stringMatching(message)));
 });
 
