@@ -1,5 +1,5 @@
 # Runs Slipway for a team on one host: PostgreSQL, Temporal with its Web UI, and two workers. Needs Docker Compose 2.24
-# or later. docs/production.md explains monitoring and upgrades.
+# or later. docs/production.md explains backups, monitoring and upgrades.
 #
 # The first command builds the machine images. The second writes random passwords to .env, and fails if that file exists.
 #

@@ -1,4 +1,4 @@
-# Scrapes the workers and the Temporal server of docker-compose.yml. The rules use these job names.
+# Scrapes the workers and the Temporal server of docker-compose.yml. The rules and the dashboard use these job names.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

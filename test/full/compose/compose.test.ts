@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection, WorkflowClient } from '@temporalio/client';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -16,14 +17,14 @@ import { until } from '../../e2e/harness/until.ts';
 import { useBrowser } from '../../workflow/browser/use-browser.ts';
 import { webUi } from '../../workflow/browser/web-ui.ts';
 import { cloneInto, composeFile, makeStandIns, removeStandIns, type Shell } from './compose.ts';
-import { temporalModules } from './programs.ts';
+import { installPrometheus, temporalModules } from './programs.ts';
 
 /**
  * Starts the real docker-compose.yml in a fresh clone, following the instructions at the top of that file. The tests build on each other.
  */
 
 const page = useBrowser();
-const [temporal, ui, postgres, metrics, secondMetrics, temporalMetrics, codec] = await findFreePorts(7);
+const [temporal, ui, postgres, metrics, secondMetrics, temporalMetrics, prometheus, codec] = await findFreePorts(8);
 const cluster = `compose-${temporal}`;
 const namespace = 'slipway';
 let installation: Installation;
@@ -33,6 +34,7 @@ const at = (...path: readonly string[]): string => join(installation.home.root, 
 
 beforeAll(async () => {
   await makeStandIns();
+  await installPrometheus();
   installation = await createInstallation('compose');
   Object.assign(installation.env, {
     TEMPORAL_ADDRESS: `127.0.0.1:${temporal}`,
@@ -173,4 +175,65 @@ test('the Web UI shows an encrypted payload through the codec server', async () 
   await expect.poll(server.story).toContain('codec server at');
   await webUi({ page: page(), address, namespace }).open(`cluster/${cluster}`);
   await expect.poll(() => page().locator('body').innerText(), { timeout: 60_000 }).toContain(`"name": "${cluster}"`);
+});
+
+test('manages the cluster again after all volumes were lost and restored from a backup', async () => {
+  mkdirSync(at('saved'));
+  const timed = async (script: string): Promise<void> => {
+    const startedAt = Date.now();
+    note(`${script}: ${await sh(script, at('saved/first'))} ${Math.round((Date.now() - startedAt) / 1000)} s`);
+  };
+  await timed('deploy/backup.sh "$1" >&2; du -sk "$1"/*');
+  await expect(sh('deploy/restore.sh "$1"', at('saved/first'))).rejects.toThrow('already holds an installation');
+  await sh('docker compose down --volumes');
+  await timed('deploy/restore.sh "$1" >&2');
+
+  expect(await installation.succeed(['history', 'cluster', cluster])).toContain('a trial');
+  await installation.succeed(['backup', 'verify', cluster]);
+  await installation.succeed(['scale', `md/${cluster}-md-0`, '--replicas', '2', '--yes']);
+  await expectClusterSound();
+});
+
+test('Prometheus loads the rules, and has data for every panel and every metric of a rule', async () => {
+  const deploy = (name: string): string => readFileSync(at('clone/deploy', name), 'utf8');
+  const ports = deploy('prometheus.yml')
+    .replace(':9464', `:${metrics}`)
+    .replace(':9465', `:${secondMetrics}`)
+    .replace(':9466', `:${temporalMetrics}`);
+  writeFileSync(at('clone/deploy/prometheus.yml'), ports.replaceAll('15s', '1s'));
+  const flags = [
+    `--config.file=${at('clone/deploy/prometheus.yml')}`,
+    `--storage.tsdb.path=${at('tsdb')}`,
+    `--web.listen-address=127.0.0.1:${prometheus}`,
+  ];
+  const server = spawn('prometheus', flags, { stdio: 'ignore' });
+  onTestFinished(() => void server.kill('SIGKILL'));
+  const ask = async (path: string) => (await fetch(`http://127.0.0.1:${prometheus}/api/v1/${path}`)).text();
+  const hasData = async (query: string) => (await ask(`query?query=${encodeURIComponent(query)}`)).includes('"value":');
+
+  // Causes a remediation, and a failed activity that blocks a create and sends a notice.
+  await installation.succeed(['remediate', await findWorker(), '--action', 'restart']);
+  const spec = { KubeadmControlPlane: { 'kubeadmConfigSpec.preKubeadmCommands': ['false'] } };
+  const failing = await writeManifest(installation, { cluster: `${cluster}-fails`, workers: 0, spec });
+  await installation.run(['apply', '--yes', '-f', failing, '--on-failure', 'block']);
+  await installation.run(['history', 'cluster', 'unknown']);
+
+  const panel = z.object({ targets: z.array(z.object({ expr: z.string() })) });
+  const { panels } = z.object({ panels: z.array(panel) }).parse(JSON.parse(deploy('grafana-dashboard.json')));
+  const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr.replace('$__rate_interval', '1m')));
+  const names = new Set(deploy('prometheus-rules.yml').match(/\b(slipway|temporal|persistence)_\w+/g));
+  // Only a defect of Slipway makes a workflow task fail.
+  expect(names.delete('temporal_workflow_task_execution_failed')).toBe(true);
+  const withoutData = async () =>
+    (await Promise.all([...queries, ...names].map(async (query) => ((await hasData(query)) ? [] : [query])))).flat();
+  await expect.poll(withoutData, { timeout: 120_000, interval: 1000 }).toEqual([]);
+  expect((await ask('rules')).match(/"health":"ok"/g)).toHaveLength(deploy('prometheus-rules.yml').split('- alert:').length - 1);
+
+  const alerts = async () => [...new Set((await ask('alerts')).match(/(?<="alertname":")\w+/g))];
+  await expect.poll(alerts, { timeout: 60_000 }).toContain('SlipwayOperationBlocked');
+  expect(await alerts()).not.toContain('SlipwayNoWorker');
+  await sh('docker compose stop worker second-worker');
+  await expect
+    .poll(alerts, { timeout: 60_000 })
+    .toEqual(expect.arrayContaining(['SlipwayNoWorker', 'SlipwayHostWithoutWorker', 'SlipwayWorkerDown']));
 });

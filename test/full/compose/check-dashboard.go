@@ -1,0 +1,26 @@
+// Checks the dashboard on standard input against Grafana's schema. Unknown fields are errors.
+package main
+
+import (
+	"io"
+	"log"
+	"os"
+
+	"github.com/grafana/grafana-foundation-sdk/go/cog/plugins"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+)
+
+func main() {
+	plugins.RegisterDefaultPlugins()
+	text, err := io.ReadAll(os.Stdin)
+	if err != nil {
+		log.Fatal(err)
+	}
+	var parsed dashboard.Dashboard
+	if err := parsed.UnmarshalJSONStrict(text); err != nil {
+		log.Fatal(err)
+	}
+	if err := parsed.Validate(); err != nil {
+		log.Fatal(err)
+	}
+}
