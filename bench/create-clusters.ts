@@ -10,17 +10,23 @@ import { simulatedManifest } from './simulated-manifest.ts';
 /** Clusters that are being created, by workflow ID, oldest first. */
 const underWay = new Map<string, { readonly since: Date; readonly isProvisioned: () => void }>();
 
+export type Send = <T>(request: () => Promise<T>) => Promise<T>;
+
 type Wanted = {
   readonly names: readonly string[];
   /** Number of clusters created at the same time. */ readonly parallel: number;
   /** Number of workers in each cluster; undefined: 3. */ readonly workers?: number;
+  /** Sends a request, and may repeat it. Undefined: once. */ readonly send?: Send;
 };
 
 /** Creates simulated clusters with one control plane and some workers. Resolves when all are provisioned. */
-export async function createClusters(client: Client, { names, parallel, workers = 3 }: Wanted): Promise<void> {
+export async function createClusters(
+  client: Client,
+  { names, parallel, workers = 3, send = (request) => request() }: Wanted,
+): Promise<void> {
   const next = names.values();
   const creators = Array.from({ length: Math.min(parallel, names.length) }, async () => {
-    for (const name of next) await create(client, describe(name, workers));
+    for (const name of next) await create(client, describe(name, workers), send);
   });
   await Promise.all([watchProvisioned(client), ...creators]);
 }
@@ -37,26 +43,33 @@ function describe(name: string, workers: number): DesiredCluster {
   };
 }
 
-async function create(client: Client, desired: DesiredCluster): Promise<void> {
+async function create(client: Client, desired: DesiredCluster, send: Send): Promise<void> {
   const workflowId = clusterWorkflowId(desired.name);
   const provisioned = Promise.withResolvers<void>();
   underWay.set(workflowId, { since: new Date(), isProvisioned: provisioned.resolve });
   const common = { taskQueue: controlTaskQueue };
-  const admitted: ResultOf<'admitCluster'> = await client.workflow.execute('admitCluster', {
-    ...common,
-    workflowId: `${workflowId}/admission`,
-    args: [{ desired }],
-  });
-  const startWorkflowOperation = new WithStartWorkflowOperation(workflowTypes.cluster, {
-    ...common,
-    workflowId,
-    args: [{ name: desired.name }],
-    workflowIdConflictPolicy: 'USE_EXISTING',
-  });
-  await client.workflow.executeUpdateWithStart(commandUpdate('apply'), {
-    startWorkflowOperation,
-    args: [{ ...admitted, actor: 'bench', onFailure: 'block' }],
-  });
+  const admitted: ResultOf<'admitCluster'> = await send(() =>
+    client.workflow.execute('admitCluster', {
+      ...common,
+      workflowId: `${workflowId}/admission`,
+      workflowIdConflictPolicy: 'USE_EXISTING',
+      args: [{ desired }],
+    }),
+  );
+  const startOperation = () =>
+    new WithStartWorkflowOperation(workflowTypes.cluster, {
+      ...common,
+      workflowId,
+      args: [{ name: desired.name }],
+      workflowIdConflictPolicy: 'USE_EXISTING',
+    });
+  await send(() =>
+    client.workflow.executeUpdateWithStart(commandUpdate('apply'), {
+      startWorkflowOperation: startOperation(),
+      updateId: 'create',
+      args: [{ ...admitted, actor: 'bench', onFailure: 'block' }],
+    }),
+  );
   await provisioned.promise;
 }
 

@@ -18,7 +18,7 @@ import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
 import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
 import { defined } from '../../api/defined.ts';
 
-const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
+export const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
 
 /**
  * Makes glibc return freed memory to the system. By default each of the worker's twenty threads keeps an arena, and
@@ -94,7 +94,7 @@ export async function describeInstallation(session: TemporalSession, timeoutMs: 
  * Returns the path of the worker's program. Prefers the prebuilt bundle, which needs less memory, if the sources have not
  * changed since `npm ci`.
  */
-function workerProgram(): string {
+export function workerProgram(): string {
   return readBundle(productRoot, workerBundle) === undefined ? ownProgram('workers') : join(productRoot, dirname(workerBundle), 'main.mjs');
 }
 
