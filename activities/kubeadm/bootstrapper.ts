@@ -1,5 +1,5 @@
 import { createHash, X509Certificate } from 'node:crypto';
-import { findUpdatesScript, installUpdatesScript, readUpdates } from '../../domain/hosts/update-scripts.ts';
+import { findUpdatesScript, installUpdatesScript, noSourcesExitCode, readUpdates } from '../../domain/hosts/update-scripts.ts';
 import { bootstrapFolder, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript } from '../../domain/kubeadm/stop-api-server.ts';
@@ -10,7 +10,7 @@ import type { CommandRunner, RemoteFile } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { lastStartScript } from '../ssh/durable-script.ts';
 import { configureDetector } from './configure-detector.ts';
-import { CertificateUnreadableError, UpdatesFailedError } from './errors.ts';
+import { CertificateUnreadableError, NoPackageSourcesError, UpdatesFailedError } from './errors.ts';
 import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
 
 const filesTimeoutMs = 30_000;
@@ -68,6 +68,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     async findUpdates(target, signal) {
       const result = await runner.run(target, findUpdatesScript, { signal, timeoutMs: updatesTimeoutSeconds * 1000 });
       if (result.exitCode === 0) return readUpdates(result.stdout);
+      if (result.exitCode === noSourcesExitCode) throw new NoPackageSourcesError(target.machine);
       throw new CommandFailedError({ target, what: 'looking for updates', result, next: 'No package was installed.' });
     },
     async installUpdates(target, { step, generation }, options) {

@@ -27,12 +27,15 @@ packages=$(echo "$simulated" | sed -n 's/^Conf \\([^ ]*\\).*/\\1/p' | tr '\\n' '
 const report = `echo "slipway-packages=$packages"
 [ ! -e ${rebootRequired} ] || echo slipway-reboot=yes`;
 
+/** Exit code of `findUpdatesScript` on a host without package sources (EX_CONFIG). */
+export const noSourcesExitCode = 78;
+
 /** Updates the package lists and downloads the updates, so that the Node is drained only for their installation. */
 export const findUpdatesScript = `# An attempt whose connection was lost may still download, and hold apt's locks.
 exec 9>/run/slipway-apt.lock
 flock 9
 ${prelude}
-[ -n "$(apt-get --print-uris update)" ] || { echo 'apt has no package sources: add them in /etc/apt/sources.list.d' >&2; exit 1; }
+[ -n "$(apt-get --print-uris update)" ] || exit ${noSourcesExitCode}
 apt-get --error-on=any update
 ${listPackages}
 if [ -n "$packages" ] && [ -z "$(ls /var/lib/dpkg/updates)" ]; then upgrade --download-only; fi

@@ -7,6 +7,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { createSimulatorClient } from '../../activities/simulator/client.ts';
 import type { CliOptions } from '../e2e/harness/cli.ts';
+import { findFreePorts } from '../e2e/harness/free-ports.ts';
+import { createInstallation } from '../e2e/harness/installation.ts';
 import { killProcess, requireProcess } from '../e2e/harness/local-processes.ts';
 import { followSuggestions, paste, slipway, suggestionsOf, wordsOf } from '../e2e/harness/suggestions.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
@@ -233,4 +235,14 @@ test('the commands that the CLI suggests replace a Temporal worker that uses ano
   await succeed(`store copy --to ${env.SLIPWAY_STORE}`);
   await succeed('up');
   expect(await follow('up', { env })).toEqual(['down', 'up']);
+});
+
+test('the worker of a new store starts with the key that the suggested command generates', async () => {
+  const fresh = await createInstallation('next-key');
+  onTestFinished(() => fresh.remove());
+  const env = { SLIPWAY_STORE_KEY_FILE: join(fresh.home.root, 'FILE') };
+  const [port, uiPort] = await findFreePorts(2);
+  const refused = await fresh.run(wordsOf(`up --port ${port} --ui-port ${uiPort}`), { env });
+  await paste(fresh, refused, slipway('store key generate'));
+  await fresh.succeed(['up'], { env });
 });

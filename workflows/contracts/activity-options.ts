@@ -37,6 +37,7 @@ export const finalErrors: readonly string[] = [
   'DecisionNotFoundError',
   'DetectorFailedError',
   'UpdatesFailedError',
+  'NoPackageSourcesError',
   'HostNotFoundError',
   'HostInUseError',
   'HostOutOfReachError',

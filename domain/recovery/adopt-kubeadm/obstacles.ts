@@ -123,7 +123,7 @@ function nodeObstacles({ nodes }: KubeadmCluster, hosts: readonly KubeadmHost[])
       .filter(({ isReady }) => !isReady)
       .map(({ name }) => ({
         message: `Node ${name} is not ready: it would be remediated as soon as the cluster is taken over`,
-        next: `Bring it back, or remove it: kubectl describe node ${name}`,
+        next: `Bring the Node back, or delete it. To see why it is not ready: kubectl describe node ${name}`,
       })),
     ...managers.map((name) => ({
       message: `Cluster API manages its Nodes, as cluster ${name}, and would conflict with Slipway`,

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
-import { searchAttributes } from '../../../cli/local/temporal-server.ts';
 import { toolPath } from '../../../node-image/tool-paths.mjs';
 import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 import { until } from '../../e2e/harness/until.ts';
@@ -71,14 +70,15 @@ export async function startAuthorizingTemporal(folder: string) {
     TEMPORAL_API_KEY: issueToken('root', 'temporal-system:admin'),
   });
   const operator = (...args: readonly string[]) => admin('"$@" --namespace slipway', toolPath('temporal'), 'operator', ...args);
-  const attributes = Object.entries(searchAttributes).flatMap(([name, type]) => ['--name', name, '--type', type]);
   return {
     env,
     issueToken,
     async createNamespace(): Promise<void> {
       await until('the namespace', () => operator('namespace', 'create'), { timeoutMs: 120_000 });
-      await until('search attributes', () => operator('search-attribute', 'create', ...attributes), { timeoutMs: 120_000 });
+      await until('its search attributes', () => operator('search-attribute', 'list'), { timeoutMs: 120_000 });
     },
+    /** Runs a command line of Temporal's CLI as the server's administrator. */
+    asAdministrator: (line: string) => admin(`program=$1; temporal() { "$program" "$@"; }; ${line}`, toolPath('temporal')),
     async stop(): Promise<void> {
       server.kill('SIGKILL');
       await promisify(keys.close.bind(keys))();

@@ -26,6 +26,11 @@ beforeAll(async () => {
   temporal = await startAuthorizingTemporal(installation.home.root);
   await temporal.createNamespace();
   Object.assign(installation.env, temporal.env);
+  // A writer may not register search attributes, and is told the commands that do.
+  const refused = await installation.run(['up'], as('write'));
+  const commands = refused.stderr.match(/temporal operator search-attribute create .*/g) ?? [];
+  expect(commands, refused.stderr).toHaveLength(5);
+  for (const command of commands) await temporal.asAdministrator(command);
   // Only the first start of a worker needs the role admin.
   await installation.succeed(['up'], as('admin'));
   await installation.succeed(['down'], as('admin'));

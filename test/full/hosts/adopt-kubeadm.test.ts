@@ -18,7 +18,7 @@ import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../../e2e/harness/views.ts';
 import { lendHosts } from './lend-hosts.ts';
 import { startOwnersEndpoint, type OwnersEndpoint } from './owners-endpoint.ts';
-import { makePlainCluster, type PlainCluster } from './plain-kubeadm.ts';
+import { configPath, makePlainCluster, type PlainCluster } from './plain-kubeadm.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
 /** Three hosts: one for the control plane, one for a worker, and one that stays free. */
@@ -64,6 +64,22 @@ async function takeFingerprint(): Promise<string> {
   );
   return [await plain.kubectl(`get nodes,daemonsets,deployments,pods --all-namespaces -o '${columns}'`), ...processes].join('\n');
 }
+
+test.each([
+  { lost: 'configmap kubeadm-config', command: /sudo kubeadm init phase .*/ },
+  { lost: 'clusterrolebinding kubeadm:cluster-admins', command: /kubectl create .*/ },
+])('a cluster without its $lost can be adopted after the suggested command', async ({ lost, command }) => {
+  const [host = ''] = names;
+  const inspect = () => installed().run(['adopt', 'kubeadm', '--host', host, '--name', cluster]);
+  // Before v1.29, kubeadm wrote an admin.conf that needs no binding. Only such a cluster can lack it and still be read.
+  await plain.run(host, 'cd /etc/kubernetes; mv admin.conf kept; cp super-admin.conf admin.conf');
+  await plain.kubectl(`--namespace kube-system delete ${lost}`);
+  const { stdout } = await inspect();
+  expect(stdout).toMatch(command);
+  await plain.run(host, command.exec(stdout)?.[0].replace('FILE', configPath) ?? '');
+  await plain.run(host, 'cd /etc/kubernetes; mv kept admin.conf');
+  expect(await inspect()).toMatchObject({ code: 0 });
+});
 
 test('inspecting a kubeadm cluster changes nothing, and finds its other host', async () => {
   const before = await takeFingerprint();

@@ -24,6 +24,9 @@ const follow = (line: string) => followSuggestions(installed(), line);
 const add = (index: number, name: string) =>
   `host add ${lent.hosts[index]?.address} --name ${name} --user ${lent.user} --key-file ${keyFile()}`;
 const onFirstHost = (script: string) => readInside(lent.hosts[0]?.name ?? '', script);
+/** Lets apt find its sources during a script: the test's hosts have no name server of their own. */
+const withNameServer = (script: string) =>
+  `own=$(cat /etc/resolv.conf); echo nameserver 127.0.0.11 >/etc/resolv.conf; apt-get update; ${script} && echo "$own" >/etc/resolv.conf`;
 
 test('an unknown SSH host can be added with the fingerprint that the error suggests', async () => {
   const { stderr } = await installed().run(wordsOf(add(0, 'old')));
@@ -52,6 +55,27 @@ test("the command that the host check suggests removes another cluster's network
   expect(commands).toEqual(['host check a --clean']);
   await succeed(`${commands.join()} --yes`);
   await succeed('host check a');
+});
+
+test.each([
+  { finding: 'does not resolve there', fault: 'hostname renamed', command: /echo '127.0.1.1 .*/ },
+  { finding: 'it has no machine-id', fault: ': >/etc/machine-id', command: /sudo sh -c ".*"/ },
+  { finding: 'without a password', fault: 'rm /etc/sudoers.d/lender', command: /echo '.*/ },
+  { finding: 'it lacks sysctl', fault: 'dpkg --purge --force-depends procps', command: /sudo apt-get install .*/ },
+])('the command that host check suggests on the host ends the finding "$finding"', async ({ finding, fault, command }) => {
+  await onFirstHost(fault);
+  const { stdout } = await installed().run(wordsOf('host check a'));
+  const advice = stdout.slice(stdout.indexOf(finding));
+  expect(advice).toMatch(command);
+  await onFirstHost(withNameServer(`yes | { ${command.exec(advice)?.[0]}; }`));
+  expect(await succeed('host check a')).not.toContain(finding);
+});
+
+test('the command that host check suggests for a port in use shows the program that listens', async () => {
+  await onFirstHost('systemd-run --unit=holder systemd-socket-activate --listen=10250 true');
+  const { stdout } = await installed().run(wordsOf('host check a'));
+  expect(await onFirstHost(/sudo ss .*/.exec(stdout)?.[0] ?? 'false')).toMatch(/:10250 .*systemd-socket/);
+  await onFirstHost('systemctl stop holder');
 });
 
 test('the errors for a cluster without a free host and for a host in use suggest commands that succeed', async () => {

@@ -16,7 +16,7 @@ import type { HostAccess } from '../../../workers/hosts.ts';
 /** Creates a cluster by hand with kubeadm, on hosts that have no trace of Slipway. */
 
 const podSubnet = '10.77.0.0/16';
-const configPath = '/root/kubeadm.yaml';
+export const configPath = '/root/kubeadm.yaml';
 /** kubeadm's checks that fail in containers, because these share the host's kernel. */
 const ignored = 'FileContent--proc-sys-net-bridge-bridge-nf-call-iptables,Mem,NumCPU,Swap,SystemVerification';
 const signal = (): AbortSignal => AbortSignal.timeout(30 * 60_000);

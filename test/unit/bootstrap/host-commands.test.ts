@@ -33,6 +33,13 @@ test.each([
   expect(await answering({ stdout }).bootstrapper.findUpdates(target, options.signal)).toEqual(updates);
 });
 
+test.each([
+  [78, 'NoPackageSourcesError'],
+  [100, 'CommandFailedError'],
+])('looking for updates that ends with exit code %i fails with %s', async (exitCode, name) => {
+  await expect(answering({ exitCode }).bootstrapper.findUpdates(target, options.signal)).rejects.toMatchObject({ name });
+});
+
 test("the error of a failed package installation has apt's last output in its first line", async () => {
   const { bootstrapper } = answering({ exitCode: 100, stderr: 'Errors were encountered:\n runc\nE: dpkg returned an error code (1)\n' });
   await expect(bootstrapper.installUpdates(target, { step: 7, generation: 7001 }, options)).rejects.toThrow(
