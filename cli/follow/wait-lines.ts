@@ -42,7 +42,7 @@ function waitsOf(progress: Progress): readonly (readonly [subject: string, text:
   return [
     ...(paused === undefined
       ? []
-      : [[operation.id, `cluster ${describePause(paused)}; slipway resume cluster ${state.identity.name} resumes it`] as const]),
+      : [[operation.id, `cluster ${describePause(paused)}. To resume: slipway resume cluster ${state.identity.name}`] as const]),
     ...hostWaits(progress).map(({ why }) => [operation.id, `waits: ${why.join('; ')}`] as const),
     ...holdUps.map(({ subject, reasons }) => [subject, `held up: ${reasons.join('; ')}`] as const),
     ...state.steps

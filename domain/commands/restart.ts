@@ -26,7 +26,7 @@ export function restart(state: ClusterState, request: RestartRequest, now: numbe
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const name = describeOwner(owner);
   const paused = pauseReasons(state, owner);
-  if (paused.length > 0) return refuse('Conflict', `${name}: ${paused.join('; ')}. slipway rollout resume ${name} resumes it`);
+  if (paused.length > 0) return refuse('Conflict', `${name}: ${paused.join('; ')}. To resume: slipway rollout resume ${name}`);
   const { after } = wanted.rollout ?? {};
   if (after !== undefined && after > now) {
     return refuse(

@@ -20,7 +20,7 @@ export function rolloutConditions(state: ClusterState, owner: OwnerRollout): rea
       : [
           condition('RolloutPaused', 'True', {
             reason: 'Paused',
-            message: `${pauseReasons(state, { role, name }).join('; ')}. slipway rollout resume ${describeOwner({ role, name })} resumes it`,
+            message: `${pauseReasons(state, { role, name }).join('; ')}. To resume: slipway rollout resume ${describeOwner({ role, name })}`,
             since: pause.at,
           }),
         ];

@@ -15,7 +15,7 @@ export function describePause({ actor, reason }: Pick<Pause, 'actor' | 'reason'>
  */
 export function pausedConditions({ identity, paused }: ClusterState): readonly Condition[] {
   if (paused === undefined) return [];
-  const message = `${describePause(paused)}. slipway resume cluster ${identity.name} resumes it`;
+  const message = `${describePause(paused)}. To resume: slipway resume cluster ${identity.name}`;
   return [condition('Paused', 'True', { reason: 'Paused', message, since: paused.at })];
 }
 

@@ -151,6 +151,7 @@ test('a recovery that is refused suggests commands that succeed', async () => {
 });
 
 test('the commands that the CLI suggests schedule backups and export the backup key', async () => {
+  await succeed('backup schedule cluster/in-memory --remove');
   await paste(installed(), await run('backup schedule cluster/in-memory'), slipway('backup schedule cluster/in-memory --cron'));
   await succeed('backup schedule cluster/in-memory --remove');
   await paste(installed(), await run('backup create cluster/in-memory'), slipway('backup key export'));
@@ -175,7 +176,7 @@ test('the commands that describe suggests end a pause, and recover a cluster wit
 });
 
 test.each([
-  ['store/data', 0o777, /chmod go-w \S+/],
+  ['store', 0o777, /chmod go-w \S+/],
   ['keys/store.json', 0o644, /chmod 600 \S+/],
 ])('the Temporal worker starts after the user runs the chmod that the error suggests for %s', async (path, mode, command) => {
   await killProcess(requireProcess(installed().home, 'worker'));

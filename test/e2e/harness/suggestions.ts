@@ -48,4 +48,4 @@ export async function paste(installation: Installation, printed: CliResult, patt
 }
 
 /** Returns a pattern for `paste` that matches a Slipway command with these first words, up to its explanation or line end. */
-export const slipway = (words: string): RegExp => new RegExp(`(npx slipway|slipway|node \\S+) ${words}.*?(?= {3}\\(|$)`, 'm');
+export const slipway = (words: string): RegExp => new RegExp(`(npx slipway|slipway|node \\S+) ${words}.*?(?= {3}|$)`, 'm');

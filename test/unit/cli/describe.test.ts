@@ -104,7 +104,7 @@ describe("the CLI's list of what a cluster waits for", () => {
 
 describe('a paused cluster', () => {
   const paused = { ...running, paused: { actor: 'ada@laptop', at: at(1800), reason: 'the shop opens at nine' } };
-  const message = 'paused by ada@laptop: the shop opens at nine. slipway resume cluster demo resumes it';
+  const message = 'paused by ada@laptop: the shop opens at nine. To resume: slipway resume cluster demo';
 
   it('shows the pause while no operation is running', () => {
     expect(

@@ -162,7 +162,7 @@ describe('progress lines about waiting steps', () => {
     const waits = new WaitLines();
     expect(waits.next(held(1))).toEqual([]);
     expect(waits.next(held(5))).toEqual([
-      'demo-create-1: cluster paused by ada@laptop: lunch; slipway resume cluster demo resumes it',
+      'demo-create-1: cluster paused by ada@laptop: lunch. To resume: slipway resume cluster demo',
       'demo-control-plane: held up: waits for approval: slipway approve …',
     ]);
     expect(waits.next(held(60))).toEqual([]);
