@@ -76,6 +76,7 @@ test('the command that host check suggests for a port in use shows the program t
   const { stdout } = await installed().run(wordsOf('host check a'));
   expect(await onFirstHost(/sudo ss .*/.exec(stdout)?.[0] ?? 'false')).toMatch(/:10250 .*systemd-socket/);
   await onFirstHost('systemctl stop holder');
+  await succeed('host check a');
 });
 
 test('the errors for a cluster without a free host and for a host in use suggest commands that succeed', async () => {
