@@ -63,12 +63,15 @@ async function ensureSearchAttributes(session: TemporalSession): Promise<void> {
     );
   } catch (cause) {
     const flags = Object.entries(searchAttributes).map(([name, type]) => `--name ${name} --type ${type}`);
+    // Has no `cause`, because `explainRefusal` would replace this advice with its general one about roles.
     throw new SetupError({
       what: `the search attributes that Slipway writes cannot be registered: ${cause instanceof Error ? cause.message : String(cause)}`,
       where: `${session.target.address}, namespace ${namespace}`,
       unchanged: 'no worker was started',
-      next: flags.map((flag) => `temporal operator search-attribute create --namespace ${namespace} ${flag}`),
-      cause,
+      next: [
+        "as Temporal's administrator, run:",
+        ...flags.map((flag) => `temporal operator search-attribute create --namespace ${namespace} ${flag}`),
+      ],
     });
   }
 }

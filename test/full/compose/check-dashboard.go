@@ -17,7 +17,8 @@ func main() {
 		log.Fatal(err)
 	}
 	var parsed dashboard.Dashboard
-	if err := parsed.UnmarshalJSONStrict(text); err != nil {
+	// For a valid dashboard, the library returns an empty list of errors instead of nil.
+	if err := parsed.UnmarshalJSONStrict(text); err != nil && err.Error() != "" {
 		log.Fatal(err)
 	}
 	if err := parsed.Validate(); err != nil {
