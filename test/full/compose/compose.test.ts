@@ -177,7 +177,7 @@ test('the Web UI shows an encrypted payload through the codec server', async () 
   await expect.poll(() => page().locator('body').innerText(), { timeout: 60_000 }).toContain(`"name": "${cluster}"`);
 });
 
-test('manages the cluster again after all volumes were lost and restored from a backup', async () => {
+test('the Docker Compose installation manages its cluster again after all volumes were lost and restored from a backup', async () => {
   mkdirSync(at('saved'));
   const timed = async (script: string): Promise<void> => {
     const startedAt = Date.now();
@@ -188,7 +188,7 @@ test('manages the cluster again after all volumes were lost and restored from a 
   await sh('docker compose down --volumes');
   await timed('deploy/restore.sh "$1" >&2');
 
-  expect(await installation.succeed(['history', 'cluster', cluster])).toContain('a trial');
+  expect(await installation.succeed(['history', 'cluster', cluster, '-o', 'wide'])).toContain('a trial');
   await installation.succeed(['backup', 'verify', cluster]);
   await installation.succeed(['scale', `md/${cluster}-md-0`, '--replicas', '2', '--yes']);
   await expectClusterSound();

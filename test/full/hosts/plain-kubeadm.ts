@@ -10,7 +10,7 @@ import {
 } from '../../../domain/hosts/install-script.ts';
 import { renderDocuments } from '../../../domain/kubeadm/render-documents.ts';
 import { describeAddress, type HostAndPort } from '../../../domain/network/reach.ts';
-import { flannelImage } from '../../../node-image/versions.mjs';
+import { flannelImage, releaseOf } from '../../../node-image/versions.mjs';
 import type { HostAccess } from '../../../workers/hosts.ts';
 
 /** Creates a cluster by hand with kubeadm, on hosts that have no trace of Slipway. */
@@ -57,7 +57,7 @@ export async function makePlainCluster(
   const { address } = await find(first);
   await run(
     first,
-    `cat >${configPath} <<'END'\n${renderConfig(address, endpoint)}END\nkubeadm init --config ${configPath} --ignore-preflight-errors=${ignored}`,
+    `cat >${configPath} <<'END'\n${renderConfig(address, endpoint, version)}END\nkubeadm init --config ${configPath} --ignore-preflight-errors=${ignored}`,
   );
   await run(
     first,
@@ -92,7 +92,7 @@ async function installByHand(
   );
 }
 
-function renderConfig(address: string, endpoint: HostAndPort): string {
+function renderConfig(address: string, endpoint: HostAndPort, version: string): string {
   return renderDocuments([
     { apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'InitConfiguration', localAPIEndpoint: { advertiseAddress: address } },
     {
@@ -100,12 +100,15 @@ function renderConfig(address: string, endpoint: HostAndPort): string {
       kind: 'ClusterConfiguration',
       controlPlaneEndpoint: describeAddress(endpoint),
       networking: { podSubnet },
+      // The hosts have only Slipway's image of etcd, which may be newer than kubeadm's default.
+      etcd: { local: { imageTag: releaseOf(version).etcdImageTag } },
       apiServer: { certSANs: ['api.lab.example'], extraArgs: [{ name: 'event-ttl', value: '2h' }] },
     },
     {
       apiVersion: 'kubelet.config.k8s.io/v1beta1',
       kind: 'KubeletConfiguration',
       failSwapOn: false,
+      failCgroupV1: false,
       maxPods: 50,
       evictionHard: { 'nodefs.available': '0%', 'imagefs.available': '0%' },
     },
