@@ -1,6 +1,11 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { searchAttributes } from '../../../cli/local/temporal-server.ts';
 import { compileFlags } from '../../../node-image/setup/go-build.mjs';
+import { toolPath } from '../../../node-image/tool-paths.mjs';
+import { readInside } from '../../e2e/harness/docker.ts';
+import { until } from '../../e2e/harness/until.ts';
 import { scratchOfTest } from '../../scratch.ts';
+import { startTestHosts } from '../hosts/test-hosts.ts';
 import { shellIn } from './compose.ts';
 import { installPrometheus } from './programs.ts';
 
@@ -27,4 +32,36 @@ test("the dashboard follows Grafana's schema", async () => {
   );
   await sh('"$1/check" < "$DEPLOY/grafana-dashboard.json"', folder);
   await expect(sh('sed s/gridPos/grid/ "$DEPLOY/grafana-dashboard.json" | "$1/check"', folder)).rejects.toThrow('unexpected field');
+});
+
+test('systemd runs two workers of the installed package, and restarts one that is killed', async () => {
+  const lent = await startTestHosts({ count: 1, label: 'unit' });
+  onTestFinished(lent.remove);
+  const host = lent.hosts[0]?.name ?? '';
+  await sh(
+    `package=$(cd "$DEPLOY/.."; npm pack --silent --pack-destination "$2" | tail -n 1)
+    npm install --no-audit --no-fund --prefix "$2/slipway" "$2/$package"
+    docker cp "$2/slipway" "$1:/opt"; docker cp "$3" "$1:/usr/local/bin"; docker cp "$DEPLOY/slipway-worker@.service" "$1:/etc/systemd/system"`,
+    host,
+    scratchOfTest(),
+    toolPath('temporal'),
+  );
+  const attributes = Object.entries(searchAttributes).map(([name, type]) => `--search-attribute ${name}=${type}`);
+  await readInside(
+    host,
+    `set -e; useradd --system slipway; groupadd --force docker
+    mkdir -p /etc/slipway; echo TEMPORAL_ADDRESS=127.0.0.1:7233 >/etc/slipway/worker.env
+    systemd-run temporal server start-dev --headless ${attributes.join(' ')}
+    systemctl enable --now slipway-worker@9464 slipway-worker@9465`,
+  );
+  const untilStarts = (count: number) =>
+    until(`${count} starts of workers`, async () => {
+      const log = await readInside(host, 'journalctl -t slipway-worker -o cat');
+      expect(log.match(/^worker ready/gm) ?? [], log).toHaveLength(count);
+      return log;
+    });
+  await untilStarts(2);
+  await readInside(host, 'systemctl kill --signal=KILL slipway-worker@9464');
+  await untilStarts(3);
+  expect(await readInside(host, 'systemctl is-active slipway-worker@9464 slipway-worker@9465')).toBe('active\nactive');
 });
