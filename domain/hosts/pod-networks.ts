@@ -8,8 +8,8 @@ const ownersTools = ['podman', 'nerdctl', 'crio'];
 const aside = '.before-slipway';
 
 /**
- * Defines the shell function `is_owners`, which returns whether a file belongs to the owner's container tools and not
- * to a cluster.
+ * Defines the shell function `is_owners`, which returns whether a CNI file belongs to container tools that the host's owner
+ * uses, such as Podman, and not to a cluster.
  */
 const isOwners = `is_owners() { case "\${1##*/}" in ${ownersTools.map((tool) => `*${tool}*`).join('|')}) true ;; *) false ;; esac; }`;
 

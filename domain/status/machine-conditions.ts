@@ -56,7 +56,7 @@ function nodeReady(machine: Machine, { nodes }: ClusterObservation): Condition {
     const bootstrapping = machine.phase === 'Bootstrapping';
     return condition(type, 'False', {
       reason: bootstrapping ? 'Bootstrapping' : 'WaitingForBootstrap',
-      message: bootstrapping ? 'kubeadm has not finished on it' : 'kubeadm has not run on it yet',
+      message: bootstrapping ? 'kubeadm has not finished on it' : 'kubeadm has not run on the Machine yet',
       since: machine.phaseSince,
     });
   }

@@ -1,14 +1,13 @@
 // @ts-check
 /** Obtains programs that Slipway needs: from the cache, from elsewhere on this host, from their official release, or by building. */
-import { constants } from 'node:fs';
-import { access, chmod, copyFile, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cacheDir, partDir } from '../tool-paths.mjs';
 import { buildFromModules, buildFromSource } from './go-build.mjs';
 import { findPip, installPythonPackage } from './python-package.mjs';
 import { downloadRelease, releasesReachable } from './releases.mjs';
-import { tryCommand } from './run-command.mjs';
+import { isProgram, tryCommand } from './run-command.mjs';
 
 /** @typedef {import('../parts.mjs').Part} Part */
 /** @typedef {import('./go-toolchain.mjs').Go} Go */
@@ -20,9 +19,8 @@ const sources = fileURLToPath(new URL('..', import.meta.url));
  * True if all programs of a component, such as etcd, are in the cache.
  * @param {Part} part
  */
-export async function isPresent(part) {
-  const found = await Promise.all(part.programs.map((program) => isExecutable(programPath(part, program))));
-  return found.every(Boolean);
+export function isPresent(part) {
+  return part.programs.every((program) => isProgram(programPath(part, program)));
 }
 
 /**
@@ -126,7 +124,7 @@ async function findOnHost(part) {
   const onPath = (process.env['PATH'] ?? '').split(':').filter((entry) => entry !== '');
   for (const dir of [...beside, ...onPath]) {
     const path = join(dir, program);
-    if (!(await isExecutable(path))) continue;
+    if (!isProgram(path)) continue;
     const said = await tryCommand(path, part.versionCommand);
     if (said !== undefined && namesVersion(said, part.version)) return path;
   }
@@ -141,14 +139,4 @@ async function findOnHost(part) {
 export function namesVersion(answer, version) {
   const bare = version.replace(/^v/, '').replaceAll('.', '\\.');
   return new RegExp(`(?<![\\w.])v?${bare}(?![\\w.+-])`).test(answer);
-}
-
-/** @param {string} path */
-async function isExecutable(path) {
-  try {
-    await access(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -42,11 +42,11 @@ export const checkout = fileURLToPath(new URL('../..', import.meta.url)).replace
 export async function survey({ only, kubernetesVersion }) {
   const release = releaseOf(kubernetesVersion);
   const engineNeeded = only.has('docker') || only.has('image');
-  const [packages, engine, tools] = await Promise.all([
+  const [packages, engine] = await Promise.all([
     only.has('packages') ? packagesPresent(checkout) : true,
     engineNeeded ? engineState() : undefined,
-    only.has('tools') ? describeParts(hostParts({ release, platform: platformOf() })) : [],
   ]);
+  const tools = only.has('tools') ? describeParts(hostParts({ release, platform: platformOf() })) : [];
   const postgresql = only.has('postgresql') ? findPostgresql() : undefined;
   const browser = only.has('browser') ? findBrowser() : undefined;
   const ready = engine?.state === 'ready';
@@ -59,7 +59,7 @@ export async function survey({ only, kubernetesVersion }) {
       ])
     : [true, true];
   const parts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
-  const described = machineImage ? [] : await describeParts(parts);
+  const described = machineImage ? [] : describeParts(parts);
   return {
     packages,
     engine,
@@ -100,7 +100,7 @@ export function isComplete(found) {
 
 /** @param {readonly Part[]} parts */
 function describeParts(parts) {
-  return Promise.all(parts.map(async (part) => ({ part, present: await isPresent(part) })));
+  return parts.map((part) => ({ part, present: isPresent(part) }));
 }
 
 /** Returns digests of the sources of probe and pause, the two Go programs in this repository. The digests serve as their versions. */

@@ -69,7 +69,7 @@ export type SimulatedMachine = {
   readonly update?: 'installed' | 'in effect';
   /** The latest kubeadm command on the Machine. */
   readonly run?: KubeadmRun;
-  /** The last run of each other kubeadm command on the Machine, kept so that outdated attempts can be refused. */
+  /** The last run of each kubeadm command on the Machine except the latest, kept to refuse outdated attempts. */
   readonly earlierRuns: readonly KubeadmRun[];
   /** The etcd member whose data is on the Machine, and when its process starts to serve if the Machine stays on. */
   readonly etcd?: { readonly memberId: string; readonly upAt: number };

@@ -15,7 +15,7 @@ case "$1" in
   build) for last; do :; done; mkdir -p bin; printf '#!/bin/sh\\necho built\\n' >"bin/$(basename "$last")" ;;
 esac`;
 
-// A pip whose packages contain programs that only print their own name, or that refuses its requirements.
+// A fake pip. It either installs programs that only print their own name, or refuses to install anything.
 const pip = (install: string): string => `
 while [ $# -gt 0 ]; do
   case "$1" in --target) target=$2 ;; --requirement) pinned=$2 ;; --version) exit 0 ;; esac

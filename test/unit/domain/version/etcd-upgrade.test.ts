@@ -28,9 +28,12 @@ describe('the preflight check EtcdUpgradeSafe', () => {
     ['v1.37.3', undefined, ['3.5.35'], 'False'],
     ['v1.37.3', undefined, ['3.6.17', undefined], 'Unknown'],
     ['v1.12.0', undefined, ['3.5.35'], 'Unknown'],
-  ])('an upgrade to Kubernetes %s with etcd tag %s beside members of %j is safe: %s', ([version, imageTag, versions, status]) => {
-    expect(etcdUpgradeSafe(members(...versions), { version, imageTag })).toMatchObject({ type: 'EtcdUpgradeSafe', status });
-  });
+  ])(
+    'for an upgrade to %s (etcd imageTag: %s) of etcd members with the versions %j, its status is %s',
+    ([version, imageTag, versions, status]) => {
+      expect(etcdUpgradeSafe(members(...versions), { version, imageTag })).toMatchObject({ type: 'EtcdUpgradeSafe', status });
+    },
+  );
 
   test('the message names the members that are too old, and what Slipway does about them', () => {
     const [named] = members('3.5.24');
