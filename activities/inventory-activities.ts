@@ -10,6 +10,12 @@ import { testReachBetween } from './hosts/reach-between.ts';
 import { cancellationSignal } from './progress.ts';
 import type { CommandRunner } from './seams/command-runner.ts';
 import type { SecretBox } from './store/secret-box.ts';
+import type { ProvisionedPool } from '../api/host-pool.ts';
+import { stateOfHost } from '../domain/hosts/host-state.ts';
+import type { PoolState } from '../domain/hosts/order.ts';
+import { HostInUseError } from './hosts/errors.ts';
+import { PoolInUseError } from './provisioner/errors.ts';
+import { discardHost, removeUnknown } from './provisioner/order-hosts.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities({
@@ -63,9 +69,41 @@ export function createInventoryActivities({
       );
     },
 
-    /** @throws HostNotFoundError, HostInUseError */
-    async removeHost({ name }: { readonly name: string }): Promise<void> {
+    /**
+     * Takes a host out of the inventory. Has the provisioner remove a machine that it made, also one that no cluster knows.
+     * @returns the name of that provisioner's pool
+     * @throws HostNotFoundError, HostInUseError
+     */
+    async removeHost({ name }: { readonly name: string }): Promise<{ readonly pool?: string }> {
+      const entry = (await inventory.list()).find(({ host }) => host.name === name);
+      if (entry?.host.ordered !== undefined) {
+        if (stateOfHost(entry).state === 'being removed') return { pool: entry.host.pool };
+        if (entry.claim !== undefined) throw new HostInUseError(name, entry.claim);
+        await discardHost(inventory, name, 'a user has removed it');
+        return { pool: entry.host.pool };
+      }
+      const pool = entry === undefined ? await removeUnknown(inventory, name) : undefined;
+      if (pool !== undefined) return { pool };
       await inventory.remove(name);
+      return {};
+    },
+
+    listPools: (_request: Record<string, never>): Promise<readonly PoolState[]> => inventory.pools.list(),
+
+    /** `pools` are ProvisionedPools as JSON, sealed to the installation's key. Returns the names of the new and changed ones. */
+    async savePools({ pools, dryRun }: { readonly pools: readonly string[]; readonly dryRun: boolean }): Promise<readonly string[]> {
+      const read = pools.map((sealed): ProvisionedPool => JSON.parse(readSealedText(box.unseal(sealed, 'host-pool'))));
+      return (await Promise.all(read.map(async (pool) => ((await inventory.pools.save(pool, { dryRun })) ? [pool.name] : [])))).flat();
+    },
+
+    /** Forgets a pool's provisioner and its secrets. Returns false if the store has no such pool. @throws PoolInUseError */
+    async removePool({ name }: { readonly name: string }): Promise<boolean> {
+      const pool = (await inventory.pools.list()).find((each) => each.name === name);
+      if (pool === undefined) return false;
+      const users = [...pool.uses, ...pool.orders].map(({ cluster }) => cluster.name || 'no cluster');
+      if (users.length > 0) throw new PoolInUseError(name, [...new Set(users)]);
+      await inventory.pools.remove(name);
+      return true;
     },
   };
 }

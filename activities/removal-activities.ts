@@ -127,8 +127,9 @@ export function createRemovalActivities(deps: {
 
     async deleteMachine(task: MachineTask & { readonly madeAgain?: true }): Promise<void> {
       const { cluster, allocation, machine, madeAgain } = task;
+      const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
       await provider.machines.delete(
-        { cluster, allocation, machine: machine.name, machineUid: machine.uid, ...defined({ madeAgain }) },
+        { cluster, allocation, machine: machine.name, machineUid: machine.uid, ...defined({ madeAgain, isDiscarded }) },
         cancellationSignal(),
       );
     },

@@ -155,12 +155,22 @@ export type InMemoryMachineSpec = {
   readonly etcd?: Provisioning;
 };
 
+/** Parameters of a provisioner. Slipway reads the named ones too, for groups that have no Node yet. */
+export type KnownParameters = Readonly<Record<string, unknown>> & {
+  readonly cpu?: string | number | undefined;
+  readonly memory?: string | number | undefined;
+  readonly zone?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+};
+
 /** SSHMachineTemplate.spec.template.spec: which hosts of the inventory a Machine may use. */
 export type HostRequirements = {
   /** Name of the SSHHostPool from which the host must come; undefined: any pool. */
   readonly pool?: string;
   /** Selects hosts by their labels; undefined: any host. */
   readonly hostSelector?: LabelSelector;
+  /** Parameters for the pool's provisioner. They replace those of the pool, key by key. */
+  readonly parameters?: KnownParameters;
 };
 
 /**

@@ -1,4 +1,4 @@
-import type { SecretValue } from './desired-cluster.ts';
+import type { KnownParameters, SecretValue } from './desired-cluster.ts';
 
 /**
  * Commands that switch a host on and off, for example through IPMI, Redfish, a hypervisor or a cloud. The worker runs
@@ -46,6 +46,32 @@ export type WantedHost = {
   readonly packageRepository?: PackageRepository;
   /** Content of an OpenSSH private key file; undefined if the manifest names no key. */
   readonly privateKey: SecretValue | undefined;
+};
+
+/** The program that makes and removes the machines of a pool, and its limits. */
+export type Provisioner = {
+  readonly command: string;
+  readonly args: readonly string[];
+  /** Environment variables of the program. `isSecret`: the value comes from a Secret and is removed from messages. */
+  readonly env: readonly { readonly name: string; readonly value: string; readonly isSecret?: true }[];
+  readonly parameters: KnownParameters;
+  /** Number of machines that each cluster of the pool keeps, idle ones included. */
+  readonly minMachines: number;
+  /** Largest number of machines of all clusters together. */
+  readonly maxMachines: number;
+  readonly idleTimeoutMs: number;
+  /** Timeout for one call of the program, and for a new machine to answer SSH. */
+  readonly timeoutMs: number;
+};
+
+/** An SSHHostPool that has a provisioner. It holds secrets, so it leaves a process only encrypted. */
+export type ProvisionedPool = {
+  readonly name: string;
+  /** Login that the user data creates on each machine. */
+  readonly user: string;
+  readonly port: number;
+  readonly packageRepository?: PackageRepository;
+  readonly provisioner: Provisioner;
 };
 
 /** Kubernetes' type of Secrets that hold an SSH private key, and the name of the key's entry in the Secret. */

@@ -51,6 +51,11 @@ export const LIMITS = {
   signingKeyLength: 20_000,
   /** Largest number of arguments of a command that switches a host on or off. */
   powerArguments: 40,
+  /** Largest number of a provisioner's environment variables, and the longest value in characters. Linux allows 128 KiB for one. */
+  variables: 100,
+  variableLength: 100_000,
+  /** Largest size of a provisioner's parameters in characters of JSON. Each Machine and each order has a copy. */
+  parametersLength: 8192,
   /** Largest number of hosts that run the load balancer of a cluster's endpoint. */
   loadBalancerHosts: 10,
 } as const;

@@ -11,7 +11,7 @@ const shares = ['scaleDownUtilizationThreshold', 'scaleDownGpuUtilizationThresho
 const times = ['scaleDownUnneededTime', 'scaleDownUnreadyTime', 'maxNodeProvisionTime', 'maxNodeStartupTime'] as const;
 
 const effects: readonly Taint['effect'][] = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
-const podsPerNode = 110;
+export const podsPerNode = 110;
 
 type Texts = Readonly<Record<string, string>>;
 type Amounts = Readonly<Record<string, number>>;

@@ -33,6 +33,7 @@ import { createCredentials } from '../activities/pki/cluster-credentials.ts';
 import { createPlanActivities } from '../activities/plan-activities.ts';
 import { createJoinActivities, joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
 import { routeToHosts } from '../activities/provider-hosts/route.ts';
+import { tendPools } from '../activities/provisioner/tend-pools.ts';
 import { createRecordActivities } from '../activities/record-activities.ts';
 import { createRecoveryActivities } from '../activities/recovery-activities.ts';
 import { createRemovalActivities } from '../activities/removal-activities.ts';
@@ -194,6 +195,7 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     findCluster: (name) => clusters.find(name),
     records,
     listHosts: () => hosts.inventory.list(),
+    listPools: () => hosts.inventory.pools.list(),
     ledger,
     now,
   });
@@ -241,8 +243,13 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     host,
     watch,
     ends,
-    tendHosts: (signal: AbortSignal) =>
-      tendHosts({ ...hosts, forgetNode, signal, warn: (message, facts) => Runtime.instance().logger.warn(message, facts) }),
+    tendHosts: async (signal: AbortSignal) => {
+      const { logger } = Runtime.instance();
+      await Promise.all([
+        tendHosts({ ...hosts, forgetNode, signal, warn: (message, facts) => logger.warn(message, facts) }),
+        tendPools({ ...hosts, store, records, signal, now, log: (level, message, facts) => logger[level](message, facts) }),
+      ]);
+    },
     takeAlerts: composeAlerts({ client, records }),
     store,
     clusterHosts: await listClaimedHosts(store),

@@ -20,6 +20,7 @@ import type { ClusterRecords } from '../store/cluster-records.ts';
 import { ClusterObjects } from './cluster-objects.ts';
 import { NotScaledError } from './errors.ts';
 import type { AutoscalerLedger } from './ledger.ts';
+import type { PoolState } from '../../domain/hosts/order.ts';
 
 /** Timeout for listing all objects of a large cluster. */
 const patienceMs = 60_000;
@@ -72,6 +73,7 @@ export function createAutoscaler(deps: {
   readonly records: Pick<ClusterRecords, 'load'>;
   /** Lists the hosts of the inventory. */
   readonly listHosts: () => Promise<readonly HostEntry[]>;
+  readonly listPools: () => Promise<readonly PoolState[]>;
   readonly ledger: Pick<AutoscalerLedger, 'add'>;
   /** Starts the workflow that carries out a stored decision. Each cluster has at most one at a time. */
   readonly carryOut: (cluster: ClusterIdentity, decided: LedgerEntry) => Promise<void>;
@@ -113,10 +115,12 @@ export function createAutoscaler(deps: {
 
   const take = async (state: ClusterState, { objects, memory }: Followed): Promise<AutoscalerInput> => {
     const isOnHosts = state.desired.machineDeployments.some(({ infrastructure }) => infrastructure.ssh !== undefined);
+    const pools = isOnHosts ? await deps.listPools() : [];
     const hosts = isOnHosts ? await deps.listHosts() : [];
     return inputOf(state, {
       objects,
       hosts,
+      pools,
       memory,
       now: deps.now(),
       seed: seed(),

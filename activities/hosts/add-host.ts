@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
-import type { Host } from '../../domain/hosts/host.ts';
+import type { Host, OrderedHost } from '../../domain/hosts/host.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
 import { matchHost, type DescribedHost, type HostRefusal } from '../../domain/hosts/match-host.ts';
 import { moveNodeScript } from '../../domain/hosts/move-node-script.ts';
@@ -30,6 +30,7 @@ export type AddedHost =
 export async function addHost({
   inventory,
   described,
+  ordered,
   privateKey,
   trustOnFirstUse,
   signal,
@@ -37,6 +38,7 @@ export async function addHost({
 }: {
   readonly inventory: Inventory;
   readonly described: DescribedHost;
+  readonly ordered?: OrderedHost;
   /** SSH private key for logging in to the host: text of an OpenSSH key file. */
   readonly privateKey: string;
   readonly trustOnFirstUse: boolean;
@@ -58,7 +60,7 @@ export async function addHost({
     ...defined({ known: matched.known?.host, given: described.hostKey }),
   });
   if (refused !== undefined) return { refused };
-  const host: Host = { ...matched.host, hostKey: presented.publicLine };
+  const host: Host = { ...matched.host, hostKey: presented.publicLine, ...defined({ ordered }) };
   const { known } = matched;
   const isMoved = known !== undefined && (known.host.address !== address || known.host.port !== port);
   const copied = isMoved ? await refuseCopy(host, known, presented) : undefined;
@@ -95,7 +97,7 @@ export async function addHost({
  * Calls `work` with a runner that uses the given key, because the inventory has no key for this host yet, or an older
  * one.
  */
-async function withKey<T>(privateKey: string, host: Host, work: (runner: CommandRunner) => Promise<T>): Promise<T> {
+export async function withKey<T>(privateKey: string, host: Pick<Host, 'hostKey'>, work: (runner: CommandRunner) => Promise<T>): Promise<T> {
   const runner = createSshCommandRunner({ keys: { clientKey: async () => privateKey, hostKey: async () => host.hostKey } });
   try {
     return await work(runner);

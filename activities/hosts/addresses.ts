@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { defined } from '../../api/defined.ts';
-import { chooseHosts, countHostsFor, describeLack, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
+import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import { networksOverlap, parseIpv4Network } from '../../domain/network/ipv4.ts';
 import type { MachinePlace } from '../../domain/network/reach.ts';
@@ -11,6 +11,8 @@ import { ClusterDeletedError } from '../store/errors.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { HostNotClaimedError, NoHostError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
+import { countRoom, withSpec } from '../../domain/hosts/order.ts';
+import { requireHosts } from '../provisioner/order-hosts.ts';
 
 /**
  * Claims hosts of the inventory for clusters. Hosts bring their own addresses, so two clusters must only not share a
@@ -37,7 +39,11 @@ export function createHostAddresses(deps: {
   const claim = async (cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> => {
     let left = requests;
     while (left.length > 0) {
-      const { chosen, without } = chooseHosts(left, await inventory.list());
+      const pools = await inventory.pools.list();
+      const { chosen, without } = chooseHosts(
+        left.map((request) => withSpec(request, cluster, pools)),
+        await inventory.list(),
+      );
       if (without.length > 0) {
         // Releases the hosts of all requested Machines if one Machine gets none. Otherwise two clusters could each hold half of the hosts
         // that they need, and both would wait forever.
@@ -45,7 +51,9 @@ export function createHostAddresses(deps: {
           cluster,
           [...(await listOwn(cluster))].filter(([machine]) => requests.some((request) => request.machine === machine)),
         );
-        throw new NoHostError(cluster.name, describeLack(without));
+        await requireHosts(inventory, cluster, requests);
+        left = requests;
+        continue;
       }
       const lost = await Promise.all(
         left.map(async (request) =>
@@ -120,7 +128,8 @@ export function createHostAddresses(deps: {
         }
       }
     },
-    countFree: async ({ host }) => countHostsFor(host, await inventory.list()),
+    countFree: async ({ cluster, host }) =>
+      countRoom(host, cluster, { pools: await inventory.pools.list(), hosts: await inventory.list() }),
     ensureNetwork: async () => undefined,
   };
 }
@@ -129,6 +138,10 @@ function isWithin(cidr: string, address: string): boolean {
   return isIPv4(address) && networksOverlap(parseIpv4Network(cidr), parseIpv4Network(`${address}/32`));
 }
 
-function placeOn({ address, port, user, hostKey, facts }: Host): MachinePlace {
-  return { ...defined({ address: facts?.nodeAddress }), sshPort: port, ssh: { host: address, user, hostKey } };
+function placeOn({ address, port, user, hostKey, facts, pool, ordered }: Host): MachinePlace {
+  return {
+    ...defined({ address: facts?.nodeAddress, ordered: ordered && { pool, labels: ordered.nodeLabels } }),
+    sshPort: port,
+    ssh: { host: address, user, hostKey },
+  };
 }

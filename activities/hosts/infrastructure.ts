@@ -7,6 +7,7 @@ import type { Inventory } from './inventory.ts';
 import { createHostLoadBalancer } from './load-balancer.ts';
 import { createHostMachines } from './machines.ts';
 import type { HostSoftware } from './software.ts';
+import { untilCleanedUp } from '../provisioner/order-hosts.ts';
 
 /** Runs clusters on the hosts of the inventory. */
 export function createHostInfrastructure(deps: {
@@ -31,7 +32,9 @@ export function createHostInfrastructure(deps: {
     images: createHostImages(deps),
     async deleteCluster(cluster, signal) {
       const own = await inventory.listOf(cluster);
-      await Promise.all(own.map((entry) => release(entry, signal)));
+      // Ordered hosts need no cleaning: the cluster's tombstone makes their provisioner remove them.
+      await Promise.all(own.filter(({ host }) => host.ordered === undefined).map((entry) => release(entry, signal)));
+      await untilCleanedUp(inventory, cluster, signal);
       return { removed: own.map(({ host, claim }) => `host ${host.name} (${claim?.machine ?? 'endpoint'})`) };
     },
   };

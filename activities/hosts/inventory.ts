@@ -9,6 +9,7 @@ import { StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';
 import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors.ts';
+import { createPools, type Pools } from '../provisioner/pools.ts';
 
 /**
  * Who claims a host: a cluster's Machine, or its load balancer if `machine` is undefined. Only the same claimant can
@@ -20,6 +21,7 @@ type Located = Pick<Host, 'hostKey' | 'address' | 'port'>;
 
 /** The hosts that users added, kept in the store. Every call is idempotent. */
 export type Inventory = {
+  readonly pools: Pools;
   list(): Promise<readonly HostEntry[]>;
   /** Lists the hosts that the cluster has claimed, for Machines or its load balancer. */
   listOf(cluster: Pick<ClusterIdentity, 'uid'>): Promise<readonly HostEntry[]>;
@@ -38,6 +40,8 @@ export type Inventory = {
   findMoved(hostKey: string, before: HostAndPort): Promise<HostAndPort | undefined>;
   /** Removes the host and its SSH key. @throws HostInUseError */
   remove(name: string): Promise<void>;
+  /** Removes a host whose machine the provisioner of `pool` has removed, with its key and claim. Leaves other hosts of that name. */
+  forget(name: string, pool: string): Promise<void>;
   /** Returns the text of an OpenSSH private key file. @throws HostNotFoundError */
   loadKey(name: string): Promise<string>;
   /** Returns true if the claimant now has the host, also if it had it before. Only one of several claimants gets it. */
@@ -105,6 +109,7 @@ export function createInventory({
     return entries.filter((entry) => entry !== undefined);
   };
   return {
+    pools: createPools({ store, box, now }),
     list,
     listOf: async ({ uid }) => (await list()).filter(({ claim }) => claim?.cluster.uid === uid),
     find,
@@ -136,6 +141,11 @@ export function createInventory({
       if (claim !== undefined) throw new HostInUseError(name, claim);
       await store.delete(hostKey(name));
       await store.delete(secretKey(name));
+    },
+    async forget(name, pool) {
+      const host = (await findEntry(name))?.host;
+      if (host !== undefined && (host.ordered === undefined || host.pool !== pool)) return;
+      for (const key of [hostKey(name), secretKey(name), claimKey(name)]) await store.delete(key);
     },
     async loadKey(name) {
       const encrypted = await store.get(secretKey(name));

@@ -27,6 +27,7 @@ import { quarantineActor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
 import { createRunOnHost, requireSuccess } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
+import { discardHost } from '../provisioner/order-hosts.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -124,9 +125,12 @@ export function createHostMachines(deps: {
       if (entry === undefined) return;
       await restartHost({ runner, inventory, now }, { host: entry.host, since, signal, ...defined({ keepsPower }) });
     },
-    async delete({ cluster, machine, machineUid, madeAgain }, signal) {
+    async delete({ cluster, machine, machineUid, madeAgain, isDiscarded }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);
       if (entry === undefined || (entry.claim?.made !== undefined && entry.claim.made.uid !== machineUid)) return;
+      if (madeAgain !== true && isDiscarded === true && entry.host.ordered !== undefined) {
+        await discardHost(inventory, entry.host.name, `its Machine ${machine} was deleted or replaced`);
+      }
       if (madeAgain !== true) return release(entry, signal);
       const reason = await cleanHost(runner, entry.host, signal, cleanScript(entry.host));
       if (reason !== undefined) throw new Error(`host ${entry.host.name}: ${reason}. Machine ${machine} cannot be created again on it.`);

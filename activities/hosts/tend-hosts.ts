@@ -39,8 +39,8 @@ export async function tendHosts(deps: Deps): Promise<void> {
  * True if a quarantined host is waiting to be cleaned. False while it is being cleaned, because a second cleaning could still run when the
  * first has freed the host for a Machine.
  */
-function isWaiting({ host: { quarantined }, claim }: HostEntry): boolean {
-  if (claim !== undefined || quarantined?.actor !== quarantineActor) return false;
+function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolean {
+  if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor) return false;
   return quarantined.reason !== beingCleaned || Date.now() - quarantined.at > cleanTimeoutMs;
 }
 

@@ -63,8 +63,14 @@ export interface Machines {
     request: ClusterScope & MachineReference & { readonly since: number; readonly keepsPower?: true },
     signal: AbortSignal,
   ): Promise<void>;
-  /** `madeAgain`: the machine will be recreated under the same name, so its port and address stay reserved. */
-  delete(request: ClusterScope & MachineReference & { readonly madeAgain?: true }, signal: AbortSignal): Promise<void>;
+  /**
+   * `madeAgain`: the machine will be recreated under the same name, so its port and address stay reserved. `isDiscarded`: a user or a
+   * remediation chose this Machine, so a machine that a provisioner made must not serve another one.
+   */
+  delete(
+    request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true },
+    signal: AbortSignal,
+  ): Promise<void>;
   list(cluster: ClusterIdentity, signal: AbortSignal): Promise<readonly ObservedMachine[]>;
   /** Yields a cluster each time one of its machines stops running. Undefined for providers that cannot report this. */
   readonly ends?: (signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>;

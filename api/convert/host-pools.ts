@@ -1,19 +1,20 @@
-import { DEFAULT_HOST } from '../defaults.ts';
+import { DEFAULT_HOST, DEFAULT_PROVISIONER } from '../defaults.ts';
 import { defined } from '../defined.ts';
 import type { SecretValue } from '../desired-cluster.ts';
-import { nameHost, SSH_KEY_SECRET, type HostPower, type PackageRepository, type WantedHost } from '../host-pool.ts';
+import { nameHost, SSH_KEY_SECRET, type HostPower, type PackageRepository, type ProvisionedPool, type WantedHost } from '../host-pool.ts';
 import type { SSHHostPoolManifest } from '../schema/ssh-host-pool.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readHostKey } from '../validation/hosts.ts';
 import { normalizePrivateKey } from '../validation/ssh-private-keys.ts';
+import { parseDuration } from '../validation/durations.ts';
 
 /** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
 export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
   ofKind(resources, 'SSHHostPool').flatMap(({ name: pool, manifest }) => {
     if (manifest === undefined) return [];
-    const { hosts, user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, sshKeySecretRef, power } = manifest.spec;
+    const { hosts = [], user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, sshKeySecretRef, power } = manifest.spec;
     const packageRepository = convertRepository(manifest.spec.packageRepository);
     return hosts.map((host): WantedHost => ({
       pool,
@@ -33,10 +34,38 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
     }));
   });
 
-const findKey = (resources: readonly Resource[], name: string | undefined): SecretValue | undefined => {
+/** Returns the SSHHostPools in checked documents that have a provisioner. */
+export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] =>
+  ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
+    if (manifest?.spec.provisioner === undefined) return [];
+    const { user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, provisioner: given } = manifest.spec;
+    const env = (given.env ?? []).map(({ name: variable, value = '', valueFrom }) =>
+      valueFrom === undefined
+        ? { name: variable, value }
+        : { name: variable, value: findText(resources, valueFrom.secretKeyRef) ?? '', isSecret: true as const },
+    );
+    const provisioner = {
+      command: given.command,
+      args: given.args ?? [],
+      env,
+      parameters: given.parameters ?? {},
+      minMachines: given.minMachines ?? DEFAULT_PROVISIONER.minMachines,
+      maxMachines: given.maxMachines ?? DEFAULT_PROVISIONER.maxMachines,
+      idleTimeoutMs: parseDuration(given.idleTimeout ?? DEFAULT_PROVISIONER.idleTimeout) ?? 0,
+      timeoutMs: parseDuration(given.timeout ?? DEFAULT_PROVISIONER.timeout) ?? 0,
+    };
+    return [{ name, user, port, ...defined({ packageRepository: convertRepository(manifest.spec.packageRepository) }), provisioner }];
+  });
+
+const findText = (resources: readonly Resource[], { name, key }: { readonly name: string | undefined; readonly key: string }) => {
   const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name)?.manifest;
-  const key = secret === undefined ? undefined : readSecretData(secret).get(SSH_KEY_SECRET.key);
-  return key === undefined ? undefined : { plain: normalizePrivateKey(decodeText(key) ?? '') };
+  const bytes = secret === undefined ? undefined : readSecretData(secret).get(key);
+  return bytes === undefined ? undefined : decodeText(bytes);
+};
+
+const findKey = (resources: readonly Resource[], name: string | undefined): SecretValue | undefined => {
+  const key = findText(resources, { name, key: SSH_KEY_SECRET.key });
+  return key === undefined ? undefined : { plain: normalizePrivateKey(key) };
 };
 
 type Commands = {

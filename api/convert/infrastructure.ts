@@ -28,8 +28,12 @@ export const convertMachine = (resources: readonly Resource[], reference: Refere
 };
 
 /** Returns which hosts a Machine may use. An empty selector selects all hosts, as a missing one does, and is left out. */
-const convertRequirements = ({ pool, hostSelector }: SSHMachineTemplateManifest['spec']['template']['spec']['ssh']): HostRequirements =>
-  withoutEmpty({ pool, hostSelector: withoutEmpty({ ...hostSelector }) });
+const convertRequirements = ({
+  pool,
+  hostSelector,
+  parameters,
+}: SSHMachineTemplateManifest['spec']['template']['spec']['ssh']): HostRequirements =>
+  withoutEmpty({ pool, hostSelector: withoutEmpty({ ...hostSelector }), parameters });
 
 export const convertFailureDomains = (resources: readonly Resource[], reference: Reference): readonly FailureDomain[] =>
   Object.entries(findReferred(resources, INFRASTRUCTURE_CLUSTERS, reference).spec?.failureDomains ?? {})

@@ -1,6 +1,6 @@
 import { checkManifest, listProblems } from './check-manifest.ts';
-import { convertHostPools } from '../convert/host-pools.ts';
-import type { WantedHost } from '../host-pool.ts';
+import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
+import type { ProvisionedPool, WantedHost } from '../host-pool.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { warnOfMade, warnOfWritten } from './saved-objects.ts';
 import { problemOfText } from './text-problem.ts';
@@ -8,7 +8,12 @@ import { findWarnings } from '../validation/warnings.ts';
 import { readDocuments } from './yaml-documents.ts';
 
 export type HostPoolsResult =
-  | { readonly ok: true; readonly hosts: readonly WantedHost[]; readonly warnings: readonly ManifestProblem[] }
+  | {
+      readonly ok: true;
+      readonly hosts: readonly WantedHost[];
+      readonly pools: readonly ProvisionedPool[];
+      readonly warnings: readonly ManifestProblem[];
+    }
   | { readonly ok: false; readonly problems: readonly ManifestProblem[] };
 
 /**
@@ -28,7 +33,7 @@ export const parseHostPools = (text: string, { source }: { readonly source?: str
     ...warnOfWritten(documents),
     ...warnOfMade(documents),
   ]);
-  return { ok: true, hosts: convertHostPools(resources), warnings };
+  return { ok: true, hosts: convertHostPools(resources), pools: convertProvisionedPools(resources), warnings };
 };
 
 const describeNoPool = (source: string | undefined, isEmpty: boolean): ManifestProblem =>

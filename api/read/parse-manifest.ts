@@ -1,9 +1,9 @@
 import { checkManifest, listProblems } from './check-manifest.ts';
 import { convertCluster } from '../convert/cluster.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
-import { convertHostPools } from '../convert/host-pools.ts';
+import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
 import { expandsTooFar } from './expanded-size.ts';
-import type { WantedHost } from '../host-pool.ts';
+import type { ProvisionedPool, WantedHost } from '../host-pool.ts';
 import { LIMITS } from '../limits.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { warnOfMade, warnOfWritten } from './saved-objects.ts';
@@ -19,6 +19,8 @@ export type ManifestResult =
       readonly cluster: DesiredCluster;
       /** Hosts of the SSHHostPools in the same file. They are not part of the cluster. undefined if there are none. */
       readonly hosts?: readonly WantedHost[];
+      /** The SSHHostPools of the file that have a provisioner; undefined if there are none. */
+      readonly pools?: readonly ProvisionedPool[];
       readonly warnings: readonly ManifestProblem[];
     }
   | { readonly ok: false; readonly problems: readonly ManifestProblem[] };
@@ -48,7 +50,12 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
     ...warnOfWritten(documents),
     ...warnOfMade(documents),
   ]);
-  return { ok: true, cluster, ...withoutEmpty({ hosts: convertHostPools(resources) }), warnings };
+  return {
+    ok: true,
+    cluster,
+    ...withoutEmpty({ hosts: convertHostPools(resources), pools: convertProvisionedPools(resources) }),
+    warnings,
+  };
 };
 
 const describeNoCluster = ({ source, isEmpty }: { readonly source: string | undefined; readonly isEmpty: boolean }): ManifestProblem =>

@@ -24,18 +24,21 @@ export const listSecretSources = (resources: readonly Resource[]): readonly Secr
   resources.flatMap(({ kind, document }) => {
     const config = CONFIG_PATHS[kind];
     if (config === undefined) return [];
-    return [...listIn(document, [...config, 'files'], 'contentFrom'), ...listIn(document, [...config, 'users'], 'passwdFrom')];
+    return [
+      ...listIn(document, [...config, 'files'], ['contentFrom', 'secret']),
+      ...listIn(document, [...config, 'users'], ['passwdFrom', 'secret']),
+    ];
   });
 
-const listIn = (document: ManifestDocument, list: Path, field: string): readonly SecretSource[] => {
+const listIn = (document: ManifestDocument, list: Path, field: Path): readonly SecretSource[] => {
   const items = valueAt(document, list);
   if (!Array.isArray(items)) return [];
   return items.flatMap((_item: unknown, index): readonly SecretSource[] => {
-    const path: Path = [...list, index, field, 'secret'];
+    const path: Path = [...list, index, ...field];
     const secret = textAt(document, [...path, 'name']);
     if (!isMap(valueAt(document, path)) || secret === undefined) return [];
     const encoding = ENCODINGS.find((known) => known === textAt(document, [...list, index, 'encoding'])) ?? '';
-    return [{ document, path, secret, key: textAt(document, [...path, 'key']), use: field === 'passwdFrom' ? 'passwd' : encoding }];
+    return [{ document, path, secret, key: textAt(document, [...path, 'key']), use: field[0] === 'passwdFrom' ? 'passwd' : encoding }];
   });
 };
 
@@ -56,3 +59,9 @@ export const listKeyReferences = (resources: readonly Resource[]): readonly Omit
       return secret === undefined ? [] : [{ document, path, secret }];
     });
   });
+
+/** Returns the environment variables of provisioners that take their value from a Secret. */
+export const listVariableSources = (resources: readonly Resource[]): readonly SecretSource[] =>
+  ofKind(resources, 'SSHHostPool').flatMap(({ document }) =>
+    listIn(document, ['spec', 'provisioner', 'env'], ['valueFrom', 'secretKeyRef']),
+  );

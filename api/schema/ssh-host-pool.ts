@@ -6,9 +6,9 @@ import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin } from '..
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkComponent, checkRepositoryUri, checkSigningKey, checkSuite } from '../validation/package-repository.ts';
-import type { Check } from '../validation/wrong.ts';
 import { addWrong, integer, list, object, text } from './fields.ts';
 import { labels, objectMeta, status } from './metadata.ts';
+import { checkArgument, provisioner } from './provisioner.ts';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
 
@@ -33,9 +33,6 @@ const packageRepository = object({
     ]);
   }
 });
-
-const checkArgument: Check<string> = (value) =>
-  value === '' || value.includes('\0') ? { message: 'must be a word', expected: 'write an argument of the program' } : undefined;
 
 const port = integer({ min: 1, max: 65_535, expected: 'use a port such as 22' }).optional();
 const sshKeySecretRef = object({ name: text(checkObjectName) }).optional();
@@ -96,7 +93,11 @@ export const sshHostPoolSchema = object({
       .describe(
         "The only apt repository from which Slipway installs missing packages, such as containerd. The host's own sources are not changed. Default: the host's own sources.",
       ),
-    hosts: list(host, { max: LIMITS.hosts }),
+    provisioner: provisioner.optional().describe('A program that makes and removes machines when clusters need them.'),
+    hosts: list(host, { max: LIMITS.hosts }).optional(),
+  }).superRefine((spec, context) => {
+    if (spec.hosts !== undefined || spec.provisioner !== undefined) return;
+    addWrong(context, { reason: 'Required value', message: 'is missing', expected: 'list the hosts, or name a provisioner' }, ['hosts']);
   }),
   status,
 });

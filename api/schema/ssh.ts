@@ -9,6 +9,7 @@ import { addWrong, integer, isUnset, list, object, text, type Body } from './fie
 import { labelSelector } from './label-selector.ts';
 import { objectMeta, status, templateMeta } from './metadata.ts';
 import { failureDomainsV1Beta2 } from './v1beta2/docker.ts';
+import { parameters } from './provisioner.ts';
 
 /** Treats an endpoint with an empty host and port 0 as not set, because Cluster API writes it that way. */
 const orUnset = <Schema extends z.ZodType>(schema: Schema) =>
@@ -68,17 +69,23 @@ const sshMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
         spec: object({
           pool: text(checkObjectName).optional().describe('Name of an SSHHostPool. Unless set: hosts of any.'),
           hostSelector: labelSelector().optional().describe('Selects hosts by their labels. Default: all hosts.'),
+          parameters: parameters.optional().describe("For the provisioner of `pool`. They replace the pool's parameters, key by key."),
           preLoadImages: preLoadImages.describe(
             "Images to load onto the host before kubeadm runs. They must be present in the Docker engine of the worker's host.",
           ),
           providerID,
+        }).superRefine((spec, context) => {
+          if (spec.parameters === undefined || spec.pool !== undefined) return;
+          const expected = 'name the SSHHostPool whose provisioner gets the parameters';
+          addWrong(context, { reason: 'Required value', message: 'is missing', expected }, ['pool']);
         }),
       }),
     }),
     status,
   }).transform(({ metadata, spec: { template } }) => {
-    const { pool, hostSelector, preLoadImages: images } = template.spec;
-    return { metadata, spec: { template: { metadata: template.metadata, spec: { ssh: { pool, hostSelector }, preLoadImages: images } } } };
+    const { pool, hostSelector, parameters: given, preLoadImages: images } = template.spec;
+    const ssh = { pool, hostSelector, parameters: given };
+    return { metadata, spec: { template: { metadata: template.metadata, spec: { ssh, preLoadImages: images } } } };
   });
 
 export const sshMachineTemplateSchema = sshMachineTemplateOf('v1beta1');

@@ -4,16 +4,18 @@ import { problemAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
-import { listKeyReferences } from '../read/secret-sources.ts';
+import { listKeyReferences, listVariableSources } from '../read/secret-sources.ts';
 import { isObjectName } from './names.ts';
 import { placeOf } from './provided-rules.ts';
 import { checkPrivateKey } from './ssh-private-keys.ts';
 import type { Wrong } from './wrong.ts';
+import { checkVariableValue } from '../schema/provisioner.ts';
 
 /** Checks SSHHostPools: each host is listed once, and the Secrets that the pools name hold SSH keys. */
 export const checkHostPools = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...checkHosts(resources),
   ...checkKeys(resources),
+  ...checkVariables(resources),
 ];
 
 const NO_NAME: Wrong = {
@@ -70,3 +72,17 @@ const checkKeys = (resources: readonly Resource[]): readonly ManifestProblem[] =
       );
     });
 };
+
+const checkVariables = (resources: readonly Resource[]): readonly ManifestProblem[] =>
+  listVariableSources(resources).flatMap(({ document, path, secret: name, key }) => {
+    const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name);
+    if (secret?.manifest === undefined || key === undefined) return [];
+    const data = readSecretData(secret.manifest);
+    const value = data.get(key);
+    if (value === undefined) {
+      const expected = data.size === 0 ? 'add it there' : `use one of ${[...data.keys()].join(', ')}`;
+      return [problemAt(document, [...path, 'key'], { reason: 'Not found', message: `Secret ${name} has no such key`, expected })];
+    }
+    const wrong = checkVariableValue(decodeText(value) ?? '\0');
+    return wrong === undefined ? [] : [problemAt(document, [...path, 'key'], wrong)];
+  });

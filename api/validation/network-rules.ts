@@ -61,7 +61,7 @@ const describeOverlap = (pods: string): Wrong => ({
  */
 const findMachineIn = (resources: readonly Resource[], network: Network, whose: 'Pods' | 'Services'): Wrong | undefined => {
   const endpoints = ofKind(resources, 'SSHCluster').map(({ document }) => textAt(document, ['spec', 'controlPlaneEndpoint', 'host']) ?? '');
-  const hosts = ofKind(resources, 'SSHHostPool').flatMap(({ manifest }) => manifest?.spec.hosts.map(({ address }) => address) ?? []);
+  const hosts = ofKind(resources, 'SSHHostPool').flatMap(({ manifest }) => manifest?.spec.hosts?.map(({ address }) => address) ?? []);
   const inside = [...endpoints, ...hosts].find((address) => {
     const own = parseNetwork(`${address}/32`);
     return own !== undefined && overlaps(own, network);

@@ -2,7 +2,7 @@ import { isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } f
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
 import type { Resource } from '../read/read-resources.ts';
-import { listKeyReferences, listSecretSources } from '../read/secret-sources.ts';
+import { listKeyReferences, listSecretSources, listVariableSources } from '../read/secret-sources.ts';
 import { findNearest } from './suggestions.ts';
 
 type Reference = { readonly document: ManifestDocument; readonly path: Path; readonly kind: 'ConfigMap' | 'Secret'; readonly name: string };
@@ -21,7 +21,7 @@ export const listNamed = (set: Resource): readonly Reference[] => {
 
 const listReferences = (resources: readonly Resource[]): readonly Reference[] => [
   ...resources.filter(({ kind }) => kind === 'ClusterResourceSet').flatMap(listNamed),
-  ...listSecretSources(resources).map(({ document, path, secret }): Reference => ({
+  ...[...listSecretSources(resources), ...listVariableSources(resources)].map(({ document, path, secret }): Reference => ({
     document,
     path: [...path, 'name'],
     kind: 'Secret',

@@ -12,6 +12,8 @@ import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type Cre
 import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { bringHosts, findNewHosts, type HostsOfFile } from '../hosts/bring-hosts.ts';
+import { savePools } from '../hosts/save-pools.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { renderPlan } from '../render/plan.ts';
 import { requestPlan } from './change-after-plan.ts';
 import { followAnswer } from './send-command.ts';
@@ -41,10 +43,11 @@ export type Applied = CommandAccepted | undefined;
 export async function applyAfterPlan(
   desired: DesiredCluster,
   flags: ConfirmedApplyFlags,
-  { hosts, source }: HostsOfFile,
+  { hosts, pools = [], source }: HostsOfFile & { readonly pools?: readonly ProvisionedPool[] },
 ): Promise<Applied> {
   return withTemporal(async (session) => {
     const coming = hosts.length === 0 ? [] : await findNewHosts(session, { hosts, source });
+    const changedPools = await savePools(session, pools, { dryRun: true });
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
     const force = flags.force === true ? { force: true as const } : {};
@@ -52,10 +55,15 @@ export async function applyAfterPlan(
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(desired.name, { wanted: flags.plan, now: plan.order?.hash });
     }
-    if (hasChanges(plan) || coming.length > 0) {
+    if (hasChanges(plan) || coming.length > 0 || changedPools.length > 0) {
       writeStory(renderPlan(plan, colorsFor(process.stderr)));
       if (coming.length > 0) {
         writeStory(`Hosts that are added to the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`);
+      }
+      for (const { name, provisioner } of pools.filter((pool) => changedPools.includes(pool.name))) {
+        writeStory(
+          `Pool ${name} is stored first: the worker runs ${provisioner.command} to make up to ${provisioner.maxMachines} machines`,
+        );
       }
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
@@ -68,6 +76,7 @@ export async function applyAfterPlan(
       }
     }
     if (coming.length > 0) await bringHosts(session, { coming, source });
+    if (changedPools.length > 0) await savePools(session, pools, { dryRun: false });
     const applied = await carryOut(session, {
       desired: sealed,
       flags,

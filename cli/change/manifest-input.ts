@@ -4,7 +4,7 @@ import http from 'node:http';
 import { join, relative } from 'node:path';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { WantedHost } from '../../api/host-pool.ts';
+import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
 import { LIMITS } from '../../api/limits.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import { parseDocuments } from '../../api/read/parse-manifest.ts';
@@ -107,7 +107,11 @@ async function readManifest(path: string, what: string): Promise<ManifestText> {
 }
 
 /** A parsed manifest: its cluster, and its SSH hosts, which belong to the installation and not to the cluster. */
-export type ReadManifest = { readonly cluster: DesiredCluster; readonly hosts: readonly WantedHost[] };
+export type ReadManifest = {
+  readonly cluster: DesiredCluster;
+  readonly hosts: readonly WantedHost[];
+  readonly pools: readonly ProvisionedPool[];
+};
 
 /**
  * Parses manifests and prints warnings to stderr.
@@ -118,7 +122,7 @@ export function parseOrExplain(files: readonly ManifestText[]): ReadManifest {
   const colors = colorsFor(process.stderr);
   if (result.ok) {
     if (result.warnings.length > 0) writeStory(`${colors.yellow('Warnings')}\n${renderProblems(result.warnings, colors)}`);
-    return { cluster: result.cluster, hosts: result.hosts ?? [] };
+    return { cluster: result.cluster, hosts: result.hosts ?? [], pools: result.pools ?? [] };
   }
   throw explainProblems(files, result.problems);
 }

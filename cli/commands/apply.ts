@@ -14,10 +14,10 @@ export function register(command: Command): void {
     .option('-R, --recursive', 'also read the folders inside a folder')
     .action(async (flags: ConfirmedApplyFlags & { readonly filename: readonly string[]; readonly recursive?: true }) => {
       const files = await readManifests({ paths: flags.filename, recursive: flags.recursive });
-      const { cluster: desired, hosts } = parseOrExplain(files);
+      const { cluster: desired, hosts, pools } = parseOrExplain(files);
       const applied = await (
         await import('../change/apply-cluster.ts')
-      ).applyAfterPlan(desired, flags, { hosts, source: nameFiles(files) });
+      ).applyAfterPlan(desired, flags, { hosts, pools, source: nameFiles(files) });
       if (applied === undefined || applied.result === 'unchanged') return;
       (await import('../change/next-commands.ts')).tellNextCommands(desired, { underWay: flags.detach === true });
     });

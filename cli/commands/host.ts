@@ -71,7 +71,7 @@ function registerShowing(command: Command): void {
   command
     .command('list')
     .summary('list all hosts and the clusters that use them')
-    .description('Lists the hosts of the inventory, with the Machine that runs on each.')
+    .description('Lists the hosts of the inventory, with the Machine that runs on each, and the other machines of provisioners.')
     .addOption(outputOption(outputFormats))
     .action(async ({ output }: { readonly output: OutputFormat }) => (await import('../hosts/show-hosts.ts')).listHosts(output));
   command
@@ -131,7 +131,10 @@ function registerUse(command: Command): void {
   command
     .command('remove')
     .summary('take a host back')
-    .description('Removes an unused host from the inventory, and deletes its stored SSH key. Nothing is changed on the host.')
+    .description(
+      'Removes an unused host from the inventory, and deletes its stored SSH key. Nothing is changed on the host.\n' +
+        'If a provisioner made the machine, it removes it, also one that no cluster knows. pool/NAME removes an unused provisioner.',
+    )
     .argument(...host)
     .option(...reasonFlag)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).removeHost(name));

@@ -17,8 +17,9 @@ export function register(command: Command): void {
     .option('--force', 'plan as for apply --force, which overrides values that other commands have set')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (flags: PlanFlags & { readonly recursive?: true }) => {
-      const { cluster, hosts } = parseOrExplain(await readManifests({ paths: flags.filename, recursive: flags.recursive }));
+      const { cluster, hosts, pools } = parseOrExplain(await readManifests({ paths: flags.filename, recursive: flags.recursive }));
       if (hosts.length > 0) writeStory("An apply first adds the manifest's missing hosts to the inventory.");
+      if (pools.length > 0) writeStory("An apply first stores the manifest's provisioners.");
       await (await import('../change/show-plan.ts')).showPlan(cluster, flags);
     });
 }

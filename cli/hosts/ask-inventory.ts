@@ -14,6 +14,9 @@ const questions = {
   checkHosts: { idPrefix: 'inventory/check', unchanged: 'nothing was changed on the hosts', timeoutMs: surveyTimeoutMs },
   cleanHosts: { idPrefix: 'inventory/clean', unchanged: 'hosts that were not cleaned stay in quarantine', timeoutMs: surveyTimeoutMs },
   cordonHost: { idPrefix: 'inventory/cordon', unchanged: 'nothing was changed' },
+  listPools: { idPrefix: 'inventory/list-pools', unchanged: 'nothing was changed' },
+  savePools: { idPrefix: 'inventory/save-pools', unchanged: 'no cluster was changed' },
+  removePool: { idPrefix: 'inventory/remove-pool', unchanged: 'nothing was changed' },
   removeHost: { idPrefix: 'inventory/remove', unchanged: 'nothing was changed' },
 };
 

@@ -4,6 +4,8 @@ import { nameFiles, readManifests } from '../change/manifest-input.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { readHosts, type HostDefaults } from './read-hosts.ts';
 import { sendHosts } from './send-hosts.ts';
+import { savePools } from './save-pools.ts';
+import { writeStory } from '../terminal.ts';
 
 export type ImportFlags = HostDefaults & { readonly filename: readonly string[]; readonly trustOnFirstUse?: true };
 
@@ -13,10 +15,13 @@ export type ImportFlags = HostDefaults & { readonly filename: readonly string[];
  */
 export async function importHosts(flags: ImportFlags): Promise<void> {
   const files = await readManifests({ paths: flags.filename, what: 'the list of hosts' });
-  const hosts = (await Promise.all(files.map(async (file) => readHosts(file, flags)))).flat();
-  const { refusals, areFit } = await withTemporal((session) =>
-    sendHosts(session, hosts, { trustOnFirstUse: flags.trustOnFirstUse === true }),
-  );
+  const read = await Promise.all(files.map(async (file) => readHosts(file, flags)));
+  const [hosts, pools] = [read.flatMap((each) => each.hosts), read.flatMap((each) => each.pools)];
+  const { refusals, areFit } = await withTemporal(async (session) => {
+    const changed = await savePools(session, pools, { dryRun: false });
+    for (const { name } of pools) writeStory(`the provisioner of pool ${name} is ${changed.includes(name) ? 'stored' : 'unchanged'}`);
+    return sendHosts(session, hosts, { trustOnFirstUse: flags.trustOnFirstUse === true });
+  });
   if (!areFit) process.exitCode = exitCodeOf('differs');
   if (refusals.length === 0) return;
   throw new PartialError({

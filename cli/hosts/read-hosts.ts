@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import type { WantedHost } from '../../api/host-pool.ts';
+import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
 import { parseHostPools } from '../../api/read/parse-host-pools.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
@@ -17,15 +17,19 @@ export type HostWithKey = { readonly described: DescribedHost; readonly key: str
 /** Default SSH user, key and pool for hosts whose description does not name them. */
 export type HostDefaults = { readonly user?: string; readonly keyFile?: string; readonly pool?: string };
 
+type ReadHosts = { readonly hosts: readonly HostWithKey[]; readonly pools: readonly ProvisionedPool[] };
+
 /**
  * Reads hosts and their keys from a list or from SSHHostPools, and detects the format itself.
  * @throws InvalidManifestError after printing all problems
  */
-export async function readHosts(file: ManifestText, defaults: HostDefaults): Promise<readonly HostWithKey[]> {
-  return /["']?\bkind["']?\s*:\s*["']?SSHHostPool\b/.test(file.text) ? readPools(file, defaults) : readList(file, defaults);
+export async function readHosts(file: ManifestText, defaults: HostDefaults): Promise<ReadHosts> {
+  return /["']?\bkind["']?\s*:\s*["']?SSHHostPool\b/.test(file.text)
+    ? readPools(file, defaults)
+    : { hosts: await readList(file, defaults), pools: [] };
 }
 
-async function readPools({ text, source }: ManifestText, { keyFile }: HostDefaults): Promise<readonly HostWithKey[]> {
+async function readPools({ text, source }: ManifestText, { keyFile }: HostDefaults): Promise<ReadHosts> {
   const result = parseHostPools(text, { source });
   if (!result.ok) throw explainProblems([{ source }], result.problems);
   const colors = colorsFor(process.stderr);
@@ -45,7 +49,7 @@ async function readPools({ text, source }: ManifestText, { keyFile }: HostDefaul
     return [];
   });
   if (problems.length > 0) throw explainPlaced(source, problems);
-  return hosts;
+  return { hosts, pools: result.pools };
 }
 
 /** Converts a host of an SSHHostPool to a description. `key`: its private key, if the pool names one. */

@@ -1,18 +1,34 @@
 import { writeValue, type OutputFormat } from '../output.ts';
-import { renderHost, renderHosts } from '../render/hosts.ts';
+import { renderHost, renderHosts, renderPoolMachines } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
+import { viewPool } from '../views/pool-view.ts';
 import { askInventory } from './ask-inventory.ts';
 import { parseHost } from './host-argument.ts';
 
 export async function listHosts(output: OutputFormat): Promise<void> {
-  const entries = await withTemporal((session) => askInventory(session, 'listHosts', {}));
-  if (output === 'json' || output === 'yaml') return writeValue({ kind: 'HostList', items: entries.map(viewHost) }, output);
+  const [entries, states] = await withTemporal((session) =>
+    Promise.all([askInventory(session, 'listHosts', {}), askInventory(session, 'listPools', {})]),
+  );
+  const pools = states.map((pool) => viewPool(pool, entries));
+  if (output === 'json' || output === 'yaml') {
+    return writeValue({ kind: 'HostList', items: entries.map(viewHost), ...(pools.length > 0 && { pools }) }, output);
+  }
   if (output === 'name') return entries.forEach(({ host }) => writeData(`host/${host.name}`));
-  if (entries.length > 0) return writeData(renderHosts(entries, { wide: output === 'wide', now: Date.now() }));
-  writeStory(`the inventory has no host\n${renderNext(['slipway host add ADDRESS --user USER --key-file FILE'])}`);
+  const options = { wide: output === 'wide', now: Date.now() };
+  const others = pools.flatMap(({ machines }) => machines);
+  const tables = [
+    entries.length > 0 ? renderHosts(entries, options) : [],
+    others.length > 0 ? renderPoolMachines(pools, options) : [],
+  ].flat();
+  if (tables.length > 0) writeData(tables.join('\n\n'));
+  else writeStory(`the inventory has no host\n${renderNext(['slipway host add ADDRESS --user USER --key-file FILE'])}`);
+  for (const problem of pools.flatMap(({ problems }) => problems)) writeStory(problem);
+  if (others.some(({ state }) => state === 'unknown')) {
+    writeStory(`no cluster knows the machines in state "unknown", and they still cost\n${renderNext(['slipway host remove NAME'])}`);
+  }
 }
 
 export async function describeHost(argument: string, output: OutputFormat): Promise<void> {

@@ -8,6 +8,7 @@ import { renderFindings } from './findings.ts';
 import type { ListingOptions } from './listings.ts';
 import { printableLine } from './printable.ts';
 import { renderTable } from './table.ts';
+import type { PoolView } from '../views/pool-view.ts';
 
 export function renderHosts(entries: readonly HostEntry[], { wide, now }: ListingOptions): string {
   return renderTable({
@@ -37,7 +38,7 @@ export function renderHosts(entries: readonly HostEntry[], { wide, now }: Listin
         host.failureDomain ?? '-',
         ...(wide
           ? [
-              claim?.cluster.name ?? '-',
+              claim?.cluster.name ?? host.ordered?.cluster ?? '-',
               host.user,
               facts === undefined ? '-' : `${facts.system} ${facts.architecture}`,
               facts === undefined ? '-' : formatMebibytes(facts.diskMiB),
@@ -51,6 +52,24 @@ export function renderHosts(entries: readonly HostEntry[], { wide, now }: Listin
   });
 }
 
+/** Returns a table of the machines of provisioners that are not hosts. */
+export function renderPoolMachines(pools: readonly PoolView[], { now }: ListingOptions): string {
+  return renderTable({
+    header: ['NAME', 'POOL', 'ADDRESS', 'STATE', 'CLUSTER', 'AGE', 'ID'],
+    rows: pools.flatMap(({ name: pool, machines }) =>
+      machines.map(({ name, address, state, cluster, since, id }) => [
+        printableLine(name),
+        pool,
+        address ?? '-',
+        state,
+        cluster ?? '-',
+        formatAge(now - Date.parse(since)),
+        printableLine(id ?? '-'),
+      ]),
+    ),
+  });
+}
+
 /** Returns what runs on a host: a Machine such as "demo-md-0-x2f9k", "(endpoint)" for a load balancer, or "-" for nothing. */
 function describeUse({ host, claim }: HostEntry): string {
   if (claim === undefined) return '-';
@@ -61,7 +80,7 @@ function describeUse({ host, claim }: HostEntry): string {
 /** Returns one host in the layout of `kubectl describe`, without a final line break. */
 export function renderHost(entry: HostEntry, colors: Colors, now: number): string {
   const { host, claim } = entry;
-  const { facts, findings = [], cordoned, quarantined, outage, packageRepository } = host;
+  const { facts, findings = [], cordoned, quarantined, outage, packageRepository, ordered } = host;
   const use = claim?.machine === undefined ? 'endpoint' : `Machine ${claim.machine}`;
   const note = ({ at, actor, reason }: HostNote): string => `${formatAge(now - at)} ago by ${actor}: ${printableLine(reason, 400)}`;
   const rows: readonly (readonly [string, string | undefined])[] = [
@@ -69,6 +88,7 @@ export function renderHost(entry: HostEntry, colors: Colors, now: number): strin
     ['Pool', host.pool],
     ['State', stateOfHost(entry).state],
     ['Use', claim === undefined ? undefined : `${use} of cluster ${claim.cluster.name} for ${formatAge(now - claim.at)}`],
+    ['Made', ordered && `${formatAge(now - ordered.since)} ago for cluster ${ordered.cluster}, as ${printableLine(ordered.machineId)}`],
     ['Down', claim === undefined || outage === undefined ? undefined : note(outage)],
     ['Cordoned', cordoned === undefined ? undefined : note(cordoned)],
     ['Quarantined', quarantined === undefined ? undefined : note(quarantined)],

@@ -51,6 +51,7 @@ const byType: Readonly<Record<string, ErrorClass>> = {
   RevisionNotFound: NotFoundError,
   HostNotFound: NotFoundError,
   HostInUse: ConflictError,
+  PoolInUse: ConflictError,
   HostAway: NoWorkerError,
   PkiUnreadable: ConflictError,
   VersionNotAvailable: VersionNotAvailableError,

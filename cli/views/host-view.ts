@@ -38,6 +38,7 @@ export function viewHost(entry: HostEntry) {
     machine: claim?.machine ?? null,
     facts: facts === undefined ? null : { ...facts, at: time(facts.at) },
     findings,
+    ...(host.ordered && { ordered: { cluster: host.ordered.cluster, id: host.ordered.machineId, since: time(host.ordered.since) } }),
     cordoned: viewNote(cordoned),
     quarantined: viewNote(quarantined),
   };

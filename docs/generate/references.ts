@@ -1,4 +1,5 @@
 import { printManifestSchema } from '../../api/generate/manifest-schema.ts';
+import { printProvisionerSchema } from '../../api/provisioner-protocol.ts';
 import { printCommands } from './commands.ts';
 import { printEnvironment } from './environment.ts';
 import { printFields } from './fields.ts';
@@ -11,5 +12,6 @@ export const references: Readonly<Record<string, () => string | Promise<string>>
   'reference/fields.md': printFields,
   'reference/kubernetes.md': printReleases,
   'manifest.schema.json': printManifestSchema,
+  'provisioner.schema.json': printProvisionerSchema,
   ...withCurrentReleases,
 };

@@ -60,10 +60,16 @@ export type NodeGroup = GroupAnnotations & {
   readonly reserved?: Resources;
   /** Machines without a Node. `since`: when each was requested. */
   readonly unregistered: readonly { readonly machine: string; readonly since: number }[];
-  /** If Machines are hosts: number of free hosts in the inventory that this group can use. */
+  /** If Machines are hosts: number of hosts for this group that are free or can be ordered. */
   readonly spareHosts?: number;
   /** The latest failure to create a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */
-  readonly failure?: { readonly at: number; readonly message: string; readonly machine?: string };
+  readonly failure?: {
+    readonly at: number;
+    readonly message: string;
+    readonly machine?: string;
+    /** Number of Machines for which a provisioner has delivered no host. */
+    readonly undelivered?: number;
+  };
 };
 
 export type PodDisruptionBudget = {

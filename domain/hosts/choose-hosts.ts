@@ -2,9 +2,18 @@ import type { HostRequirements } from '../../api/desired-cluster.ts';
 import { selects } from '../../api/label-selector.ts';
 import type { Host, HostEntry } from './host.ts';
 import { isQuarantined } from './host-state.ts';
+import type { MachineRole } from '../state/machine.ts';
 
 /** A Machine that needs a host. */
-export type HostRequest = { readonly machine: string; readonly requirements: HostRequirements; readonly failureDomain?: string };
+export type HostRequest = {
+  readonly machine: string;
+  readonly requirements: HostRequirements;
+  readonly failureDomain?: string;
+  /** What a provisioner makes the host for; undefined: a worker. */
+  readonly role?: MachineRole | 'load-balancer';
+  /** Hash of the specification of ordered hosts that fit; undefined: no ordered host fits. */
+  readonly spec?: string;
+};
 
 /** Requests for hosts, by the name of the Machine that needs one. */
 export type HostRequests = Readonly<Record<string, Omit<HostRequest, 'machine'>>>;
@@ -74,10 +83,11 @@ export function refuseAnybody({ host, claim }: HostEntry): string | undefined {
 }
 
 function refuseRequest(
-  { requirements: { pool, hostSelector }, failureDomain }: Omit<HostRequest, 'machine'>,
+  { requirements: { pool, hostSelector }, failureDomain, spec }: Omit<HostRequest, 'machine'>,
   host: Host,
 ): string | undefined {
   if (pool !== undefined && host.pool !== pool) return 'in another pool';
+  if (host.ordered !== undefined && host.ordered.spec !== spec) return 'made for other Machines';
   if (hostSelector !== undefined && !selects(hostSelector, host.labels)) return 'without the required labels';
   return failureDomain === undefined || host.failureDomain === failureDomain
     ? undefined

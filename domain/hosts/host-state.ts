@@ -1,11 +1,20 @@
 import { defined } from '../../api/defined.ts';
-import type { Host, HostEntry } from './host.ts';
+import type { Host, HostClaim, HostEntry } from './host.ts';
 
-export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked';
+export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked' | 'being removed';
+
+/** Stands in for the cluster's UID in the claim of a host that its provisioner removes. */
+const removalUid = 'removal';
+
+/** Returns the claimant of a host that its provisioner removes. The claim keeps Machines away. */
+export function removalOf(cluster: HostClaim['cluster']): Pick<HostClaim, 'cluster' | 'machine'> {
+  return { cluster: { ...cluster, uid: removalUid }, machine: '-' };
+}
 
 /** Returns a host's state in the inventory, such as "in use" or "quarantined", with the reason if one is known. */
 export function stateOfHost({ host, claim }: HostEntry): { readonly state: HostState; readonly reason?: string } {
   const { quarantined, cordoned, outage, findings = [] } = host;
+  if (claim?.cluster.uid === removalUid) return { state: 'being removed' };
   if (claim !== undefined) return { state: 'in use', ...defined({ reason: outage?.reason }) };
   if (quarantined !== undefined) return { state: 'quarantined', reason: quarantined.reason };
   if (isQuarantined(host)) {

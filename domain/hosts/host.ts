@@ -34,6 +34,20 @@ export type Host = {
   readonly quarantined?: HostQuarantine;
   /** Set if the host is part of a load balancer and does not work. */
   readonly outage?: HostNote;
+  /** Set if the pool's provisioner has made the host. */
+  readonly ordered?: OrderedHost;
+};
+
+export type OrderedHost = {
+  /** Hash of the order's specification. Only requests with the same hash get the host. */
+  readonly spec: string;
+  /** Name of the cluster that ordered it. */
+  readonly cluster: string;
+  /** The cloud's ID of the machine. */
+  readonly machineId: string;
+  /** When the provisioner reported the machine, in epoch milliseconds. */
+  readonly since: number;
+  readonly nodeLabels: Readonly<Record<string, string>>;
 };
 
 /** Who or what cordoned or quarantined a host or reported its outage, why, and when (epoch milliseconds). */

@@ -4,7 +4,14 @@ import { automatic, type Operation, type OperationDecision } from '../state/oper
 import { withOperation } from '../state/update-state.ts';
 
 /** Names of the errors that mean that a Machine got no host. Adding, freeing, repairing or uncordoning a host resolves them. */
-const refusals: readonly string[] = ['HostInUseError', 'HostNotFoundError', 'HostRefusedError', 'NoHostError'];
+const refusals: readonly string[] = [
+  'HostInUseError',
+  'HostNotFoundError',
+  'HostRefusedError',
+  'NoHostError',
+  'HostsOrderedError',
+  'NotProvisionedError',
+];
 
 const askEveryMs = 10_000;
 

@@ -23,7 +23,9 @@ export function sshReach({ sshPort, ssh }: SshReach): SshReach {
 }
 
 /** Location of a new Machine. `address` is set if it runs on a host; otherwise it gets the next address of the cluster's subnet. */
-export type MachinePlace = SshReach & { readonly address?: string };
+export type MachinePlace = SshReach & { readonly address?: string; readonly ordered?: OrderedPlace };
+/** Set for a Machine whose host a provisioner has made: the pool, and the labels for its Node. */
+export type OrderedPlace = { readonly pool: string; readonly labels: Readonly<Record<string, string>> };
 /** Locations of new Machines, by the name of the Machine. */
 export type MachinePlaces = Readonly<Record<string, MachinePlace>>;
 

@@ -16,7 +16,7 @@ export type NodeMetadata = {
  */
 export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMetadata {
   const owner = findOwner(desired, machine);
-  const labels = selectNodeLabels(owner?.machineMetadata.labels ?? {});
+  const labels = { ...machine.ordered?.labels, ...selectNodeLabels(owner?.machineMetadata.labels ?? {}) };
   const annotations = selectNodeAnnotations(owner?.machineMetadata.annotations ?? {});
   const always = nodeTaints(desired, machine);
   return {

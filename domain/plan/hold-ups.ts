@@ -5,7 +5,7 @@ import type { HoldUp } from '../state/hold-up.ts';
 import { isOpen } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { runningSteps, type Wait } from '../state/plan-parts.ts';
-import type { StepPlan } from './step-plan.ts';
+import { recheckEveryMs, type StepPlan } from './step-plan.ts';
 import { dateChecks } from '../quorum/date-checks.ts';
 
 /**
@@ -27,6 +27,11 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
   ];
   if (holdUps.length === before.length && holdUps.every((holdUp) => before.includes(holdUp))) return state;
   return bump(holdUps.length === 0 ? rest : { ...rest, holdUps });
+}
+
+/** Returns the plan with waits for ordered hosts. The cluster workflow then shows them, and asks for the hosts again. */
+export function withWaits<Plan extends StepPlan>(plan: Plan, waits: readonly Wait[]): Plan {
+  return waits.length === 0 ? plan : { ...plan, waiting: [...plan.waiting, ...waits], recheckMs: plan.recheckMs ?? recheckEveryMs };
 }
 
 /** After a join, the static Pods of the new Machine usually become Ready within seconds. */

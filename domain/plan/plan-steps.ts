@@ -23,9 +23,22 @@ export type ClusterStepPlan = StepPlan & {
   readonly operations: ReadonlyMap<string, StepPlan>;
 };
 
-export function planSteps(state: ClusterState, facts?: PlanFacts): ClusterStepPlan {
+/** @param awaited owners whose new Machines have no host yet. Their operations start nothing, because the planner counts on those Machines. */
+export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: readonly Wait[] = []): ClusterStepPlan {
+  const isHeld = ({ id, phase, verb }: Operation): boolean =>
+    phase === 'Running' &&
+    verb !== 'delete' &&
+    awaited.some(
+      ({ subject: name, role = 'worker' }) => state.allocation === undefined || operationOfOwner(state, { role, name })?.id === id,
+    );
+  const held: StepPlan = { action: 'wait', start: [], waiting: [], reasons: ['hosts are ordered'] };
   const heeded = { ...state, desired: heedSpareHosts(state) };
-  return joinPlans(new Map(plannedOperations(state).map((operation) => [operation.id, planOperation(heeded, operation, facts)])), state);
+  return joinPlans(
+    new Map(
+      plannedOperations(state).map((operation) => [operation.id, isHeld(operation) ? held : planOperation(heeded, operation, facts)]),
+    ),
+    state,
+  );
 }
 
 /** @param operations plans of the unfinished operations, by the operations' IDs */

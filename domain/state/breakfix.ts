@@ -24,3 +24,8 @@ export function existingMachines({
 }): readonly Machine[] {
   return breakfix.length === 0 ? machines : [...machines, ...breakfix.map(({ machine }) => machine)];
 }
+
+/** Returns why a Machine is in breakfix, with a warning if a cloud charges for it. */
+export function explainTicket({ machine: { ordered }, reason }: BreakfixTicket): string {
+  return ordered === undefined ? reason : `${reason}; its machine of pool ${ordered.pool} keeps running, and still costs`;
+}

@@ -1,6 +1,6 @@
 import type { MachineInfrastructure } from '../../api/desired-cluster.ts';
 import type { Taint } from '../../api/taint.ts';
-import type { SshReach } from '../network/reach.ts';
+import type { OrderedPlace, SshReach } from '../network/reach.ts';
 
 export type MachineRole = 'control-plane' | 'worker';
 
@@ -47,6 +47,7 @@ export type Machine = SshReach & {
   readonly failureDomain?: string;
   /** IPv4 address on the cluster's network. It never changes, because etcd's peer URLs contain it. */
   readonly address: string;
+  readonly ordered?: OrderedPlace;
   readonly phase: MachinePhase;
   /** Set if a user or Slipway asked to remove exactly this Machine. Its owner then creates a replacement. */
   readonly deletion?: MachineDeletion;

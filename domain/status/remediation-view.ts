@@ -1,4 +1,4 @@
-import type { BreakfixTicket } from '../state/breakfix.ts';
+import { explainTicket, type BreakfixTicket } from '../state/breakfix.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import type { Remediation } from '../state/remediation.ts';
 
@@ -65,7 +65,8 @@ export function viewRemediation(cluster: string, remediation: Remediation): Reme
   };
 }
 
-export function viewBreakfix(cluster: string, { machine, since, actor, reason, journal = [] }: BreakfixTicket): BreakfixView {
+export function viewBreakfix(cluster: string, ticket: BreakfixTicket): BreakfixView {
+  const { machine, since, actor, journal = [] } = ticket;
   return {
     kind: 'Breakfix',
     name: machine.name,
@@ -75,7 +76,7 @@ export function viewBreakfix(cluster: string, { machine, since, actor, reason, j
     phase: 'Waiting',
     since: iso(since),
     actor,
-    reason,
+    reason: explainTicket(ticket),
     journal,
   };
 }

@@ -19,6 +19,7 @@ import { isMajorityLost, nextForLost, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
 import { patienceMs, type Waiting } from './waiting.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
+import { explainTicket } from '../state/breakfix.ts';
 
 /**
  * How long a check may hold up a control plane before a notice is sent. Pools do not need this, because their rollouts
@@ -211,18 +212,20 @@ function patchWaits(state: ClusterState): readonly Waiting[] {
 }
 
 function breakfixWaits(state: ClusterState): readonly Waiting[] {
-  return (state.breakfix ?? []).map(({ machine: { name }, since, reason }) => ({
-    kind: 'Breakfix',
-    subject: name,
-    what: `Machine ${name}, in breakfix`,
-    why: [reason],
-    person: true,
-    since,
-    next: breakfixEnds
-      .filter((how) => breakfix(state, { machine: name, how, actor: 'somebody' }, since).action === 'accept')
-      .map((how) => `slipway breakfix ${how} ${name} --reason TEXT   (${endings[how]})`),
-    tellAt: since,
-  }));
+  return (state.breakfix ?? [])
+    .map((ticket) => ({ ...ticket, reason: explainTicket(ticket) }))
+    .map(({ machine: { name }, since, reason }) => ({
+      kind: 'Breakfix',
+      subject: name,
+      what: `Machine ${name}, in breakfix`,
+      why: [reason],
+      person: true,
+      since,
+      next: breakfixEnds
+        .filter((how) => breakfix(state, { machine: name, how, actor: 'somebody' }, since).action === 'accept')
+        .map((how) => `slipway breakfix ${how} ${name} --reason TEXT   (${endings[how]})`),
+      tellAt: since,
+    }));
 }
 
 const endings = {

@@ -170,6 +170,28 @@ describe('the error report of a Blocked operation', () => {
     expect([operationOf(grown).phase, grown.machines.length]).toEqual(['Succeeded', 3]);
   });
 
+  test('an operation keeps Running while its hosts are ordered, and a rollout removes nothing while none is delivered', async () => {
+    await using world = await startWorld(createFakeWorld({ control: { findBackupSource } }));
+    const name = 'ordering';
+    const untilHeld = async (type: string) => {
+      const state = await until(name, ({ holdUps = [] }) => holdUps.some(({ reasons }) => reasons.includes(type)));
+      expect(operationOf(state).phase).toBe('Running');
+      return state.machines;
+    };
+    const fail = (type: string) => world.failing.set('claimPlaces', () => ApplicationFailure.create({ type, message: type }));
+    fail('HostsOrderedError');
+    await apply(desiredCluster(name, 1, 1));
+    expect([await untilHeld('HostsOrderedError'), countCalls(world, 'ensureInfrastructure')]).toEqual([[], 0]);
+    world.failing.clear();
+    const { revision, machines } = await untilEnded(name);
+
+    fail('NotProvisionedError');
+    await send(name, 'restart', { owner: { role: 'worker', name: `${name}-md-0` }, reason: 'a new image', seenRevision: revision });
+    expect(await untilHeld('NotProvisionedError')).toEqual(machines);
+    world.failing.clear();
+    expect(operationOf(await untilEnded(name))).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
+  });
+
   test('a rollout waits for a host that a running removal frees, and keeps its surge', async () => {
     await using world = await startWorld(createFakeWorld({ control: { findBackupSource } }));
     const name = 'one-spare';

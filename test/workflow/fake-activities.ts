@@ -296,7 +296,10 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
     checkHosts: listing('checkHosts'),
     cleanHost: () => act('cleanHost'),
     cordonHost: () => act('cordonHost'),
-    removeHost: () => act('removeHost'),
+    removeHost: () => act('removeHost').then(() => ({})),
+    listPools: () => act('listPools').then(() => []),
+    savePools: () => act('savePools').then(() => []),
+    removePool: () => act('removePool').then(() => false),
     lookAtKubeadmCluster: adopting('lookAtKubeadmCluster'),
     takeOverKubeadmCluster: adopting('takeOverKubeadmCluster'),
   };

@@ -15,7 +15,7 @@ import type { Machine } from '../../domain/state/machine.ts';
 import { passingErrors } from '../../domain/progress/outlast-failure.ts';
 import { nameMissingMachines, type NamedMachine } from '../../domain/plan/name-machines.ts';
 import { replicasToName } from '../../domain/plan/beside-blocked.ts';
-import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
+import type { PlannedSurge, Wait } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
 import { noteNoSpareHost } from '../../domain/rollout/spare-hosts.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
@@ -28,12 +28,13 @@ import { servingHost } from '../../domain/state/serving-host.ts';
  * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. This is
  * recorded before anything is created. Otherwise, a name or address that only a half-created container has could be
  * given to a second Machine.
+ * @returns the waits of owners whose hosts a provisioner has not delivered yet
  * @throws if the store or the provider host does not answer. The caller then tries again.
  */
-export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly PlannedSurge[] = []): Promise<void> {
+export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly PlannedSurge[] = []): Promise<readonly Wait[]> {
   const state = inbox.current();
   const running = state.operations.filter(({ phase, verb }) => phase === 'Running' && verb !== 'delete');
-  if (running.length === 0) return;
+  if (running.length === 0) return [];
   try {
     await allocateFor(inbox, { surge });
   } catch (error) {
@@ -46,15 +47,25 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
       const due = surge.filter(({ ahead }) => ahead !== true);
       if (due.length < surge.length) return ensureMachinesNamed(inbox, due);
       inbox.update((current) => noteNoSpareHost(current, surge));
-      return;
+      return [];
     }
     const evidence = allocationEvidence(error, state);
     const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
+    // A rollout waits for a provisioner that cannot deliver. Removing a Machine first would not bring a host, and may lose one.
+    if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
+      return waitsOf(missing, evidence);
+    }
     const concerned = running.filter(
       ({ scope }) => missing.length === 0 || missing.some(({ role, owner: name }) => touchesOwner(scope, { role, name })),
     );
     inbox.update((current) => ({ ...blockAll(current, concerned, evidence), claimsUnsure: true }));
   }
+  return [];
+}
+
+function waitsOf(missing: readonly NamedMachine[], { message }: Evidence): readonly Wait[] {
+  const owners = new Map(missing.map(({ role, owner }) => [`${role}/${owner}`, { subject: owner, role }]));
+  return [...owners.values()].map((owner) => ({ ...owner, reasons: [message], recheck: true }));
 }
 
 export function allocationEvidence(error: unknown, { identity }: ClusterState): Evidence {
@@ -82,17 +93,22 @@ function blockAll(state: ClusterState, operations: readonly Operation[], evidenc
  * Allocates names and addresses for replacement Machines while an operation is Blocked. An error cannot block that operation again, so it
  * counts as a failed background task and is retried.
  */
-export async function nameReplacements(inbox: ClusterInbox): Promise<void> {
+export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wait[]> {
   const state = inbox.current();
-  if (state.paused !== undefined || !state.operations.some(({ phase }) => phase === 'Blocked')) return;
+  if (state.paused !== undefined || !state.operations.some(({ phase }) => phase === 'Blocked')) return [];
   const desired = replicasToName(state, 'Blocked');
-  if (nameMissingMachines({ desired, existing: state.machines, newUid: uuid4 }).length === 0) return;
+  const missing = nameMissingMachines({ desired, existing: state.machines, newUid: uuid4 });
+  if (missing.length === 0) return [];
   try {
     await allocateMachines(inbox, desired);
+    return [];
   } catch (error) {
     inbox.update((current) => ({ ...current, claimsUnsure: true }));
     // No free host is not an error while an operation already waits for one. The replacement is allocated when that operation continues.
-    if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return;
+    if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return [];
+    if (isFailure(error, 'HostsOrderedError') || isFailure(error, 'NotProvisionedError')) {
+      return waitsOf(missing, allocationEvidence(error, state));
+    }
     throw error;
   }
 }
@@ -144,8 +160,8 @@ async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, su
 
 /** Returns the requirements for hosts, by the names of the Machines. Undefined: the Machines are not hosts. */
 function hostsFor(missing: readonly NamedMachine[]): HostRequests | undefined {
-  const requests = missing.flatMap(({ name, failureDomain, infrastructure: { ssh: requirements } }) =>
-    requirements === undefined ? [] : [[name, { requirements, ...defined({ failureDomain }) }] as const],
+  const requests = missing.flatMap(({ name, role, failureDomain, infrastructure: { ssh: requirements } }) =>
+    requirements === undefined ? [] : [[name, { requirements, role, ...defined({ failureDomain }) }] as const],
   );
   return requests.length === 0 ? undefined : Object.fromEntries(requests);
 }

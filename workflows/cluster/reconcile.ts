@@ -2,7 +2,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { withinRoom } from '../../domain/plan/begin-at-once.ts';
 import { concludeOperations } from '../../domain/plan/conclude-operation.ts';
 import { forgetQuorumLost } from '../../domain/health/record-health.ts';
-import { recordHoldUps } from '../../domain/plan/hold-ups.ts';
+import { recordHoldUps, withWaits } from '../../domain/plan/hold-ups.ts';
 import { type PlanFacts, withNewcomers } from '../../domain/plan/plan-facts.ts';
 import { joinPlans, type ClusterStepPlan, planSteps } from '../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../domain/plan/step-plan.ts';
@@ -30,6 +30,7 @@ import { factsRequest } from '../contracts/facts-request.ts';
 import { continueOperation } from '../../domain/commands/continue-operation.ts';
 import { goOnWithHost, waitsForHost, withReason } from '../../domain/hosts/wait-for-host.ts';
 import type { Operation } from '../../domain/state/operation.ts';
+import type { Wait } from '../../domain/state/plan-parts.ts';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'what is there' });
 
@@ -53,13 +54,11 @@ export async function reconcile(
   let plan: ClusterStepPlan | undefined;
   let facts: PlanFacts | undefined;
   await failures.attempt('plan', async () => {
-    await ensureMachinesNamed(inbox);
-    await nameReplacements(inbox);
-    const wanted = await planWithFacts(inbox);
+    const awaited = [...(await ensureMachinesNamed(inbox)), ...(await nameReplacements(inbox))];
+    const wanted = await planWithFacts(inbox, awaited);
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });
-    if (next.surge !== undefined) await ensureMachinesNamed(inbox, next.surge);
-    plan = next;
+    plan = withWaits(next, next.surge === undefined ? awaited : await ensureMachinesNamed(inbox, next.surge));
   });
   // Saves the cluster's state to the store while the steps start, because a save afterwards would need another workflow task.
   if (plan?.action === 'start') await Promise.all([startSteps(inbox, plan.start, shortSteps), recorder.keepUp()]);
@@ -84,8 +83,11 @@ function forgetWhatIsOver(state: ClusterState, facts: PlanFacts | undefined): Cl
 }
 
 /** Plans the cluster's next steps. If the plan depends on facts from the running cluster, reads them first and returns them too. */
-async function planWithFacts(inbox: ClusterInbox): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts }> {
-  const plan = planSteps(inbox.current());
+async function planWithFacts(
+  inbox: ClusterInbox,
+  awaited: readonly Wait[],
+): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts }> {
+  const plan = planSteps(inbox.current(), undefined, awaited);
   const { allocation } = inbox.current();
   if (plan.action !== 'observe' || allocation === undefined) return { plan };
   const { machines } = inbox.current();
@@ -94,7 +96,7 @@ async function planWithFacts(inbox: ClusterInbox): Promise<{ readonly plan: Clus
   inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts.freeHosts));
   // A command may have changed the state while the facts were being read. They are still valid, so the plan is made
   // again with them.
-  return { plan: planSteps(inbox.current(), facts), facts };
+  return { plan: planSteps(inbox.current(), facts, awaited), facts };
 }
 
 /**

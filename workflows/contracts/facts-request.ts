@@ -19,7 +19,10 @@ export function factsRequest(state: ClusterState, allocation: ClusterAllocation)
     .map((owner) => {
       const wanted = findDesired(desired, owner);
       const failureDomain = wanted !== undefined && 'failureDomain' in wanted ? wanted.failureDomain : undefined;
-      return [describeOwner(owner), { requirements: wanted?.infrastructure.ssh ?? {}, ...defined({ failureDomain }) }] as const;
+      return [
+        describeOwner(owner),
+        { requirements: wanted?.infrastructure.ssh ?? {}, role: owner.role, ...defined({ failureDomain }) },
+      ] as const;
     });
   return {
     cluster,

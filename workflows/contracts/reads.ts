@@ -11,6 +11,7 @@ const reads = [
   'listBackupKeys',
   'listBackups',
   'listHosts',
+  'listPools',
   'observeBackups',
   'observeCluster',
   'readAutoscalerLedger',

@@ -53,7 +53,7 @@ export async function checkSource(input: Parameters<Requests['checkSource']>[0])
   return { checked, answers };
 }
 
-export const { listHosts, cordonHost, removeHost } = answering;
+export const { listHosts, cordonHost, removeHost, listPools, savePools, removePool } = answering;
 export const { checkHosts } = surveying;
 
 /** Adds hosts in parallel. Returns one result for each, in the order of the request. */

@@ -28,12 +28,14 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
     group.failure !== undefined &&
     group.failure.at > (before?.failedAt ?? Number.NEGATIVE_INFINITY) &&
     now - group.failure.at < settings.nodeGroupBackoffResetTimeout;
-  const failed = isNews
-    ? group.unregistered.filter(({ machine }) => group.failure?.machine === undefined || group.failure.machine === machine)
-    : [];
+  const failed =
+    isNews && group.failure?.undelivered === undefined
+      ? group.unregistered.filter(({ machine }) => group.failure?.machine === undefined || group.failure.machine === machine)
+      : [];
   const late = group.unregistered.filter(({ since }) => isLate(since));
   const lost = [...new Set([...failed, ...late])];
-  const missing = lost.length + (requestedAt !== undefined && isLate(requestedAt) ? toBeMade : 0);
+  const undelivered = Math.min(toBeMade, isNews ? (group.failure?.undelivered ?? 0) : 0);
+  const missing = lost.length + (requestedAt !== undefined && isLate(requestedAt) ? toBeMade : undelivered);
   if (missing === 0 && !isNews) {
     const backOff =
       before !== undefined && now < Math.max(before.until, before.failedAt + settings.nodeGroupBackoffResetTimeout) ? before : undefined;

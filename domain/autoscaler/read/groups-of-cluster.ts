@@ -1,5 +1,5 @@
 import { selectNodeLabels } from '../../../api/node-labels.ts';
-import { readNodeGroup, type GroupAnnotations } from '../../../api/node-group.ts';
+import { podsPerNode, readNodeGroup, type GroupAnnotations } from '../../../api/node-group.ts';
 import { defined } from '../../../api/defined.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
 import type { DesiredMachineDeployment, ExtraArgs } from '../../../api/desired-cluster.ts';
@@ -14,6 +14,9 @@ import type { Owner } from '../../state/owner.ts';
 import { touchesOwner } from '../../state/scope.ts';
 import type { NodeGroup } from '../input.ts';
 import type { Resources } from '../pod-class.ts';
+import { countRoom, findSpec, nodeLabelsOf, withSpec, type OrderSpec, type PoolState } from '../../hosts/order.ts';
+
+type Installation = { readonly hosts: readonly HostEntry[]; readonly pools: readonly PoolState[]; readonly architecture?: string };
 
 type ClusterGroups = {
   readonly nodeGroups: readonly NodeGroup[];
@@ -26,17 +29,14 @@ type ClusterGroups = {
  * @param installation `hosts`: the inventory, if Machines are hosts; `architecture`: that of all Machines, as in the
  * labels of Nodes
  */
-export function groupsOfCluster(
-  state: ClusterState,
-  { hosts = [], architecture }: { readonly hosts?: readonly HostEntry[]; readonly architecture?: string } = {},
-): ClusterGroups {
+export function groupsOfCluster(state: ClusterState, { hosts = [], pools = [], architecture }: Partial<Installation> = {}): ClusterGroups {
   const read = state.desired.machineDeployments.map((deployment) => ({
     deployment,
     ...readNodeGroup(deployment.metadata?.annotations ?? {}),
   }));
   return {
     nodeGroups: read.flatMap(({ deployment, group }) =>
-      group === undefined ? [] : [{ ...group, ...standingOf(state, deployment, { hosts, ...defined({ architecture }) }) }],
+      group === undefined ? [] : [{ ...standingOf(state, deployment, { hosts, pools, ...defined({ architecture }) }), ...group }],
     ),
     warnings: read.flatMap(({ deployment, group, problems, notes }) => [
       ...problems.map(
@@ -51,23 +51,18 @@ export function groupsOfCluster(
 function standingOf(
   state: ClusterState,
   deployment: DesiredMachineDeployment,
-  { hosts, architecture }: { readonly hosts: readonly HostEntry[]; readonly architecture?: string },
-): Omit<NodeGroup, keyof GroupAnnotations> {
+  { hosts, pools, architecture }: Installation,
+): Omit<NodeGroup, keyof GroupAnnotations> & Pick<NodeGroup, 'capacity'> {
   const owner = { role: 'worker', name: deployment.name } as const;
   const machines = state.machines.filter((machine) => machine.owner === owner.name && machine.role === owner.role && isStaying(machine));
-  const failure = lastFailure(state, owner);
-  const {
-    infrastructure: { ssh: requirements },
-    failureDomain,
-  } = deployment;
-  // Number of hosts left for a scale-up: the free ones, minus those needed by Machines that still wait for a host.
-  const spareHosts =
-    requirements === undefined
-      ? undefined
-      : Math.max(
-          0,
-          countHostsFor({ requirements, ...defined({ failureDomain }) }, hosts) - Math.max(0, deployment.replicas - machines.length),
-        );
+  const { infrastructure, failureDomain } = deployment;
+  const request = infrastructure.ssh && { requirements: infrastructure.ssh, ...defined({ failureDomain }) };
+  const unplaced = Math.max(0, deployment.replicas - machines.length);
+  // Number of hosts left for a scale-up, after the Machines that still wait for a host.
+  const spareHosts = request && Math.max(0, countRoom(request, state.identity, { hosts, pools }) - unplaced);
+  const spec = request && findSpec(request, state.identity, pools)?.spec;
+  const free = request === undefined ? 0 : countHostsFor(withSpec(request, state.identity, pools), hosts);
+  const failure = lastFailure(state, owner, Math.max(0, unplaced - free));
   return {
     namespace: state.desired.namespace,
     name: deployment.name,
@@ -75,13 +70,19 @@ function standingOf(
     ...(outdatedWorkers(state, deployment).size > 0 && { rollingOut: true as const }),
     ...defined({ busy: findBusy(state, owner) }),
     manifest: {
-      labels: labelsOf(deployment, architecture),
+      labels: { ...labelsOf(deployment, architecture), ...(spec && nodeLabelsOf(spec)) },
       taints: [...(deployment.nodeRegistration.taints ?? []), ...(deployment.taints ?? []).map(({ propagation: _how, ...taint }) => taint)],
     },
     reserved: reservedBy(deployment.nodeRegistration.kubeletExtraArgs),
     unregistered: machines.filter(({ phase }) => phase !== 'Running').map(({ name, createdAt }) => ({ machine: name, since: createdAt })),
-    ...defined({ spareHosts, failure }),
+    ...defined({ spareHosts, failure, capacity: spec && capacityOf(spec) }),
   };
+}
+
+/** Returns the size of a machine according to the provisioner's parameters. The capacity annotations of a group replace it. */
+function capacityOf({ parameters }: OrderSpec): Resources | undefined {
+  const [cpu, memory] = [parseQuantity(parameters.cpu ?? '', 1000), parseQuantity(parameters.memory ?? '')];
+  return cpu === undefined || memory === undefined ? undefined : { cpu, memory, pods: podsPerNode };
 }
 
 /** Returns the labels that the kubelet and Slipway give to each Node of a MachineDeployment. */
@@ -107,7 +108,7 @@ function findBusy(state: ClusterState, owner: Owner): NodeGroup['busy'] {
   };
 }
 
-function lastFailure(state: ClusterState, owner: Owner): NodeGroup['failure'] {
+function lastFailure(state: ClusterState, owner: Owner, undelivered: number): NodeGroup['failure'] {
   const blocked = unfinishedOperations(state).findLast(({ phase, scope }) => phase === 'Blocked' && touchesOwner(scope, owner));
   if (blocked?.evidence === undefined) return undefined;
   const { evidence, startedAt } = blocked;
@@ -116,6 +117,7 @@ function lastFailure(state: ClusterState, owner: Owner): NodeGroup['failure'] {
     at: state.steps.find(({ id }) => id === evidence.step)?.endedAt ?? startedAt,
     message: evidence.message,
     ...(machine !== undefined && { machine }),
+    ...(evidence.error === 'NotProvisionedError' && { undelivered }),
   };
 }
 

@@ -6,6 +6,7 @@ import { isStaying } from '../../state/machine.ts';
 import { groupsOfCluster } from './groups-of-cluster.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import { settingsOf } from './settings-of.ts';
+import type { PoolState } from '../../hosts/order.ts';
 
 /** The parts of the autoscaler's input that come from the cluster's Kubernetes API. */
 export type SeenObjects = Pick<
@@ -25,15 +26,17 @@ export function inputOf(
   {
     objects,
     hosts,
+    pools,
     architecture,
     ...rest
   }: Pick<AutoscalerInput, 'memory' | 'now' | 'seed'> & {
     readonly objects: ObjectsSeen;
     /** Hosts of the inventory, if Machines are hosts. */ readonly hosts?: readonly HostEntry[];
+    readonly pools?: readonly PoolState[];
     /** Architecture of all Machines, as in the labels of Nodes. */ readonly architecture?: string;
   },
 ): AutoscalerInput {
-  const { nodeGroups } = groupsOfCluster(state, defined({ hosts, architecture }));
+  const { nodeGroups } = groupsOfCluster(state, defined({ hosts, pools, architecture }));
   const groups = new Set(nodeGroups.map(({ name }) => name));
   const machines = new Map(state.machines.filter(({ role }) => role === 'worker').map((machine) => [machine.name, machine]));
   const held = whyNotScaled(state);

@@ -222,3 +222,34 @@ test('an error about a private key never shows any part of it', () => {
     expect(problemsOf(withKey([keySecret('all', wrong)])).join()).not.toContain(line.slice(0, 20));
   }
 });
+
+describe('the provisioner of an SSHHostPool', () => {
+  const token = { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'cloud', key: 'token' } } };
+  const withProvisioner = (fields: Fields): string =>
+    write(
+      pool([], { provisioner: { command: 'my-cloud', env: [token], ...fields } }),
+      secret('cloud', { stringData: { token: 'canary' } }),
+    );
+
+  test('gets its defaults, and the values of Secrets', () => {
+    const env = [{ name: 'TOKEN', value: 'canary', isSecret: true }];
+    const limits = { minMachines: 0, maxMachines: 100, idleTimeoutMs: 600_000, timeoutMs: 600_000 };
+    expect(parseHostPools(withProvisioner({ parameters: { disks: [10] } }))).toMatchObject({
+      pools: [
+        { name: 'rack-a', user: 'root', provisioner: { command: 'my-cloud', args: [], env, parameters: { disks: [10] }, ...limits } },
+      ],
+    });
+  });
+
+  test.each<readonly [Fields, RegExp]>([
+    [{ command: 'my-cloud --fast' }, /command.*arguments go into args/s],
+    [{ command: './my-cloud' }, /command.*absolute path/s],
+    [{ minMachines: 3, maxMachines: 2 }, /minMachines.*above maxMachines/s],
+    [{ timeout: '0s' }, /timeout.*from 1s to 24h/s],
+    [{ parameters: { memory: 'much' } }, /memory.*not a quantity/s],
+    [{ env: [token, { name: 'REGION' }] }, /env\[1\].*exactly one/s],
+    [{ env: [{ ...token, valueFrom: { secretKeyRef: { name: 'cloud', key: 'tokn' } } }] }, /no such key.*token/s],
+  ])('refuses %j', (fields, problem) => {
+    expect(problemsOf(withProvisioner(fields))).toEqual([expect.stringMatching(problem)]);
+  });
+});

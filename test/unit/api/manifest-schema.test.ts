@@ -34,6 +34,7 @@ test('the published JSON schema of manifests equals the generated one, and each 
 
 describe('the JSON schema accepts valid manifests', () => {
   const examples = readdirSync(EXAMPLES)
+    .filter((name) => name.endsWith('.yaml'))
     .map((name) => [name, readFileSync(new URL(name, EXAMPLES), 'utf8')] as const)
     .filter(([, text]) => text.includes('kind: Cluster\n'));
   const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml'].map((name) => [name, readFixture(name)] as const);

@@ -29,6 +29,9 @@ export function inventorySession(
       Promise.all(names.map((name) => run((activities) => activities.cleanHost({ name })))),
     cordonHost: (input) => run((activities) => activities.cordonHost(input)),
     removeHost: (input) => run((activities) => activities.removeHost(input)),
+    listPools: (input) => run((activities) => activities.listPools(input)),
+    savePools: (input) => run((activities) => activities.savePools(input)),
+    removePool: (input) => run((activities) => activities.removePool(input)),
     admitCluster: async (input: object) => ({ ...input, placement: { installation: 'test', uid: 'uid', host: 'local' } }),
     planCluster: async () => ({ cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [] }),
   };

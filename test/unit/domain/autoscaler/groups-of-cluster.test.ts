@@ -48,6 +48,17 @@ describe("the autoscaler's node groups of a cluster", () => {
     expect(groupOf(cluster())).not.toHaveProperty('spareHosts');
   });
 
+  test("a group of a provisioner takes size, zone and labels from the parameters, and can grow to the pool's maxMachines", () => {
+    const parameters = { cpu: 2, memory: '4Gi', zone: 'north', labels: { disk: 'ssd' } };
+    const pool = { name: 'cloud', parameters, minMachines: 0, maxMachines: 4, idleTimeoutMs: 0, savedAt: 0, orders: [], uses: [] };
+    const state = cluster({ replicas: 3, infrastructure: { extraMounts: [], ssh: { pool: 'cloud', parameters: { cpu: 8 } } } });
+    expect(groupsOfCluster(state, { pools: [pool] }).nodeGroups[0]).toMatchObject({
+      capacity: { cpu: 8000, memory: 4 * 2 ** 30 },
+      manifest: { labels: { disk: 'ssd', 'topology.kubernetes.io/zone': 'north' } },
+      spareHosts: 3,
+    });
+  });
+
   test.each<readonly [flags: Readonly<Record<string, string>>, reserved: object]>([
     [{}, { memory: 100 * 2 ** 20 }],
     [

@@ -250,6 +250,13 @@ describe('which node group the autoscaler grows', () => {
     expect(again).toEqual(drawn);
   });
 
+  test('a group whose provisioner refuses some machines keeps the others', () => {
+    const short = group('small', { target: 3, failure: { at: now - minute, message: 'quota exceeded', undelivered: 1 } });
+    const memory = { ...input({}).memory, requests: { small: { at: now - minute } } };
+    const { giveUp } = decideAutoscaling(input({ ...facts, memory, nodeGroups: [short] }));
+    expect(giveUp).toEqual([{ group: 'small', from: 3, to: 2, machines: [], message: 'quota exceeded' }]);
+  });
+
   test('a group that fails to deliver a Node is backed off, and the next best group grows at once', () => {
     const failure = { at: now - minute, message: 'no such image' };
     const broken = group('small', { target: 1, unregistered: [{ machine: 'm-1', since: now - 2 * minute }], failure });

@@ -1,0 +1,119 @@
+import { spawn } from 'node:child_process';
+import { Writable } from 'node:stream';
+import type { ProvisionedPool, Provisioner } from '../../api/host-pool.ts';
+import { PROVISIONER_API_VERSION, provisionerAnswerSchemas, provisionerRefusalSchema } from '../../api/provisioner-protocol.ts';
+import type { ProvisionerAnswer, ProvisionerRefusal, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { writeSeconds } from '../../api/validation/durations.ts';
+import { scrub } from '../../domain/secrets/scrub.ts';
+import { lastLines } from '../ssh/last-lines.ts';
+import { parseJson } from '../store/store-json.ts';
+import { ProvisionerError } from './errors.ts';
+
+type Kind = ProvisionerRequest['kind'];
+type Request<K extends Kind> = { readonly kind: K } & Omit<Extract<ProvisionerRequest, { kind: K }>, 'apiVersion' | 'pool'>;
+type Answer<K extends Kind> = ProvisionerAnswer<K> | (K extends 'PrepareRequest' | 'CreateRequest' ? ProvisionerRefusal : never);
+
+/** Largest answer in bytes; enough to list two thousand machines. */
+const answerBytes = 512 * 1024;
+/** Number of characters that are kept of the end of standard error. */
+const stderrLength = 16 * 1024;
+
+/**
+ * Runs the program in its arguments, and kills its process group if descriptor 3 closes without a line. That also happens when the
+ * worker is killed, whose program would otherwise still make a machine while the next worker sends the same request.
+ */
+const guardScript = '(read -r _ <&3 || kill -9 0) </dev/null >/dev/null 2>&1 & exec "$@" 3<&-';
+
+/** Sends one request to a pool's provisioner and returns its answer. @throws ProvisionerError */
+export function callProvisioner<K extends Kind>(pool: ProvisionedPool, request: Request<K>, signal: AbortSignal): Promise<Answer<K>>;
+export async function callProvisioner(
+  { name, provisioner }: ProvisionedPool,
+  request: { readonly kind: Kind },
+  signal: AbortSignal,
+): Promise<ProvisionerAnswer | ProvisionerRefusal> {
+  const { kind } = request;
+  const quote = (text: string, lines: number): string => lastLines(hideSecrets(text, provisioner), lines).replaceAll('\n', ' | ');
+  const { stdout, stderr, problem } = await run(
+    provisioner,
+    JSON.stringify({ apiVersion: PROVISIONER_API_VERSION, pool: name, ...request }),
+    signal,
+  );
+  signal.throwIfAborted();
+  const fail = (what: string): ProvisionerError => {
+    const said = quote(stderr, 5);
+    // Names only the command, because the arguments may contain a password.
+    return new ProvisionerError(`pool ${name}: ${kind}: ${provisioner.command} ${what}${said === '' ? '' : `; it said: ${said}`}`);
+  };
+  if (problem !== undefined) throw fail(problem);
+  if (stdout.trim() === '') throw fail('printed no answer');
+  const value = parseJson(stdout);
+  if (value === undefined) throw fail(`printed something other than one JSON value (${quote(stdout, 1)})`);
+  const mayRefuse = kind === 'PrepareRequest' || kind === 'CreateRequest';
+  const isRefusal = mayRefuse && provisionerRefusalSchema.pick({ kind: true }).safeParse(value).success;
+  const read = (isRefusal ? provisionerRefusalSchema : provisionerAnswerSchemas[kind]).safeParse(value);
+  if (read.success) return read.data.kind === 'Refusal' ? { ...read.data, message: quote(read.data.message, 5) } : read.data;
+  const issues = read.error.issues.slice(0, 3).map(({ path, message }) => `${path.join('.') || 'the answer'}: ${message}`);
+  throw fail(`gave an answer that is not valid (${issues.join('; ')})`);
+}
+
+type Ran = { readonly stdout: string; readonly stderr: string; /** Why the program has failed. */ readonly problem?: string | undefined };
+
+async function run({ command, args, env, timeoutMs }: Provisioner, input: string, signal: AbortSignal): Promise<Ran> {
+  signal.throwIfAborted();
+  // Slipway's and Temporal's variables hold the store's key and tokens.
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(?:SLIPWAY|TEMPORAL)_/.test(name));
+  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', command, ...args], {
+    env: Object.fromEntries([...inherited, ...env.map(({ name, value }) => [name, value] as const)]),
+    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+    detached: true,
+  });
+  const guard = child.stdio[3];
+  if (!(guard instanceof Writable)) throw new ProvisionerError(`${command} cannot be run: the worker has no free file descriptors`);
+  const chunks: Buffer[] = [];
+  let [bytes, stderr] = [0, ''];
+  let problem: string | undefined;
+  const stop = (why: string): void => {
+    problem ??= why;
+    for (const stream of [guard, child.stdout, child.stderr]) stream.destroy();
+    child.kill('SIGKILL');
+  };
+  const onAbort = (): void => stop('was stopped');
+  const timer = setTimeout(() => stop(`did not answer within ${writeSeconds(timeoutMs / 1000)} (timeout), and was stopped`), timeoutMs);
+  signal.addEventListener('abort', onAbort);
+  child.stdout.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes <= answerBytes) chunks.push(chunk);
+    else stop(`printed more than ${answerBytes / 1024} KiB to standard output, and was stopped`);
+  });
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    stderr = (stderr + text).slice(-stderrLength);
+  });
+  // A program may end without reading its request. Its exit status then explains more than the broken pipe.
+  for (const stream of [child.stdin, guard]) stream.on('error', () => undefined);
+  child.stdin.end(`${input}\n`);
+  child.once('error', (error) => stop(`cannot be run: ${error.message}`));
+  child.once('exit', (status, killedBy) => {
+    // What a successful program has started may go on, such as a virtual machine.
+    if (status === 0) return void guard.end('\n');
+    problem ??= killedBy === null ? explainStatus(status) : `was killed by ${killedBy}`;
+    guard.destroy();
+  });
+  await new Promise((resolve) => child.once('close', resolve));
+  clearTimeout(timer);
+  signal.removeEventListener('abort', onAbort);
+  return { stdout: Buffer.concat(chunks).toString('utf8'), stderr, problem };
+}
+
+function explainStatus(status: number | null): string {
+  const hint = status === 126 || status === 127 ? " (it or a program that it needs cannot be run on the worker's host)" : '';
+  return `ended with status ${status}${hint}`;
+}
+
+/** Removes the values of Secrets, also single lines of them, and private keys. Replaces control characters. */
+function hideSecrets(text: string, { env }: Provisioner): string {
+  const secrets = env
+    .filter(({ isSecret }) => isSecret === true)
+    .flatMap(({ value }) => [value.trim(), ...value.split('\n').flatMap((line) => (line.trim().length < 12 ? [] : line.trim()))]);
+  const hidden = secrets.filter((secret) => secret !== '').reduce((rest, secret) => rest.replaceAll(secret, '[removed: secret]'), text);
+  return scrub(hidden).replaceAll(/[^\P{Cc}\n]/gu, ' ');
+}

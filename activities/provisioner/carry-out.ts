@@ -1,0 +1,216 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { defined } from '../../api/defined.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
+import { writeSeconds } from '../../api/validation/durations.ts';
+import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
+import { renderUserData } from '../../domain/hosts/first-contact.ts';
+import { removalOf } from '../../domain/hosts/host-state.ts';
+import { findSpec, type Order, type PoolState, type PoolUse, type Setback } from '../../domain/hosts/order.ts';
+import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Inventory } from '../hosts/inventory.ts';
+import type { ClusterRecords } from '../store/cluster-records.ts';
+import { admitMachine } from './admit-machine.ts';
+import { callProvisioner } from './call-provisioner.ts';
+import { ProvisionerError } from './errors.ts';
+
+/** Everything that a task of one pool needs. */
+export type PoolContext = {
+  readonly inventory: Inventory;
+  readonly records: Pick<ClusterRecords, 'load' | 'isDeleted'>;
+  readonly installation: string;
+  readonly pool: ProvisionedPool;
+  readonly state: PoolState;
+  readonly signal: AbortSignal;
+  readonly now: () => number;
+  /** Milliseconds between two attempts to reach a new machine. */
+  readonly pauseMs: number;
+};
+
+/** Carries out one task. Records a failure of the provisioner as a setback, and throws it. */
+export async function carryOut(task: PoolTask, context: PoolContext): Promise<void> {
+  const { pools } = context.inventory;
+  const { name } = context.pool;
+  if ('order' in task) {
+    const { order } = task;
+    if (task.action === 'retire') return retire(order, context);
+    if (task.action === 'admit') return admit(order, context);
+    if (task.action === 'delete') return remove(order, context);
+    const sent: Order = { ...order, phase: 'sent' };
+    await pools.saveOrder(sent);
+    return noteFailure(create(sent, context), context, order.setback, (setback) => pools.saveOrder({ ...sent, setback }));
+  }
+  const { use } = task;
+  if (task.action === 'orderSpare') {
+    const found = findSpec({ requirements: { pool: name } }, use.cluster, [context.state]);
+    if (found !== undefined) await pools.addOrders(context.state, use.cluster, [{ spec: found.spec }]);
+    return;
+  }
+  if (task.action === 'prepare') {
+    return noteFailure(prepare(use, context), context, use.setback, (setback) => pools.saveUse(name, { ...use, setback }));
+  }
+  const before = use.phase === 'leaving' ? use.setback : undefined;
+  return noteFailure(cleanUp(use, context), context, before, (setback) => pools.saveUse(name, { ...use, phase: 'leaving', setback }));
+}
+
+/** Asks the provisioner for its machines, and stores how they differ from the orders. */
+export async function compareWithCloud(context: PoolContext): Promise<void> {
+  const { inventory, pool, state, signal, now } = context;
+  const at = now();
+  try {
+    const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal);
+    // Takes the orders from before and after the call, because machines come and go during it.
+    const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
+    if (after === undefined) return;
+    const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
+    const listed = new Set(machines.map(({ order }) => order));
+    await inventory.pools.saveListing(pool.name, {
+      at,
+      unknown: machines.filter(({ order }) => !known.has(order)),
+      missing: state.orders.filter(({ id, phase }) => phase === 'ready' && !listed.has(id)).map(({ id }) => id),
+    });
+  } catch (error) {
+    if (!(error instanceof ProvisionerError)) throw error;
+    await inventory.pools.saveListing(pool.name, { at, unknown: state.listing?.unknown ?? [], missing: [], failure: error.message });
+  }
+}
+
+async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Promise<void> {
+  const { inventory, pool, signal } = context;
+  const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
+  const answer = await callProvisioner(pool, { kind: 'PrepareRequest', ...request }, signal);
+  await inventory.pools.saveUse(
+    pool.name,
+    answer.kind === 'Refusal'
+      ? { ...before, cluster, setback: refusedSetback(answer, setback, context) }
+      : { cluster, prepared: answer, preparedFor: canonicalHash(request.parameters) },
+  );
+}
+
+async function cleanUp({ cluster, prepared }: PoolUse, context: PoolContext): Promise<void> {
+  const { inventory, pool, signal } = context;
+  const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context), shared: prepared?.shared ?? {} };
+  await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal);
+  await inventory.pools.removeUse(pool.name, cluster.uid);
+}
+
+async function create(order: Order, context: PoolContext): Promise<void> {
+  const { inventory, pool, signal, now } = context;
+  const { cluster, spec, setback } = order;
+  const { login, firstHostKey } = await inventory.pools.ensureKeys(order);
+  const answer = await callProvisioner(
+    pool,
+    {
+      kind: 'CreateRequest',
+      ...about(context, { cluster, order }),
+      parameters: spec.parameters,
+      cluster: await describeCluster(cluster, context),
+      shared: (await inventory.pools.findUse(pool.name, cluster.uid))?.prepared?.shared ?? {},
+      order: order.id,
+      role: spec.role,
+      ...defined({ failureDomain: spec.failureDomain }),
+      userData: renderUserData({ user: pool.user, loginKey: login.publicKey, hostKey: firstHostKey }),
+    },
+    signal,
+  );
+  if (answer.kind === 'Refusal') {
+    return inventory.pools.saveOrder({ ...order, phase: 'undoing', setback: refusedSetback(answer, setback, context) });
+  }
+  const { id, address, port = pool.port } = answer;
+  await inventory.pools.saveOrder({ ...order, phase: 'made', machine: { id, address: address.toLowerCase(), port, at: now() } });
+}
+
+async function admit(order: Order, context: PoolContext): Promise<void> {
+  const { inventory, pool, signal, now, pauseMs } = context;
+  const { machine } = order;
+  const { setback: before, ...rest } = order;
+  if (machine === undefined) throw new TypeError(`order ${order.id} is made, and has no machine`);
+  // A Machine may have claimed the host already if a worker was killed after adding it.
+  const isClaimed = (await inventory.listOf(order.cluster)).some(({ host }) => host.name === order.id);
+  const admission = isClaimed ? ({ outcome: 'added' } as const) : await admitMachine(context, { pool, order, machine }, signal);
+  if (admission.outcome === 'added') {
+    await inventory.pools.saveOrder({ ...rest, phase: 'ready' });
+    return inventory.pools.removeKeys(order);
+  }
+  const { timeoutMs } = pool.provisioner;
+  if (admission.outcome === 'notYet' && now() - machine.at < timeoutMs) return delay(pauseMs, undefined, { signal });
+  const what = admission.outcome === 'unfit' ? 'cannot be a host' : `was not ready within ${writeSeconds(timeoutMs / 1000)} (timeout)`;
+  const message = `pool ${pool.name}: its new machine ${what}, and is removed: ${admission.reason}`;
+  await inventory.pools.saveOrder({
+    ...order,
+    phase: 'undoing',
+    setback: { ...nextSetback(before, message, now(), now()), isUndone: true },
+  });
+}
+
+async function retire({ setback: _setback, ...order }: Order, { inventory, records }: PoolContext): Promise<void> {
+  if (order.phase === 'ordered') return inventory.pools.removeOrder(order);
+  // Claims the host, because a Machine may be claiming it at this moment, and only one of the two claims can succeed.
+  const mayGo = (await records.isDeleted(order.cluster.uid)) || (await inventory.claim(order.id, removalOf(order.cluster)));
+  if (mayGo) await inventory.pools.saveOrder({ ...order, phase: 'leaving' });
+}
+
+async function remove(order: Order, context: PoolContext): Promise<void> {
+  const { inventory, pool, signal, now } = context;
+  const { machine: _machine, ...rest } = order;
+  const since = now();
+  try {
+    await callProvisioner(pool, { kind: 'DeleteRequest', ...about(context, { order }), order: order.id }, signal);
+  } catch (error) {
+    // An order that cannot be undone is given up. Its cluster orders another machine, while Slipway retries the removal.
+    const before = order.phase === 'leaving' ? order.setback : undefined;
+    if (error instanceof ProvisionerError) {
+      await inventory.pools.saveOrder({ ...order, phase: 'leaving', setback: nextSetback(before, error.message, since, now()) });
+    }
+    throw error;
+  }
+  await inventory.forget(order.id, pool.name);
+  await inventory.pools.removeKeys(order);
+  if (order.phase === 'undoing') return inventory.pools.saveOrder({ ...rest, phase: 'ordered' });
+  const { listing } = context.state;
+  if (listing?.unknown.some((each) => each.order === order.id) === true) {
+    await inventory.pools.saveListing(pool.name, { ...listing, at: 0, unknown: listing.unknown.filter((each) => each.order !== order.id) });
+  }
+  await inventory.pools.removeOrder(order);
+}
+
+async function noteFailure(
+  work: Promise<void>,
+  { now }: PoolContext,
+  before: Setback | undefined,
+  save: (setback: Setback) => Promise<void>,
+): Promise<void> {
+  const since = now();
+  try {
+    await work;
+  } catch (error) {
+    if (error instanceof ProvisionerError) await save(nextSetback(before, error.message, since, now()));
+    throw error;
+  }
+}
+
+function nextSetback(before: Setback | undefined, message: string, since: number, at: number): Setback {
+  return { at, since, times: (before?.times ?? 0) + 1, message };
+}
+
+function refusedSetback({ reason, message }: ProvisionerRefusal, before: Setback | undefined, { pool, now }: PoolContext): Setback {
+  const what = reason === 'NoCapacity' ? 'no capacity' : 'quota exceeded';
+  return { ...nextSetback(before, `pool ${pool.name}: ${what}: ${message}`, now(), now()), isUndone: true };
+}
+
+/** Returns the parameters and tags of a request. */
+function about({ installation, pool }: PoolContext, { cluster, order }: { readonly cluster?: ClusterIdentity; readonly order?: Order }) {
+  const tags = { 'slipway-installation': installation, 'slipway-pool': pool.name };
+  return {
+    parameters: pool.provisioner.parameters,
+    tags: { ...tags, ...defined({ 'slipway-cluster': cluster?.uid, 'slipway-order': order?.id }) },
+  };
+}
+
+async function describeCluster({ name, uid }: ClusterIdentity, { records }: PoolContext) {
+  const record = await records.load(uid);
+  if (record === undefined) throw new ProvisionerError(`the store has no record of cluster ${name} (UID ${uid})`);
+  const { apiServerPort, podCIDR } = record.desired.network;
+  return { name, uid, apiServerPort, podCIDR };
+}

@@ -1,0 +1,22 @@
+/** A provisioner could not be run, failed, or gave no valid answer. The message contains no secrets. */
+export class ProvisionerError extends Error {
+  override readonly name = 'ProvisionerError';
+}
+
+/** Hosts for the Machines are ordered and not ready yet. The cluster workflow waits and asks again. */
+export class HostsOrderedError extends Error {
+  override readonly name = 'HostsOrderedError';
+}
+
+/** The provisioner refuses or keeps failing. Slipway retries by itself, also while the operation is Blocked. */
+export class NotProvisionedError extends Error {
+  override readonly name = 'NotProvisionedError';
+}
+
+export class PoolInUseError extends Error {
+  override readonly name = 'PoolInUseError';
+
+  constructor(pool: string, clusters: readonly string[]) {
+    super(`pool ${pool} still has machines or networks of ${clusters.join(', ')}. Nothing was changed. Delete these clusters first.`);
+  }
+}

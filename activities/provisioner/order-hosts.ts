@@ -1,0 +1,75 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { HostRequest } from '../../domain/hosts/choose-hosts.ts';
+import { decideSupply } from '../../domain/hosts/decide-orders.ts';
+import { findSpec, isLasting } from '../../domain/hosts/order.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { NoHostError } from '../hosts/errors.ts';
+import type { Inventory } from '../hosts/inventory.ts';
+import { setQuarantine } from '../hosts/quarantine.ts';
+import { HostsOrderedError, NotProvisionedError } from './errors.ts';
+
+/**
+ * Returns if the inventory has a free host for each request. Otherwise orders what is missing, and throws. Repeating the call orders
+ * nothing more, because it counts the open orders.
+ * @throws HostsOrderedError, NotProvisionedError, NoHostError
+ */
+export async function requireHosts(inventory: Inventory, cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> {
+  // Reads the orders before the hosts, so that a machine that becomes a host meanwhile is not missed in both.
+  const pools = await inventory.pools.list();
+  const { action, order, discard, reasons } = decideSupply(cluster, requests, { pools, hosts: await inventory.list() });
+  const why = reasons.join('; ');
+  if (action === 'claim') return;
+  if (action === 'lack') throw new NoHostError(cluster.name, why);
+  const wanted = new Map(requests.flatMap((request) => findSpec(request, cluster, pools) ?? []).map((found) => [found.spec.hash, found]));
+  await Promise.all([...wanted.values()].map(({ pool, spec }) => inventory.pools.noteWanted(pool.name, cluster.uid, spec)));
+  if (action === 'held') {
+    throw new NotProvisionedError(`${why}. Slipway keeps trying. To change the pool: slipway host import -f FILE`);
+  }
+  await Promise.all(discard.map((name) => discardHost(inventory, name, 'it makes room for another machine')));
+  for (const pool of new Set([...wanted.values()].map((found) => found.pool))) {
+    const specs = order.filter((each) => each.pool === pool).map(({ spec }) => ({ spec }));
+    // Adds the use after the orders, because a use without orders would get spare machines for minMachines.
+    await inventory.pools.addOrders(pool, cluster, specs);
+    await inventory.pools.addUse(pool.name, cluster);
+  }
+  throw new HostsOrderedError(why);
+}
+
+/** Has the provisioner remove an ordered host as soon as no Machine claims it. No Machine gets it meanwhile. */
+export async function discardHost(inventory: Inventory, name: string, reason: string): Promise<void> {
+  await setQuarantine(inventory, name, { at: Date.now(), actor: 'provisioner', reason });
+}
+
+/** Has the provisioner remove a machine that no cluster knows. Returns its pool; undefined if no pool has listed such a machine. */
+export async function removeUnknown(inventory: Inventory, id: string): Promise<string | undefined> {
+  const pool = (await inventory.pools.list()).find(({ listing }) => listing?.unknown.some(({ order }) => order === id) === true);
+  if (pool === undefined || pool.orders.some((order) => order.id === id)) return pool?.name;
+  const nobody = { installation: '', name: '', uid: 'none' };
+  const isAdded = await inventory.pools.addOrders(pool, nobody, [
+    { id, phase: 'leaving', spec: { hash: '', role: 'worker', parameters: {} } },
+  ]);
+  return isAdded ? pool.name : removeUnknown(inventory, id);
+}
+
+/**
+ * Waits until the provisioners have removed everything of a deleted cluster.
+ * @throws NotProvisionedError if a removal keeps failing
+ */
+export async function untilCleanedUp(inventory: Inventory, cluster: ClusterIdentity, signal: AbortSignal): Promise<void> {
+  const since = Date.now();
+  for (;;) {
+    const left = (await inventory.pools.list())
+      .flatMap(({ orders, uses }) => [...orders, ...uses])
+      .filter((each) => each.cluster.uid === cluster.uid);
+    if (left.length === 0) return;
+    const failed = left
+      .map(({ phase, setback }) => (phase === 'leaving' ? setback : undefined))
+      .find((setback) => isLasting(setback) && setback.at > since);
+    if (failed !== undefined) {
+      throw new NotProvisionedError(
+        `${failed.message}. What is left of cluster ${cluster.name} still costs, and Slipway keeps trying to remove it. To change the pool: slipway host import -f FILE`,
+      );
+    }
+    await delay(500, undefined, { signal });
+  }
+}

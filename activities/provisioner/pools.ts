@@ -1,0 +1,149 @@
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
+import { nameSuffix } from '../../domain/plan/name-machines.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Store } from '../seams/store.ts';
+import { StoreVersionError } from '../store/errors.ts';
+import type { SecretBox } from '../store/secret-box.ts';
+import { createSshKey, type SshKey } from '../store/ssh-keys.ts';
+import { encodeJson, parseJson } from '../store/store-json.ts';
+
+/** SSH keys of a machine that is not a host yet. `firstHostKey` travels in the user data; `hostKey` replaces it. */
+export type OrderKeys = { readonly login: SshKey; readonly firstHostKey: SshKey; readonly hostKey: SshKey };
+
+type SavedPool = { readonly pool: ProvisionedPool; readonly savedAt: number };
+type Wanted = { readonly hash: string; readonly at: number };
+
+export type Pools = ReturnType<typeof createPools>;
+
+const envelope = z.object({ schemaVersion: z.literal(1), value: z.looseObject({}) });
+
+/**
+ * The pools that have a provisioner, with their orders, kept in the store below `pools/NAME/`. Any worker may add an order or a use;
+ * only the worker that leads the provisioning changes or removes them.
+ */
+export function createPools({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
+  const encode = (key: string, value: object): Uint8Array => {
+    const bytes = encodeJson({ schemaVersion: 1, value });
+    return isSecret(key) ? box.encrypt(bytes, key) : bytes;
+  };
+  const put = (key: string, value: object): Promise<void> => store.put(key, encode(key, value));
+  const create = (key: string, value: object): Promise<boolean> => store.createIfAbsent(key, encode(key, value));
+  const get = async <Value>(key: string): Promise<Value | undefined> => {
+    const bytes = await store.get(key);
+    if (bytes === undefined) return undefined;
+    const read = envelope.safeParse(parseJson(isSecret(key) ? box.decrypt(bytes, key) : bytes));
+    if (!read.success) {
+      throw new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
+    }
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only this file writes these keys, and the version is checked
+    return read.data.value as Value;
+  };
+  const getAll = async <Value>(keys: readonly string[], prefix: string): Promise<readonly Value[]> => {
+    const values = await Promise.all(keys.filter((key) => key.startsWith(prefix)).map((key) => get<Value>(key)));
+    return values.filter((value) => value !== undefined);
+  };
+  const deleteAll = async (prefix: string): Promise<void> => {
+    await Promise.all((await store.list(prefix)).map((key) => store.delete(key)));
+  };
+  const listKeys = (): Promise<readonly string[]> => store.list('pools/');
+
+  return {
+    /** Lists the store keys of all pools. They change whenever a pool or an order is added. */
+    listKeys,
+    async list(): Promise<readonly PoolState[]> {
+      const keys = await listKeys();
+      const saved = await Promise.all(keys.filter((key) => /^pools\/[^/]+\/pool$/.test(key)).map((key) => get<SavedPool>(key)));
+      return Promise.all(
+        saved
+          .filter((each) => each !== undefined)
+          .map(async ({ savedAt, pool: { name, provisioner } }): Promise<PoolState> => {
+            const { parameters, minMachines, maxMachines, idleTimeoutMs } = provisioner;
+            const [orders, uses, listing] = await Promise.all([
+              getAll<Order>(keys, `pools/${name}/orders/`),
+              getAll<PoolUse>(keys, `pools/${name}/uses/`),
+              get<PoolListing>(`pools/${name}/listing.json`),
+            ]);
+            return { name, savedAt, parameters, minMachines, maxMachines, idleTimeoutMs, orders, uses, ...defined({ listing }) };
+          }),
+      );
+    },
+    /** Returns the pool with its provisioner's command and secrets. */
+    load: async (name: string): Promise<ProvisionedPool | undefined> => (await get<SavedPool>(poolKey(name)))?.pool,
+    /** Returns true if the store had no such pool, or a different one. */
+    async save(pool: ProvisionedPool, { dryRun = false } = {}): Promise<boolean> {
+      if (isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)))?.pool, pool)) return false;
+      if (!dryRun) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
+      return true;
+    },
+    remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
+    saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),
+
+    /** Stores new orders in the lowest free slots. Stops if another worker has taken one of these; the caller then decides again. */
+    async addOrders(
+      { name: pool, orders }: PoolState,
+      cluster: ClusterIdentity,
+      wanted: readonly (Pick<Order, 'spec'> & Partial<Pick<Order, 'id' | 'phase'>>)[],
+    ): Promise<boolean> {
+      const taken = new Set(orders.map(({ slot }) => slot));
+      let slot = 0;
+      for (const each of wanted) {
+        while (taken.has(slot)) slot += 1;
+        taken.add(slot);
+        const id = `${cluster.name.replaceAll('.', '-')}-${nameSuffix(randomUUID())}${nameSuffix(randomUUID())}`;
+        const order: Order = { id, phase: 'ordered', ...each, pool, slot, cluster, orderedAt: now() };
+        if (!(await create(orderKey(order), order))) return false;
+      }
+      return true;
+    },
+    saveOrder: (order: Order): Promise<void> => put(orderKey(order), order),
+    removeOrder: (order: Order): Promise<void> => store.delete(orderKey(order)),
+    /** Returns the order's keys, and makes them at the first call. */
+    async ensureKeys(order: Order): Promise<OrderKeys> {
+      const known = await get<OrderKeys>(keysKey(order));
+      if (known !== undefined) return known;
+      const keys = { login: createSshKey('slipway'), firstHostKey: createSshKey(order.id), hostKey: createSshKey(order.id) };
+      await put(keysKey(order), keys);
+      return keys;
+    },
+    removeKeys: (order: Order): Promise<void> => store.delete(keysKey(order)),
+
+    findUse: (pool: string, uid: string): Promise<PoolUse | undefined> => get(useKey(pool, uid)),
+    async addUse(pool: string, cluster: ClusterIdentity): Promise<void> {
+      await create(useKey(pool, cluster.uid), { cluster } satisfies PoolUse);
+    },
+    saveUse: (pool: string, use: PoolUse): Promise<void> => put(useKey(pool, use.cluster.uid), use),
+    async removeUse(pool: string, uid: string): Promise<void> {
+      await deleteAll(`pools/${pool}/wanted/${uid}/`);
+      await store.delete(useKey(pool, uid));
+    },
+    /** Records that a cluster waits for machines with this specification, so that those which are ready first are not removed as idle. */
+    noteWanted: (pool: string, uid: string, { hash }: OrderSpec): Promise<void> =>
+      put(`pools/${pool}/wanted/${uid}/${hash}.json`, { hash, at: now() } satisfies Wanted),
+    listWanted: async (pool: string): Promise<readonly Wanted[]> => getAll(await store.list(`pools/${pool}/wanted/`), ''),
+  };
+}
+
+function isSecret(key: string): boolean {
+  return !key.endsWith('.json');
+}
+
+function poolKey(name: string): string {
+  return `pools/${name}/pool`;
+}
+
+function orderKey({ pool, slot }: Order): string {
+  return `pools/${pool}/orders/${slot}.json`;
+}
+
+function keysKey({ pool, id }: Order): string {
+  return `pools/${pool}/keys/${id}`;
+}
+
+function useKey(pool: string, uid: string): string {
+  return `pools/${pool}/uses/${uid}.json`;
+}

@@ -1,0 +1,89 @@
+import { z } from 'zod';
+
+/** Version of the requests and answers. Within a version, Slipway only adds optional fields. */
+export const PROVISIONER_API_VERSION = 'provisioner.slipway.dev/v1alpha1';
+
+const apiVersion = z.literal(PROVISIONER_API_VERSION);
+const word = z.string().min(1).max(253);
+const port = z.int().min(1).max(65_535);
+const address = z.union([z.ipv4(), z.ipv6(), z.hostname()], { error: 'expected an IP address or a DNS name' });
+const values = z.record(z.string(), z.unknown());
+
+const ofPool = {
+  apiVersion,
+  pool: word.describe('Name of the SSHHostPool.'),
+  parameters: values.describe("The pool's parameters. In a CreateRequest, those of the machine template replace them key by key."),
+  tags: z
+    .record(z.string(), z.string())
+    .describe('Put all of them on what you make. What the request is about is whatever carries all of them.'),
+};
+const cluster = z.object({ name: word, uid: word, apiServerPort: port, podCIDR: word });
+const shared = values.describe('`shared` of the answer to the PrepareRequest; empty if there was none.');
+const order = word.describe('ID of the order, and value of the tag `slipway-order`. It is a valid host name: use it to name the machine.');
+
+export const provisionerRequestSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('PrepareRequest'), ...ofPool, cluster }),
+  z.object({
+    kind: z.literal('CreateRequest'),
+    ...ofPool,
+    cluster,
+    shared,
+    order,
+    role: z.enum(['control-plane', 'worker', 'load-balancer']),
+    failureDomain: word.optional().describe("The Machine's failure domain, else the parameter `zone`. Missing: any."),
+    userData: z.string().describe('For cloud-init: the line `#cloud-config`, then JSON. It holds a private key.'),
+  }),
+  z.object({ kind: z.literal('DeleteRequest'), ...ofPool, order }),
+  z.object({ kind: z.literal('ListRequest'), ...ofPool }),
+  z.object({ kind: z.literal('CleanUpRequest'), ...ofPool, cluster, shared }),
+]);
+
+/** Schemas of the answers, by the kind of their request. */
+export const provisionerAnswerSchemas = {
+  PrepareRequest: z.object({
+    apiVersion,
+    kind: z.literal('PrepareAnswer'),
+    shared: values.optional().describe('Comes back in later requests for this cluster, such as the ID of its network. No secrets.'),
+    endpoint: z
+      .object({
+        host: address.describe('Address at which clients reach the API servers.'),
+        port: port.optional(),
+        virtualAddress: z.ipv4().optional().describe("Address that Slipway's load balancer holds in the machines' network."),
+      })
+      .optional(),
+  }),
+  CreateRequest: z.object({
+    apiVersion,
+    kind: z.literal('CreateAnswer'),
+    id: word.describe("The cloud's ID of the machine."),
+    address: address.describe("Address at which Slipway's worker reaches SSH."),
+    port: port.optional().describe("Port of SSH. Default: the pool's."),
+  }),
+  DeleteRequest: z.object({ apiVersion, kind: z.literal('DeleteAnswer') }),
+  ListRequest: z.object({
+    apiVersion,
+    kind: z.literal('ListAnswer'),
+    machines: z.array(z.object({ order, id: word, createdAt: z.iso.datetime({ offset: true }), address: address.optional() })),
+  }),
+  CleanUpRequest: z.object({ apiVersion, kind: z.literal('CleanUpAnswer') }),
+};
+
+/** Schema of the answer to a PrepareRequest or CreateRequest that the cloud cannot serve now. */
+export const provisionerRefusalSchema = z.object({
+  apiVersion,
+  kind: z.literal('Refusal'),
+  reason: z.enum(['NoCapacity', 'QuotaExceeded']),
+  message: z.string().describe("The cloud's own words. Slipway shows them to users."),
+});
+
+export type ProvisionerRequest = z.output<typeof provisionerRequestSchema>;
+export type ProvisionerAnswer<Kind extends ProvisionerRequest['kind'] = ProvisionerRequest['kind']> = z.output<
+  (typeof provisionerAnswerSchemas)[Kind]
+>;
+export type ProvisionerRefusal = z.output<typeof provisionerRefusalSchema>;
+
+/** Returns the JSON schema of all requests and answers. */
+export const printProvisionerSchema = (): string => {
+  const all = z.union([...provisionerRequestSchema.options, ...Object.values(provisionerAnswerSchemas), provisionerRefusalSchema]);
+  return `${JSON.stringify({ title: PROVISIONER_API_VERSION, ...z.toJSONSchema(all, { io: 'input' }) }, undefined, 2)}\n`;
+};

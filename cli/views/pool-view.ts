@@ -1,0 +1,33 @@
+import type { HostEntry } from '../../domain/hosts/host.ts';
+import { describePhase, setbackOf, type PoolState } from '../../domain/hosts/order.ts';
+
+/** Returns a pool for JSON and YAML output. `machines` has those that are not hosts: on their way, or unknown to every cluster. */
+export function viewPool(pool: PoolState, entries: readonly HostEntry[]) {
+  const { name, minMachines, maxMachines, orders, uses, listing } = pool;
+  const hosts = new Set(entries.map(({ host }) => host.name));
+  const ordered = new Set(orders.map(({ id }) => id));
+  const machines = [
+    ...orders.map((order) => ({
+      name: order.id,
+      id: order.machine?.id ?? null,
+      address: order.machine?.address ?? null,
+      state: describePhase(order),
+      cluster: order.cluster.name || null,
+      since: new Date(order.machine?.at ?? order.orderedAt).toISOString(),
+    })),
+    ...(listing?.unknown ?? [])
+      .filter(({ order }) => !ordered.has(order))
+      .map(({ order, id, address = null, createdAt }) => ({ name: order, id, address, state: 'unknown', cluster: null, since: createdAt })),
+  ];
+  const setbacks = [...orders.map((order) => setbackOf(order, pool)), ...uses.map(({ setback }) => setback)];
+  return {
+    kind: 'HostPool',
+    name,
+    minMachines,
+    maxMachines,
+    machines: machines.filter((machine) => !hosts.has(machine.name)),
+    problems: [...new Set([...setbacks.map((setback) => setback?.message), listing?.failure])].filter((problem) => problem !== undefined),
+  };
+}
+
+export type PoolView = ReturnType<typeof viewPool>;

@@ -1,0 +1,177 @@
+import type { ClusterIdentity } from '../state/identity.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { chooseHosts, describeLack, type HostRequest } from './choose-hosts.ts';
+import { isQuarantined } from './host-state.ts';
+import type { HostEntry } from './host.ts';
+import { findSpec, isComing, isLasting, setbackOf, withSpec } from './order.ts';
+import type { Order, OrderSpec, PoolState, PoolUse, Setback } from './order.ts';
+
+export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
+
+/**
+ * What to do for Machines that need hosts. `claim`: all have a free host. `wait`: hosts are coming, once `order` is stored and the idle
+ * hosts in `discard` have made room. `held`: the provisioner cannot deliver. `lack`: no provisioner can help.
+ */
+export type SupplyDecision = {
+  readonly action: 'claim' | 'wait' | 'held' | 'lack';
+  readonly order: readonly NewOrder[];
+  readonly discard: readonly string[];
+  readonly reasons: readonly string[];
+};
+
+const nothing = { order: [], discard: [] };
+
+/** Decides which machines to order for a cluster. Orders none unless all Machines can get a host, because they claim all or none. */
+export function decideSupply(
+  cluster: Pick<ClusterIdentity, 'uid'>,
+  requests: readonly HostRequest[],
+  { hosts, pools }: { readonly hosts: readonly HostEntry[]; readonly pools: readonly PoolState[] },
+): SupplyDecision {
+  const { chosen, without } = chooseHosts(
+    requests.map((request) => withSpec(request, cluster, pools)),
+    hosts,
+  );
+  if (without.length === 0) return { action: 'claim', ...nothing, reasons: [] };
+  const specs = new Map(
+    requests.filter(({ machine }) => !chosen.has(machine)).map((each) => [each.machine, findSpec(each, cluster, pools)]),
+  );
+  const hopeless = without.filter(({ machine }) => specs.get(machine) === undefined);
+  if (hopeless.length > 0) return { action: 'lack', ...nothing, reasons: [describeLack(hopeless)] };
+  const lacking = [...specs.values()].filter((found) => found !== undefined);
+  const used = new Set(chosen.values());
+  const idle = new Set(
+    hosts.filter(({ host, claim }) => claim?.cluster.uid !== cluster.uid && !used.has(host.name)).map(({ host }) => host.name),
+  );
+  const parts = [...Map.groupBy(lacking, ({ pool }) => pool)].map(([pool, wanted]) =>
+    supplyFrom(
+      pool,
+      wanted,
+      pool.orders.filter((order) => order.cluster.uid === cluster.uid && order.phase === 'ready' && idle.has(order.id)),
+    ),
+  );
+  return (
+    parts.find(({ action }) => action === 'lack') ?? {
+      action: parts.every(({ action }) => action === 'held') ? 'held' : 'wait',
+      order: parts.flatMap(({ order }) => order),
+      discard: parts.flatMap(({ discard }) => discard),
+      reasons: parts.flatMap(({ reasons }) => reasons),
+    }
+  );
+}
+
+/** @param idle the cluster's idle machines that none of its requests can use */
+function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly Order[]): SupplyDecision {
+  const isHeld = (order: Order): boolean => isLasting(setbackOf(order, pool));
+  const coming = pool.orders.filter(isComing).toSorted((a, b) => Number(isHeld(a)) - Number(isHeld(b)));
+  const bySpec = [...Map.groupBy(wanted, ({ spec }) => spec.hash)].map(([hash, all]) => {
+    const awaited = coming.filter(({ spec }) => spec.hash === hash).slice(0, all.length);
+    return { awaited, missing: all.slice(awaited.length) };
+  });
+  const [awaited, missing] = [bySpec.flatMap((each) => each.awaited), bySpec.flatMap((each) => each.missing)];
+  const staying = pool.orders.filter(({ phase }) => phase !== 'leaving').length;
+  const surplus = missing.length === 0 ? 0 : Math.max(0, staying + missing.length - pool.maxMachines);
+  if (surplus > idle.length) {
+    const lack = `pool ${pool.name} has ${staying} of at most ${pool.maxMachines} machines (maxMachines), and ${missing.length} more ${missing.length === 1 ? 'is' : 'are'} needed`;
+    return { action: 'lack', ...nothing, reasons: [lack] };
+  }
+  const order = missing.slice(0, Math.max(0, pool.maxMachines - pool.orders.length));
+  const blocking = order.length < missing.length ? pool.orders.filter(({ phase }) => phase === 'leaving') : [];
+  const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => setbackOf(each, pool)?.message ?? []))];
+  // Reports a refusal only after the other orders have ended, so that the autoscaler knows how many hosts it did get.
+  if (missing.length === 0 && awaited.every(isHeld)) return { action: 'held', ...nothing, reasons: setbacks };
+  return {
+    action: 'wait',
+    order,
+    discard: idle.slice(0, surplus).map(({ id }) => id),
+    reasons: [`pool ${pool.name} is making ${wanted.length === 1 ? '1 machine' : `${wanted.length} machines`}`, ...setbacks],
+  };
+}
+
+/** A call of the provisioner or a change of the store. `retire` marks an order as leaving unless a Machine has claimed its host. */
+export type PoolTask =
+  | { readonly action: 'create' | 'admit' | 'delete' | 'retire'; readonly order: Order; readonly reasons: readonly string[] }
+  | { readonly action: 'prepare' | 'cleanUp' | 'orderSpare'; readonly use: PoolUse; readonly reasons: readonly string[] };
+
+export type PoolFacts = {
+  readonly pool: PoolState;
+  readonly hosts: ReadonlyMap<string, HostEntry>;
+  /** UIDs of deleted clusters. */
+  readonly deleted: ReadonlySet<string>;
+  /** Hashes of the specifications that a cluster has asked for lately. */
+  readonly wanted: ReadonlySet<string>;
+  /** Since when each unclaimed host is idle, in epoch milliseconds. */
+  readonly idleSince: ReadonlyMap<string, number>;
+  readonly now: number;
+};
+
+/** Decides the next task for each order of a pool, and for each cluster that uses it. */
+export function decidePool(facts: PoolFacts): readonly PoolTask[] {
+  const { pool } = facts;
+  const byCluster = Map.groupBy(pool.orders, ({ cluster }) => cluster.uid);
+  return [
+    ...[...byCluster.values()].flatMap((orders) => decideOrders(orders, facts)),
+    ...pool.uses.flatMap((use) => decideUse(use, byCluster.get(use.cluster.uid) ?? [], facts)),
+  ];
+}
+
+function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly PoolTask[] {
+  const { pool, deleted, now } = facts;
+  let aboveLeast = orders.filter(({ phase }) => phase !== 'leaving').length - pool.minMachines;
+  // Unfinished orders come first, so that minMachines keeps machines that work.
+  return orders
+    .toSorted((a, b) => Number(isComing(b)) - Number(isComing(a)))
+    .flatMap((order): readonly PoolTask[] => {
+      const task = (action: 'create' | 'admit' | 'delete' | 'retire', reason: string) => [{ action, order, reasons: [reason] }];
+      if (order.phase === 'leaving') return isDue(order.setback, pool, now) ? task('delete', 'its machine has to go') : [];
+      if (deleted.has(order.cluster.uid)) return task('retire', 'its cluster is deleted');
+      const useless = whyUseless(order, facts);
+      if (useless !== undefined || (aboveLeast > 0 && isUnneeded(order, facts))) {
+        aboveLeast -= 1;
+        return task('retire', useless ?? 'no Machine needs it');
+      }
+      if (order.phase === 'made') return task('admit', 'its machine has an address');
+      if (order.phase === 'undoing') return task('delete', 'the attempt has failed');
+      const use = pool.uses.find(({ cluster }) => cluster.uid === order.cluster.uid);
+      const mayCreate = order.phase === 'sent' || (order.phase === 'ordered' && use !== undefined && isPrepared(use, pool));
+      return mayCreate && isDue(order.setback, pool, now) ? task('create', 'it has no machine yet') : [];
+    });
+}
+
+function whyUseless(order: Order, { pool, hosts }: PoolFacts): string | undefined {
+  if (order.phase !== 'ready') return undefined;
+  const entry = hosts.get(order.id);
+  if (entry === undefined) return 'the inventory has lost its host';
+  if (entry.claim !== undefined) return entry.claim.cluster.uid === order.cluster.uid ? undefined : 'its removal has begun';
+  if (isQuarantined(entry.host)) return entry.host.quarantined?.reason ?? 'it has failed a check';
+  return pool.listing?.missing.includes(order.id) === true ? 'the provisioner does not list it' : undefined;
+}
+
+function isUnneeded(order: Order, { pool, wanted, idleSince, now }: PoolFacts): boolean {
+  if (wanted.has(order.spec.hash)) return false;
+  if (order.phase === 'ready') return now - (idleSince.get(order.id) ?? Number.POSITIVE_INFINITY) >= pool.idleTimeoutMs;
+  return order.phase === 'ordered' || (order.phase === 'sent' && order.setback !== undefined);
+}
+
+function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now }: PoolFacts): readonly PoolTask[] {
+  const task = (action: 'prepare' | 'cleanUp' | 'orderSpare', reason: string) => [{ action, use, reasons: [reason] }];
+  if (deleted.has(use.cluster.uid)) {
+    const mayBegin = use.phase !== 'leaving' || isDue(use.setback, pool, now);
+    return orders.length === 0 && mayBegin ? task('cleanUp', 'the last machine of the cluster is gone') : [];
+  }
+  if (!isPrepared(use, pool) && orders.some(({ phase }) => phase === 'ordered')) {
+    return isDue(use.setback, pool, now) ? task('prepare', 'an order waits for it') : [];
+  }
+  const isShort = orders.filter(({ phase }) => phase !== 'leaving').length < pool.minMachines;
+  return isShort && pool.orders.length < pool.maxMachines ? task('orderSpare', 'the cluster has fewer than minMachines') : [];
+}
+
+function isPrepared({ preparedFor }: PoolUse, { parameters }: PoolState): boolean {
+  return preparedFor === canonicalHash(parameters);
+}
+
+/** True if the pause after a setback is over. A change of the pool ends it, because the change may be the fix. */
+function isDue(setback: Setback | undefined, { savedAt }: PoolState, now: number): boolean {
+  if (setback === undefined || savedAt > setback.at) return true;
+  const [firstMs, longestMs] = setback.isUndone === true ? [120_000, 30 * 60_000] : [2_000, 60_000];
+  return now - setback.at >= Math.min(longestMs, firstMs * 2 ** (setback.times - 1));
+}

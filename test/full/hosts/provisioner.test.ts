@@ -1,0 +1,159 @@
+import { randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parseAllDocuments, stringify } from 'yaml';
+import { z } from 'zod';
+import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
+import { versions } from '../../../node-image/versions.mjs';
+import { docker } from '../../e2e/harness/docker.ts';
+import { kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
+import { untilTrue } from '../../e2e/harness/until.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+
+const installed = useInstallation('provisioner');
+const network = `provisioner-${randomBytes(3).toString('hex')}`;
+const image = `slipway/base:${versions.debian}`;
+const seldom = { everyMs: 2_000, timeoutMs: 300_000 };
+const group = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group';
+
+const containers = async (): Promise<readonly string[]> =>
+  (await docker.listContainers({ all: true, filters: { label: [`test-cloud=${network}`] } })).map(({ Names }) => Names[0]?.slice(1) ?? '');
+
+beforeAll(async () => void (await docker.createNetwork({ Name: network, Labels: { [ownerLabel]: describeOwner() } })));
+afterAll(async () => {
+  await Promise.all((await containers()).map((name) => docker.getContainer(name).remove({ force: true, v: true })));
+  await docker.getNetwork(network).remove();
+});
+
+/** Returns the manual's provisioner behind a cloud that has no quota for the flavor "scarce" and keeps every CreateRequest. */
+async function createProvisioner(folder: string) {
+  const limits = await createEngineLimits(docker)({ image, labels: {}, signal: AbortSignal.timeout(60_000) });
+  const boot = await readFile(new URL('host-entrypoint.sh', import.meta.url), 'utf8');
+  const [entrypoint, command] = [join(folder, 'entrypoint'), join(folder, 'cloud')];
+  await writeFile(entrypoint, boot.replace('rm -f /etc/ssh/ssh_host_*', ''), { mode: 0o755 });
+  const example = fileURLToPath(new URL('../../../examples/provisioners/containers.sh', import.meta.url));
+  const refusal = { apiVersion: 'provisioner.slipway.dev/v1alpha1', kind: 'Refusal', reason: 'QuotaExceeded', message: '8 of 8 GPUs' };
+  const script = `#!/bin/bash
+request=$(cat)
+[[ $TOKEN = canary-of-the-cloud ]] || exit 9
+[[ $request != *CreateRequest* ]] || echo "$request" >>'${folder}/requests'
+[[ $request != *scarce* ]] || exec echo '${JSON.stringify(refusal)}'
+exec '${example}' "$@" <<<"$request"`;
+  await writeFile(command, script, { mode: 0o755 });
+  const options = [
+    ['network', network],
+    ['label', `test-cloud=${network}`, `${ownerLabel}=${describeOwner()}`],
+    ['cap-add', 'ALL'],
+    ['cap-drop', ...limits.missingCapabilities],
+    ['security-opt', 'seccomp=unconfined', 'apparmor=unconfined', 'label=disable', 'systempaths=unconfined'],
+    ['cgroupns', 'private'],
+    ['device-cgroup-rule', 'a *:* rwm'],
+    ['device', ...(limits.kernelLog ? ['/dev/kmsg'] : [])],
+    ['tmpfs', '/run', '/tmp'],
+    ['volume', '/var', `${entrypoint}:/entrypoint:ro`, ...(limits.kernelModules ? ['/lib/modules:/lib/modules:ro'] : [])],
+    ['env', 'container=docker', 'OWNER_KEY='],
+    ['entrypoint', '/entrypoint'],
+  ];
+  return {
+    command,
+    args: options.flatMap(([name, ...values]) => values.map((value) => `--${name}=${value}`)),
+    env: [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'cloud', key: 'token' } } }],
+    parameters: { image, cpu: 2, memory: '4Gi', zone: 'north', labels: { disk: 'ssd' } },
+    idleTimeout: '5s',
+  };
+}
+
+/** Adds a provisioner to a generated manifest, and makes two node groups that start from nothing. The scarce one is preferred. */
+function withProvisioner(generated: string, cluster: string, provisioner: object): string {
+  const documents = parseAllDocuments(generated).flatMap((document) => {
+    const kind = document.get('kind');
+    if (kind === 'SSHMachineTemplate') document.setIn(['spec', 'template', 'spec'], document.createNode({ pool: 'cloud' }));
+    if (kind === 'MachineDeployment') {
+      document.setIn(['metadata', 'annotations'], document.createNode({ [`${group}-min-size`]: '0', [`${group}-max-size`]: '3' }));
+    }
+    if (document.getIn(['metadata', 'name']) !== `${cluster}-md-0`) return [String(document)];
+    const scarce = document.clone();
+    if (kind === 'SSHMachineTemplate') scarce.setIn(['spec', 'template', 'spec', 'parameters'], { flavor: 'scarce' });
+    return [String(document), String(scarce).replaceAll('-md-0', '-gpu')];
+  });
+  const timers = { scanInterval: '3s', scaleDownUnneededTime: '10s', scaleDownDelayAfterAdd: '10s' };
+  const autoscaler = { clusterName: cluster, expander: ['priority'], priorities: { 10: ['gpu'], 1: ['.*'] }, ...timers };
+  const own = [
+    { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterAutoscaler', metadata: { name: cluster }, spec: autoscaler },
+    { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'cloud' }, spec: { provisioner } },
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'cloud' }, stringData: { token: 'canary-of-the-cloud' } },
+  ];
+  return [...documents, ...own.map((document) => stringify(document))].join('---\n');
+}
+
+const hostList = z.object({ items: z.array(z.object({ name: z.string(), hostKey: z.string(), machine: z.string().nullable() })) });
+
+test('a cluster makes its own machines from the first to the last, and nothing is left of them after its deletion', async () => {
+  const installation = installed();
+  const { succeed, home } = installation;
+  const cluster = installation.clusterName('own');
+  const [manifest, podsFile] = [join(home.root, 'own.yaml'), join(home.root, 'pods.yaml')];
+  const hosts = async () => hostList.parse(JSON.parse(await succeed(['host', 'list', '-o', 'json']))).items;
+  const generated = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
+  await writeFile(manifest, withProvisioner(generated, cluster, await createProvisioner(home.root)));
+
+  await succeed(['apply', '-f', manifest, '--yes', '--detach']);
+  await untilTrue('the first machine', async () => (await containers()).length > 0, { timeoutMs: 60_000 });
+  await killProcess(requireProcess(home, 'worker'));
+  await installation.up();
+  await succeed(['apply', '-f', manifest, '--yes']);
+  const [first, ...more] = await hosts();
+  expect([await containers(), more]).toEqual([[first?.name], []]);
+  expect(await readFile(join(home.root, 'requests'), 'utf8')).not.toContain(first?.hostKey.split(' ')[1]);
+  note('the control plane runs');
+
+  const kubectl = await kubectlFor(installation, cluster);
+  const spec = {
+    terminationGracePeriodSeconds: 1,
+    nodeSelector: { disk: 'ssd', 'topology.kubernetes.io/zone': 'north' },
+    containers: [{ name: 'web', image: 'slipway.dev/probe:1', imagePullPolicy: 'Never', resources: { requests: { cpu: '1' } } }],
+  };
+  const template = { metadata: { labels: { app: 'web' } }, spec };
+  const deployment = { replicas: 1, selector: { matchLabels: { app: 'web' } }, template };
+  await writeFile(podsFile, stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: deployment }));
+  await kubectl('apply', '-f', podsFile);
+  /** Waits until the Pod runs on a Node that it has not run on before, and returns that Node and its machine. */
+  const seen = new Set(['']);
+  const untilMoved = async () => {
+    const running = ['get', 'pods', '--field-selector=status.phase=Running', '-o', 'jsonpath={.items[*].spec.nodeName}'];
+    const find = async () => (await kubectl(...running)).split(' ').find((name) => !seen.has(name));
+    await untilTrue('the Pod to run on a new Node', async () => (await find()) !== undefined, seldom);
+    const node = (await find()) ?? '';
+    seen.add(node);
+    note(`the Pod runs on ${node}`);
+    return { node, machine: (await hosts()).find(({ machine }) => machine === node)?.name ?? '' };
+  };
+  const untilGone = (machine: string) => untilTrue(`${machine} to go`, async () => !(await containers()).includes(machine), seldom);
+  const grown = await untilMoved();
+  expect(grown.node).toContain('-md-0-');
+  expect(await succeed(['autoscaler', 'status', `cluster/${cluster}`])).toContain('quota exceeded: 8 of 8 GPUs');
+
+  await succeed(['remediate', 'machine', grown.node, '--action', 'reprovision', '--reason', 'a test']);
+  const repaired = await untilMoved();
+  await untilGone(grown.machine);
+
+  await succeed(['remediate', 'machine', repaired.node, '--action', 'breakfix', '--reason', 'a test']);
+  const last = await untilMoved();
+  expect(await succeed(['get', 'breakfix'])).toContain('still costs');
+  expect(await containers()).toContain(repaired.machine);
+
+  await kubectl('delete', 'deployment', 'web');
+  await untilGone(last.machine);
+  note('the idle machine is gone');
+
+  await succeed(['delete', 'cluster', cluster, '--yes']);
+  expect(await containers()).toEqual([]);
+  expect(JSON.parse(await succeed(['host', 'list', '-o', 'json']))).toMatchObject({ items: [], pools: [{ machines: [], problems: [] }] });
+  expect(JSON.stringify(installation.transcript)).not.toContain('canary');
+  await succeed(['host', 'remove', 'pool/cloud']);
+});

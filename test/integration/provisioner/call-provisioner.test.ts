@@ -1,0 +1,87 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { callProvisioner } from '../../../activities/provisioner/call-provisioner.ts';
+import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { poolOf } from './pool-of.ts';
+
+const list = { kind: 'ListRequest', parameters: {}, tags: {} } as const;
+const { signal } = new AbortController();
+const version = '"apiVersion": "provisioner.slipway.dev/v1alpha1"';
+
+/** Returns a script that starts a silent child, and functions that wait for that child's start and end. */
+async function silentChild() {
+  const file = `${await temporaryDirectory()}/pid`;
+  const pid = async (): Promise<string> => (await readFile(file, 'utf8').catch(() => '')).trim();
+  const state = async (): Promise<string> => readFile(`/proc/${await pid()}/stat`, 'utf8').catch(() => 'gone');
+  return {
+    script: `echo 'asking the cloud' >&2; sleep 100 & echo $! >'${file}'; wait`,
+    started: () => expect.poll(pid, { timeout: 20_000 }).not.toBe(''),
+    ended: () => expect.poll(state, { timeout: 20_000 }).toMatch(/gone|\) Z /),
+  };
+}
+
+test.each<readonly [what: string, script: string, reason: string | RegExp]>([
+  [
+    'fails',
+    'echo "image debian-13 not found" >&2; exit 3',
+    'pool cloud: ListRequest: sh ended with status 3; it said: image debian-13 not found',
+  ],
+  ['is killed', 'kill -9 $$', 'sh was killed by SIGKILL'],
+  ['prints nothing', 'true', 'sh printed no answer'],
+  ['prints nonsense', String.raw`printf '<html>\033[2J502'`, 'printed something other than one JSON value (<html> [2J502)'],
+  ['prints a megabyte', 'head -c 1048576 /dev/zero', 'printed more than 512 KiB to standard output, and was stopped'],
+  ['prints without end', 'yes', 'printed more than 512 KiB'],
+  ['complains with a megabyte', 'yes | head -c 1048576 >&2; echo last >&2; exit 1', /it said: y \| y \| y \| y \| last$/],
+  ['answers another request', `echo '{${version}, "kind": "DeleteAnswer"}'`, /not valid \(kind: .*"ListAnswer"; machines: /],
+  ['answers in another version', `echo '{"apiVersion": "v9", "kind": "ListAnswer", "machines": []}'`, /not valid \(apiVersion: /],
+  ['repeats a secret', 'echo "login with $TOKEN failed" >&2; exit 1', /it said: login with \[removed: secret\] failed$/],
+])('a provisioner that %s gives a clear reason', async (_what, script, reason) => {
+  const pool = poolOf(script, { env: [{ name: 'TOKEN', value: 'canary', isSecret: true }] });
+  await expect(callProvisioner(pool, list, signal)).rejects.toThrow(reason);
+});
+
+test('a provisioner that does not exist is named', async () => {
+  await expect(callProvisioner(poolOf('', { command: '/nowhere/cloud' }), list, signal)).rejects.toThrow(
+    /\/nowhere\/cloud ended with status 127 \(.*cannot be run on the worker's host\)/,
+  );
+});
+
+test('a provisioner that is silent for ten minutes is stopped with its children', async () => {
+  const child = await silentChild();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const failure = callProvisioner(poolOf(child.script), list, signal).catch(String);
+  await child.started();
+  vi.advanceTimersByTime(10 * 60_000);
+  expect(await failure).toContain('sh did not answer within 10m (timeout), and was stopped');
+  await child.ended();
+});
+
+test('a provisioner ends with its children when the worker is killed', async () => {
+  const child = await silentChild();
+  const module = new URL('../../../activities/provisioner/call-provisioner.ts', import.meta.url).href;
+  const call = `callProvisioner(${JSON.stringify(poolOf(child.script))}, ${JSON.stringify(list)}, new AbortController().signal)`;
+  const worker = spawn(process.execPath, ['--input-type=module', '-e', `await (await import(${JSON.stringify(module)})).${call}`]);
+  await child.started();
+  worker.kill('SIGKILL');
+  expect(await once(worker, 'exit')).toEqual([null, 'SIGKILL']);
+  await child.ended();
+});
+
+test("a provisioner gets the request and its variables, and none of Slipway's", async () => {
+  vi.stubEnv('SLIPWAY_STORE_KEY', 'canary');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const pool = poolOf('echo "$(cat) $REGION <$SLIPWAY_STORE_KEY>" >&2; exit 1', { env: [{ name: 'REGION', value: 'north' }] });
+  await expect(callProvisioner(pool, list, signal)).rejects.toThrow(/v1alpha1","pool":"cloud","kind":"ListRequest".* north <>$/);
+});
+
+test('the manual shows the provisioner that the tests run', async () => {
+  const [page, program] = await Promise.all(
+    ['docs/provisioners.md', 'examples/provisioners/containers.sh'].map((path) =>
+      readFile(new URL(`../../../${path}`, import.meta.url), 'utf8'),
+    ),
+  );
+  expect(page).toContain(program);
+});
