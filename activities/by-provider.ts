@@ -62,6 +62,8 @@ export function byProvider<Name extends string>(
     bootstrapper: {
       writeBootstrapData: on(({ bootstrapper }, ...args) => bootstrapper.writeBootstrapData(...args)),
       writeFile: on(({ bootstrapper }, ...args) => bootstrapper.writeFile(...args)),
+      readSize: on(({ bootstrapper }, ...args) => bootstrapper.readSize(...args)),
+      loadEncryption: on(({ bootstrapper }, ...args) => bootstrapper.loadEncryption(...args)),
       stopApiServer: on(({ bootstrapper }, ...args) => bootstrapper.stopApiServer(...args)),
       stopControlPlane: on(({ bootstrapper }, ...args) => bootstrapper.stopControlPlane(...args)),
       hasBegun: on(({ bootstrapper }, ...args) => bootstrapper.hasBegun(...args)),
@@ -99,6 +101,8 @@ export function byProvider<Name extends string>(
       waitForNodeReady: on(({ workload }, ...args) => workload.waitForNodeReady(...args)),
       waitForKubelet: on(({ workload }, ...args) => workload.waitForKubelet(...args)),
       forgetConditions: on(({ workload }, ...args) => workload.forgetConditions(...args)),
+      approveServingRequests: on(({ workload }, ...args) => workload.approveServingRequests(...args)),
+      rewriteSecrets: on(({ workload }, ...args) => workload.rewriteSecrets(...args)),
       updateNode: on(({ workload }, ...args) => workload.updateNode(...args)),
       apply: on(({ workload }, ...args) => workload.apply(...args)),
       deliver: on(({ workload }, ...args) => workload.deliver(...args)),

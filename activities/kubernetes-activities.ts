@@ -15,12 +15,15 @@ import type { ClusterSecrets } from './store/cluster-secrets.ts';
 import { whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
 const pollMs = 250;
+/** How long a Ready Node waits for its serving certificate. The control planes' watch approves a request that comes later. */
+const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
 export function createKubernetesActivities(deps: {
   readonly workload: WorkloadCluster;
   readonly bootstrapper: Pick<Bootstrapper, 'kubeletProblem'>;
   readonly flannelImage: string;
+  readonly networkPoliciesImage: string;
   readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
 }) {
   const { workload, secrets } = deps;
@@ -35,17 +38,23 @@ export function createKubernetesActivities(deps: {
       while (!(await workload.isReady(apiAccess(scope), signal))) await sleep(pollMs, undefined, { signal });
     },
 
-    async installNetworkAddon(request: ClusterScope & { podCIDR: string; apiServerPort: number }): Promise<void> {
+    async installNetworkAddon(request: ClusterScope & { podCIDR: string; apiServerPort: number; networkPolicies?: true }): Promise<void> {
       const apiServer = { address: request.allocation.loadBalancerAddress, port: request.apiServerPort };
-      const objects = flannelObjects({ podCIDR: request.podCIDR, image: deps.flannelImage, apiServer });
+      const objects = flannelObjects({
+        podCIDR: request.podCIDR,
+        image: deps.flannelImage,
+        apiServer,
+        ...(request.networkPolicies && { policiesImage: deps.networkPoliciesImage }),
+      });
       await workload.apply(apiAccess(request), objects, cancellationSignal());
     },
 
     /**
      * Waits until the Node exists and is Ready. Writes the Machine's labels and annotations before it is Ready, so that
-     * Pods which select these labels can be scheduled immediately.
+     * Pods which select these labels can be scheduled immediately. With `servingCertificate`, also approves the kubelet's
+     * request for one, because `kubectl logs` and `exec` need it.
      */
-    async waitForNode(task: MachineTask & NodeMetadata): Promise<void> {
+    async waitForNode(task: MachineTask & NodeMetadata & { readonly servingCertificate?: true }): Promise<void> {
       const signal = cancellationSignal();
       const access = apiAccess(task);
       const { machine, labels, annotations } = task;
@@ -60,6 +69,12 @@ export function createKubernetesActivities(deps: {
         }
       });
       await workload.waitForNodeReady(access, machine.name, { signal, onProgress: tellOfNode });
+      if (task.servingCertificate !== true) return;
+      tellOfNode(`the serving certificate of Node ${machine.name}`);
+      const deadline = performance.now() + certificateWithinMs;
+      while ((await workload.approveServingRequests(access, [machine], signal)).length === 0 && performance.now() < deadline) {
+        await sleep(pollMs / 2, undefined, { signal });
+      }
     },
 
     /**

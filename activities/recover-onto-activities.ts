@@ -125,13 +125,15 @@ export function createRecoverOntoActivities(
       await clearAbandonedSeeds(deps);
       reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
-      const { pki, interned, delivered } = read.secrets;
+      const { pki, interned, delivered, secretsKeys = {} } = read.secrets;
+      // A clone needs the keys of the snapshot's Secrets too, but gets a seed of its own for later keys.
+      const { seed: _seed, ...usedKeys } = secretsKeys;
       // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
       const { pki: provided, ...rest } = read.manifest.desired;
       const before: DesiredCluster = keys === 'own' || provided === undefined ? rest : { ...rest, pki: provided };
       const wanted = new Set(collectSecrets(before).flatMap(({ value }) => ('ref' in value ? [value.ref] : [])));
       const texts = { interned: pick(interned, wanted), delivered: pick(delivered, wanted) };
-      const references = await secrets.restore(uid, { ...texts, ...(keys === 'kept' ? { pki } : {}) });
+      const references = await secrets.restore(uid, { ...texts, ...(keys === 'kept' ? { pki, secretsKeys } : { secretsKeys: usedKeys }) });
       const desired = renameCluster(replaceReferences(before, references, `backup ${id} of cluster ${of.name}`), name);
       const { backupSchedule, patchSchedule } = read.manifest.sayings ?? {};
       return { desired, placement: { installation, uid, host }, ...defined({ backupSchedule, patchSchedule }) };

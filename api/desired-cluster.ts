@@ -5,9 +5,11 @@
 import type { DesiredAutoscaler } from './autoscaler.ts';
 import type { BackupSchedule } from './backup-schedule.ts';
 import type { EncryptionAlgorithm } from './encryption-algorithms.ts';
+import type { KubeletSettings } from './kubelet-settings.ts';
 import type { LabelSelector } from './label-selector.ts';
 import type { ControlPlaneRemediation, DesiredRemediation } from './remediation.ts';
 import type { Amount, ControlPlaneRollout, DeploymentRollout } from './rollout-settings.ts';
+import type { Safeguards } from './safeguards.ts';
 import type { Taint } from './taint.ts';
 
 /**
@@ -122,6 +124,7 @@ export type BootstrapSpec = {
   readonly mounts?: readonly (readonly string[])[];
   /** Log level of kubeadm, its flag -v. */
   readonly verbosity?: number;
+  readonly kubeletConfiguration?: KubeletSettings;
 };
 
 /** kubeadm's timeouts in seconds. */
@@ -229,6 +232,10 @@ export type DesiredControlPlane = {
   readonly init?: KubeadmCommand;
   readonly join?: KubeadmCommand;
   readonly bootstrap: BootstrapSpec;
+  /** The safeguards of the whole cluster. */
+  readonly safeguards?: Safeguards;
+  /** Number of the key that encrypts Secrets; 0: none does. In a stored cluster it is set exactly if secretsEncryption is on. */
+  readonly secretsKey?: number;
 };
 
 export type DesiredMachineDeployment = {
@@ -257,6 +264,8 @@ export type DesiredMachineDeployment = {
   readonly join?: KubeadmCommand;
   readonly failureDomain?: string;
   readonly bootstrap: BootstrapSpec;
+  /** Copy of the cluster's safeguards that concern workers. They are part of the template, so a change replaces the Machines. */
+  readonly safeguards?: Safeguards;
 };
 
 export type ClusterNetwork = {

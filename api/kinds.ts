@@ -35,6 +35,7 @@ export const KINDS = {
   BackupSchedule: { group: GROUPS.slipway, versions: OWN },
   RemediationPolicy: { group: GROUPS.slipway, versions: OWN },
   ClusterAutoscaler: { group: GROUPS.slipway, versions: OWN },
+  ClusterSafeguards: { group: GROUPS.slipway, versions: OWN },
   SSHHostPool: { group: GROUPS.slipway, versions: OWN },
 } as const;
 

@@ -1,6 +1,6 @@
 // @ts-check
 /** Recipes of the container images in a machine image. Contains only names, files and configuration. */
-import { flannelImage, probeImage } from './versions.mjs';
+import { flannelImage, networkPoliciesImage, probeImage } from './versions.mjs';
 
 /** @typedef {import('./versions.mjs').KubernetesRelease} KubernetesRelease */
 
@@ -40,6 +40,7 @@ export function imageRecipes(release) {
       { '/opt/bin/flanneld': { part: 'flannel', binary: 'flanneld' } },
       { entrypoint: ['/opt/bin/flanneld'], networkTools: true },
     ),
+    recipe(networkPoliciesImage, { '/bin/netpol': { part: 'kube-network-policies', binary: 'netpol' } }, { command: ['/bin/netpol'] }),
     recipe(probeImage, { '/probe': { part: 'probe', binary: 'probe' } }, { entrypoint: ['/probe'], command: ['serve'] }),
   ];
 }

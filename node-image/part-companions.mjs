@@ -129,6 +129,47 @@ export function flannelPart(platform) {
 }
 
 /**
+ * Source changes that make kube-network-policies queue packets with the NFQUEUE target of iptables. Its own choice, the `queue`
+ * statement of nftables, is missing from small kernels (CONFIG_NFT_QUEUE). The target's options are xt_NFQ_info_v3: number of the
+ * queue, number of queues and flags, 16 bits each.
+ */
+const withQueueTarget = [
+  { from: '[]byte("queue\\x00")', to: '[]byte("target\\x00")' },
+  {
+    from: 'data, err := e.marshalData(fam)',
+    to: `data, err := netlink.MarshalAttributes([]netlink.Attribute{
+      {Type: unix.NFTA_TARGET_NAME, Data: []byte("NFQUEUE\\x00")},
+      {Type: unix.NFTA_TARGET_REV, Data: binaryutil.BigEndian.PutUint32(3)},
+      {Type: unix.NFTA_TARGET_INFO, Data: binaryutil.NativeEndian.PutUint64(uint64(e.Num) | 1<<16 | uint64(e.Flag)<<32)},
+    })`,
+  },
+].map((change) => ({ file: 'github.com/google/nftables/expr/queue.go', ...change }));
+
+/**
+ * kube-network-policies is always built, because it is released only as an image.
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function networkPoliciesPart(platform) {
+  const version = versions.networkPolicies;
+  const module = 'sigs.k8s.io/kube-network-policies';
+  const shared = machineModules(releaseOf());
+  return {
+    name: 'kube-network-policies',
+    version,
+    platform,
+    programs: ['netpol'],
+    released: [],
+    build: {
+      set: { ...shared, modules: { ...shared.modules, [module]: version } },
+      packages: { netpol: `${module}/cmd` },
+      changes: withQueueTarget,
+      linkerFlags: slim,
+    },
+  };
+}
+
+/**
  * node-problem-detector is always built. Its releases have no sha256, and need C libraries for a log that Machines do
  * not use.
  * @param {string} platform

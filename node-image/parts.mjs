@@ -3,7 +3,15 @@
  * The programs that Slipway needs, grouped into parts. A part is a set of programs that are downloaded or built together, such as etcd's.
  * part-kubernetes.mjs and part-companions.mjs say how each is obtained.
  */
-import { containerdPart, coreDnsPart, etcdPart, flannelPart, problemDetectorPart, temporalPart } from './part-companions.mjs';
+import {
+  containerdPart,
+  coreDnsPart,
+  etcdPart,
+  flannelPart,
+  networkPoliciesPart,
+  problemDetectorPart,
+  temporalPart,
+} from './part-companions.mjs';
 import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
 
 /** @typedef {import('./versions.mjs').KubernetesRelease} KubernetesRelease */
@@ -62,6 +70,7 @@ export function machineParts({ release, arch, probe, pause }) {
     coreDnsPart(release, platform),
     ...(release.containerd === undefined ? [] : [containerdPart(release.containerd, platform)]),
     flannelPart(platform),
+    networkPoliciesPart(platform),
     problemDetectorPart(platform),
     { name: 'pause', version: pause, platform, programs: ['pause'], released: [], source: 'pause' },
     { name: 'probe', version: probe, platform, programs: ['probe'], released: [], source: 'probe' },

@@ -16,6 +16,8 @@ export const versions = Object.freeze({
   temporal: 'v1.5.1',
   /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
   flannel: 'v0.28.4',
+  /** Like flannel's, this version must not be raised: the same DaemonSets use its image. */
+  networkPolicies: 'v0.8.0',
   nodeProblemDetector: 'v1.36.0',
   /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
   debian: 'bookworm',
@@ -99,3 +101,6 @@ export const probeImage = `slipway.dev/probe:${versions.probe}`;
 
 /** Image of the network add-on. Every Machine image contains it. */
 export const flannelImage = `ghcr.io/flannel-io/flannel:${versions.flannel}`;
+
+/** Image of the program that enforces NetworkPolicies beside flannel. Every Machine image contains it. */
+export const networkPoliciesImage = `registry.k8s.io/networking/kube-network-policies:${versions.networkPolicies}`;

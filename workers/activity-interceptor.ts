@@ -28,6 +28,7 @@ const steps: { [Type in keyof Workflows as ReturnType<Workflows[Type]> extends P
   provisionMachine: true,
   removeEtcdMember: true,
   removeMachine: true,
+  rotateSecretsKey: true,
   restartMachine: true,
   restoreControlPlane: true,
   stopControlPlane: true,

@@ -21,6 +21,7 @@ import { tendHosts } from '../activities/hosts/tend-hosts.ts';
 import { createHistoryActivities } from '../activities/history-activities.ts';
 import { createInfrastructureActivities } from '../activities/infrastructure-activities.ts';
 import { createInventoryActivities } from '../activities/inventory-activities.ts';
+import { createSecretsKeyActivities } from '../activities/secrets-key-activities.ts';
 import { createKubernetesActivities } from '../activities/kubernetes-activities.ts';
 import { createApiClients } from '../activities/kubernetes/api-client.ts';
 import { isServing } from '../activities/kubernetes/is-serving.ts';
@@ -53,7 +54,7 @@ import { createStepLookup } from '../activities/temporal/step-lookup.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
 import { describeEndpoint, dockerEndpoint } from '../node-image/docker-endpoint.mjs';
-import { flannelImage, releaseOf, supportedMinors } from '../node-image/versions.mjs';
+import { flannelImage, networkPoliciesImage, releaseOf, supportedMinors } from '../node-image/versions.mjs';
 import {
   controlTaskQueue,
   generationOf,
@@ -218,7 +219,8 @@ export async function composeActivities(request: { readonly config: WorkerConfig
     ...createPatchActivities({ bootstrapper: outside.bootstrapper }),
     ...createRemediationActivities({ provider: outside, workload, bootstrapper: outside.bootstrapper }),
     ...createRemovalActivities({ maintenance: outside.maintenance, workload, provider: outside, bootstrapper: outside.bootstrapper, now }),
-    ...createKubernetesActivities({ workload, bootstrapper: outside.bootstrapper, flannelImage, secrets }),
+    ...createKubernetesActivities({ workload, bootstrapper: outside.bootstrapper, flannelImage, networkPoliciesImage, secrets }),
+    ...createSecretsKeyActivities({ bootstrapper: outside.bootstrapper, workload, secrets }),
     ...createRecoveryActivities({
       readBackup: backups.readBackup,
       snapshots: outside.snapshots,

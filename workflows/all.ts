@@ -12,6 +12,7 @@ export { restartMachine } from './steps/restart-machine.ts';
 export { stopControlPlane } from './steps/stop-control-plane.ts';
 export * from './requests/requests.ts';
 export { acceptReaders, answerReader } from './requests/readers.ts';
+export { rotateSecretsKey } from './steps/rotate-secrets-key.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { deleteCluster } from './steps/delete-cluster.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';

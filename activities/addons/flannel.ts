@@ -8,13 +8,16 @@ import type { DeliveredObject } from '../../api/delivered-objects.ts';
 export function flannelObjects(request: {
   readonly podCIDR: string;
   readonly image: string;
+  /** Image of kube-network-policies, which then runs beside flannel in each Pod; undefined: NetworkPolicies have no effect. */
+  readonly policiesImage?: string;
   /**
    * Address of the cluster's load balancer. With the address of the kubernetes Service, flannel would have to wait for
    * kube-proxy.
    */
   readonly apiServer: { readonly address: string; readonly port: number };
 }): readonly DeliveredObject[] {
-  return [namespace, serviceAccount, clusterRole, clusterRoleBinding, configMap(request.podCIDR), daemonSet(request)];
+  const role = request.policiesImage === undefined ? clusterRole : { ...clusterRole, rules: [...clusterRole.rules, ...policyRules] };
+  return [namespace, serviceAccount, role, clusterRoleBinding, configMap(request.podCIDR), daemonSet(request)];
 }
 
 const name = 'flannel';
@@ -42,6 +45,11 @@ const clusterRole = {
   ],
 };
 
+const policyRules = [
+  { apiGroups: [''], resources: ['pods', 'namespaces'], verbs: ['list', 'watch'] },
+  { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['list', 'watch'] },
+];
+
 const clusterRoleBinding = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRoleBinding',
@@ -60,7 +68,20 @@ function configMap(podCIDR: string) {
   };
 }
 
-function daemonSet({ image, apiServer }: Parameters<typeof flannelObjects>[0]) {
+function daemonSet({ image, policiesImage, apiServer }: Parameters<typeof flannelObjects>[0]) {
+  const api = [
+    { name: 'KUBERNETES_SERVICE_HOST', value: apiServer.address },
+    { name: 'KUBERNETES_SERVICE_PORT', value: String(apiServer.port) },
+  ];
+  const policies = {
+    name: 'network-policies',
+    image: policiesImage,
+    imagePullPolicy: 'IfNotPresent',
+    command: ['/bin/netpol', '--hostname-override=$(NODE_NAME)', '--metrics-bind-address=127.0.0.1:9080'],
+    resources: { requests: { cpu: '10m', memory: '30Mi' } },
+    securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN'] } },
+    env: [{ name: 'NODE_NAME', ...fieldRef('spec.nodeName') }, ...api],
+  };
   const container = {
     name: 'flanneld',
     image,
@@ -69,12 +90,7 @@ function daemonSet({ image, apiServer }: Parameters<typeof flannelObjects>[0]) {
     args: ['--ip-masq', '--kube-subnet-mgr', '--iptables-resync=30'],
     resources: { requests: { cpu: '50m', memory: '50Mi' } },
     securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
-    env: [
-      { name: 'POD_NAME', ...fieldRef('metadata.name') },
-      { name: 'POD_NAMESPACE', ...fieldRef('metadata.namespace') },
-      { name: 'KUBERNETES_SERVICE_HOST', value: apiServer.address },
-      { name: 'KUBERNETES_SERVICE_PORT', value: String(apiServer.port) },
-    ],
+    env: [{ name: 'POD_NAME', ...fieldRef('metadata.name') }, { name: 'POD_NAMESPACE', ...fieldRef('metadata.namespace') }, ...api],
     volumeMounts: [
       { name: 'run', mountPath: '/run/flannel' },
       { name: 'config', mountPath: '/etc/kube-flannel/' },
@@ -95,7 +111,7 @@ function daemonSet({ image, apiServer }: Parameters<typeof flannelObjects>[0]) {
           priorityClassName: 'system-node-critical',
           // Nodes only become Ready through flannel, so it must tolerate all taints.
           tolerations: [{ operator: 'Exists' }],
-          containers: [container],
+          containers: policiesImage === undefined ? [container] : [container, policies],
           volumes: [
             { name: 'run', hostPath: { path: '/run/flannel', type: 'DirectoryOrCreate' } },
             { name: 'config', configMap: { name: 'flannel' } },

@@ -84,6 +84,7 @@ export const secretsSchema: z.ZodType<BackupSecrets> = z.object({
   }),
   ssh: sshKey,
   hostKeys: z.record(z.string(), sshKey),
+  secretsKeys: z.record(z.string().regex(/^(seed|[1-9]\d*)$/), z.string()).exactOptional(),
   interned: texts,
   delivered: texts,
 });

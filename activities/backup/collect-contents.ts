@@ -10,7 +10,7 @@ import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 
-type HeldSecrets = Pick<ClusterSecrets, 'loadPki' | 'loadSshKey' | 'listReferenced' | 'ensureHostKey'>;
+type HeldSecrets = Pick<ClusterSecrets, 'loadPki' | 'loadSshKey' | 'listReferenced' | 'ensureHostKey' | 'listSecretsKeys'>;
 
 export type BackupContents = { readonly manifest: BackupManifest; readonly revisions: Buffer; readonly secrets: Buffer };
 
@@ -65,16 +65,18 @@ export async function collectContents(request: {
 }
 
 async function collectSecrets(uid: string, machines: readonly { readonly uid: string }[], secrets: HeldSecrets): Promise<BackupSecrets> {
-  const [pki, ssh, { interned, delivered }, hostKeys] = await Promise.all([
+  const [pki, ssh, { interned, delivered }, secretsKeys, hostKeys] = await Promise.all([
     secrets.loadPki(uid),
     secrets.loadSshKey(uid),
     secrets.listReferenced(uid),
+    secrets.listSecretsKeys(uid),
     Promise.all(machines.map(async (machine) => [machine.uid, await secrets.ensureHostKey(uid, machine.uid)] as const)),
   ]);
   return {
     pki,
     ssh: { privateKey: ssh.privateKey, publicKey: ssh.publicKey },
     hostKeys: Object.fromEntries(hostKeys.map(([machine, { privateKey, publicKey }]) => [machine, { privateKey, publicKey }])),
+    ...(Object.keys(secretsKeys).length === 0 ? {} : { secretsKeys }),
     interned,
     delivered,
   };

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { discoveryPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
+import { discoveryPath, encryptionConfigPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../domain/kubeadm/render-config.ts';
 import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import { startupProbePatches } from '../../domain/kubeadm/static-pods.ts';
@@ -15,6 +15,10 @@ import type { RemoteFile } from '../seams/command-runner.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { userFiles } from './bootstrap-files.ts';
+import { guardApiServer } from '../../domain/kubeadm/api-server-safeguards.ts';
+import { renderEncryptionConfig } from '../../domain/kubeadm/encryption-config.ts';
+import { dependsOnSize, renderDropIn } from '../../domain/kubeadm/kubelet-drop-in.ts';
+import { findOwner } from '../../domain/state/owner.ts';
 
 export type BootstrapData = MachineTask & { readonly role: BootstrapRole; readonly desired: DesiredCluster };
 
@@ -41,6 +45,7 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
       const { init, join } = desired.controlPlane;
       files.push(...startupProbePatches(role === 'init' ? init : join).map((patch) => ({ ...patch, mode: '0600' })));
     }
+    files.push(...(await safeguardFiles(task, { bootstrapper, secrets })));
     const etcdImageTag = deps.etcdImageTag(machine.version);
     const config =
       role === 'init'
@@ -54,6 +59,25 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
     }
     await bootstrapper.writeBootstrapData(sshTarget(task), { role, files }, cancellationSignal());
   };
+}
+
+/** Returns the kubelet's drop-in and, for a control plane, the API server's policies and its keys for Secrets. */
+async function safeguardFiles(
+  task: BootstrapData,
+  { bootstrapper, secrets }: Pick<BootstrapDataSources, 'bootstrapper' | 'secrets'>,
+): Promise<readonly RemoteFile[]> {
+  const { cluster, machine, desired, role } = task;
+  const { controlPlane } = desired;
+  const owner = findOwner(desired, machine) ?? controlPlane;
+  const joining = 'nodeRegistration' in owner ? owner.nodeRegistration : owner.joinNodeRegistration;
+  const size = dependsOnSize(owner) ? await bootstrapper.readSize(sshTarget(task), cancellationSignal()) : undefined;
+  const files = [...renderDropIn(owner, { registration: role === 'init' ? controlPlane.initNodeRegistration : joining, size })];
+  if (role !== 'join-worker') files.push(...guardApiServer(controlPlane).files);
+  if (role !== 'join-worker' && controlPlane.secretsKey !== undefined) {
+    const keys = await secrets.ensureSecretsKeys(cluster.uid, controlPlane.secretsKey);
+    files.push({ path: encryptionConfigPath, content: renderEncryptionConfig(keys, controlPlane.secretsKey) });
+  }
+  return files.map((file) => ({ ...file, mode: '0600' }));
 }
 
 /** Random token for kubeadm's configuration, which requires one. It is never used. */

@@ -1,6 +1,7 @@
-import { createHash, X509Certificate } from 'node:crypto';
+import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { findUpdatesScript, installUpdatesScript, noSourcesExitCode, readUpdates } from '../../domain/hosts/update-scripts.ts';
-import { bootstrapFolder, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
+import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
+import { bootstrapFolder, encryptionConfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript } from '../../domain/kubeadm/stop-api-server.ts';
 import { stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
@@ -26,6 +27,8 @@ const journalScript = 'journalctl --no-pager --output=short-iso --priority=warni
 /** reset-failed comes first, because systemd refuses to start a unit that has failed too often. */
 const restartServicesScript =
   'systemctl reset-failed containerd.service kubelet.service || true\nsystemctl restart containerd.service kubelet.service';
+/** Prints the number of cores and the memory in KiB. */
+const sizeScript = "getconf _NPROCESSORS_ONLN && awk '/^MemTotal:/ { print $2 }' /proc/meminfo";
 const apiServerCertificate = '/etc/kubernetes/pki/apiserver.crt';
 
 /** Name of the durable command, and so of its systemd unit on the Machine, for each stage of kubeadm. */
@@ -52,6 +55,21 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     async writeFile(target, file, signal) {
       await runner.writeFiles(target, [file], { signal, timeoutMs: filesTimeoutMs });
+    },
+    async readSize(target, signal) {
+      const result = await runner.run(target, sizeScript, { signal, timeoutMs: readTimeoutMs });
+      const [cores = 0, kibibytes = 0] = result.stdout.split('\n').map(Number);
+      if (cores > 0 && kibibytes > 0) return { cpu: cores * 1000, memory: kibibytes * 1024 };
+      throw new CommandFailedError({ target, what: 'reading its cores and memory', result, next: 'kubeadm was not started.' });
+    },
+    async loadEncryption(target, { config, server }, signal) {
+      // The comment makes each file differ from the last, because the API server reports a reload only if the content has changed.
+      const file = { path: encryptionConfigPath, content: `${config}# ${randomUUID()}\n`, mode: '0600' };
+      await runner.writeFiles(target, [file], { signal, timeoutMs: filesTimeoutMs });
+      const result = await runner.run(target, waitForKeysScript(server), { signal, timeoutMs: (keysLoadedWithinSeconds + 30) * 1000 });
+      if (result.exitCode === 0) return;
+      const next = "All Secrets stay readable. Look at the API server's log, then retry.";
+      throw new CommandFailedError({ target, what: 'waiting for the API server to load its keys', result, next });
     },
     async stopApiServer(target, signal) {
       return runner.run(target, stopApiServerScript(), { signal, timeoutMs: stopTimeoutMs });

@@ -1,5 +1,6 @@
 import {
   AppsV1Api,
+  CertificatesV1Api,
   CoordinationV1Api,
   createConfiguration,
   CoreV1Api,
@@ -26,6 +27,7 @@ export type ApiClients = {
   readonly core: (signal: AbortSignal) => CoreV1Api;
   readonly storage: (signal: AbortSignal) => StorageV1Api;
   readonly apps: (signal: AbortSignal) => AppsV1Api;
+  readonly certificates: (signal: AbortSignal) => CertificatesV1Api;
   readonly coordination: (signal: AbortSignal) => CoordinationV1Api;
   readonly objects: (signal: AbortSignal) => ObjectApi;
 };
@@ -64,6 +66,7 @@ function createClients(kubeconfig: string): ApiClients {
     core: (signal) => new CoreV1Api(configure(signal)),
     storage: (signal) => new StorageV1Api(configure(signal)),
     apps: (signal) => new AppsV1Api(configure(signal)),
+    certificates: (signal) => new CertificatesV1Api(configure(signal)),
     coordination: (signal) => new CoordinationV1Api(configure(signal)),
     objects: (signal) => new ObjectApi(configure(signal)),
   };

@@ -1,20 +1,28 @@
 import { ApiException, PatchStrategy, setHeaderOptions, type CoreV1Api, type V1Node } from '@kubernetes/client-node';
+import { isExtendedResource, type ExtendedResources } from '../../api/extended-resources.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import { decideCapacity } from '../../domain/node/node-labels.ts';
 import { decideNodeUpdate, type WantedNode } from '../../domain/node/node-update.ts';
 
 /**
- * Applies the wanted labels, annotations and taints to a Node. Returns false if it does not exist. Taints are one list
+ * Applies the wanted labels, annotations, taints and extended resources to a Node. Returns false if it does not exist. Taints are one list
  * with several writers, so a concurrent change makes the API server answer 409, and the next attempt reads the list
  * again.
  */
 export async function updateNode(request: {
-  readonly core: Pick<CoreV1Api, 'readNode' | 'patchNode'>;
+  readonly core: Pick<CoreV1Api, 'readNode' | 'patchNode' | 'patchNodeStatus'>;
   readonly node: string;
   readonly wanted: WantedNode;
   readonly fieldManager: string;
 }): Promise<boolean> {
   const { core, node: name, wanted, fieldManager } = request;
   try {
-    const node = await core.readNode({ name });
+    const merge = setHeaderOptions('Content-Type', PatchStrategy.MergePatch);
+    const found = await core.readNode({ name });
+    // The capacity comes first, because a retry needs the Node's old annotation to know which resources to remove.
+    const capacity = decideCapacity({ ...stateOf(found), capacity: extendedResourcesOf(found) }, wanted);
+    const status = { capacity, allocatable: capacity };
+    const node = Object.keys(capacity).length === 0 ? found : await core.patchNodeStatus({ name, body: { status }, fieldManager }, merge);
     const update = decideNodeUpdate(stateOf(node), wanted);
     if (update === undefined) return true;
     const { labels, annotations, taints } = update;
@@ -22,7 +30,7 @@ export async function updateNode(request: {
       metadata: { labels, annotations, ...(taints === undefined ? {} : { resourceVersion: node.metadata?.resourceVersion }) },
       ...(taints === undefined ? {} : { spec: { taints } }),
     };
-    await core.patchNode({ name, body, fieldManager }, setHeaderOptions('Content-Type', PatchStrategy.MergePatch));
+    await core.patchNode({ name, body, fieldManager }, merge);
     return true;
   } catch (error) {
     if (error instanceof ApiException && error.code === 404) return false;
@@ -39,4 +47,9 @@ export async function forgetConditions(core: Pick<CoreV1Api, 'patchNodeStatus'>,
 /** Returns the Node's labels, annotations and taints. */
 export function stateOf({ metadata, spec }: V1Node) {
   return { labels: metadata?.labels ?? {}, annotations: metadata?.annotations ?? {}, taints: spec?.taints ?? [] };
+}
+
+export function extendedResourcesOf({ status }: V1Node): ExtendedResources {
+  const extended = Object.entries(status?.capacity ?? {}).filter(([name]) => isExtendedResource(name));
+  return Object.fromEntries(extended.map(([name, amount]) => [name, parseQuantity(amount) ?? 0]));
 }

@@ -13,7 +13,9 @@ import { moveEndpoint } from './move-endpoint.ts';
 import { conditionsOf, observeNode } from './node-status.ts';
 import { openAnswer } from './open-answer.ts';
 import { readEvents } from './read-events.ts';
-import { forgetConditions, stateOf, updateNode } from './update-node.ts';
+import { rewriteSecrets } from './rewrite-secrets.ts';
+import { approveServingRequests } from './serving-requests.ts';
+import { extendedResourcesOf, forgetConditions, stateOf, updateNode } from './update-node.ts';
 import { waitForKubelet } from './wait-for-kubelet.ts';
 
 const silenceMs = 30_000;
@@ -62,6 +64,7 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
       return (await core(signal).listNode()).items.map((node) => ({
         name: node.metadata?.name ?? '',
         ...stateOf(node),
+        capacity: extendedResourcesOf(node),
         conditions: conditionsOf(node),
       }));
     },
@@ -116,6 +119,14 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
     async forgetConditions(access, node, types, signal) {
       const { core } = await clientsOf(access);
       await forgetConditions(core(signal), node, types);
+    },
+
+    async approveServingRequests(access, machines, signal) {
+      return approveServingRequests((await clientsOf(access)).certificates(signal), machines);
+    },
+
+    async rewriteSecrets(access, signal) {
+      await rewriteSecrets((await clientsOf(access)).core(signal));
     },
 
     async apply(access, wanted, signal) {

@@ -1,5 +1,6 @@
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
 import type { SystemUpdates } from '../../domain/hosts/update-scripts.ts';
+import type { HostSize } from '../../domain/kubeadm/kubelet-drop-in.ts';
 import type { BootstrapRole, KubeadmStage, StageRequest } from '../../domain/kubeadm/scripts.ts';
 import type { UpgradeRequest } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { CommandResult, RemoteFile, SshTarget } from './command-runner.ts';
@@ -30,6 +31,10 @@ export interface Bootstrapper {
   ): Promise<void>;
   /** Writes one more file without touching the other bootstrap data. */
   writeFile(target: SshTarget, file: RemoteFile, signal: AbortSignal): Promise<void>;
+  /** Returns the cores and the memory that the Machine's kernel reports; undefined if the Machine is simulated. */
+  readSize(target: SshTarget, signal: AbortSignal): Promise<HostSize | undefined>;
+  /** Replaces the EncryptionConfiguration of the Machine's API server, whose URL is `server`, and resolves when that has loaded it. */
+  loadEncryption(target: SshTarget, request: { readonly config: string; readonly server: string }, signal: AbortSignal): Promise<void>;
   /** Shuts the Machine's API server down gracefully and keeps the kubelet from starting it again. */
   stopApiServer(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
   /** Stops all control-plane components of the Machine, also across a reboot. Their data stays. */

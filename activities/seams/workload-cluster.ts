@@ -3,6 +3,7 @@ import type { MachineInfrastructure } from '../../api/desired-cluster.ts';
 import type { AddonRollout } from '../../domain/kubeadm/addon-rollout.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import type { WantedNode } from '../../domain/node/node-update.ts';
+import type { ServingMachine } from '../../domain/node/serving-request.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
 import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
 import type { RecoveryKeys } from '../../domain/state/recovery.ts';
@@ -72,6 +73,13 @@ export interface WorkloadCluster {
   updateNode(access: ApiAccess, node: string, wanted: WantedNode, signal: AbortSignal): Promise<boolean>;
   /** Removes conditions of these types from the Node, also those that other programs wrote. */
   forgetConditions(access: ApiAccess, node: string, types: readonly string[], signal: AbortSignal): Promise<void>;
+  /**
+   * Approves the pending requests of these Machines for a kubelet's serving certificate, as domain/node/serving-request.ts decides.
+   * @returns names of the Machines whose newest request has its certificate. Kubernetes deletes such a request after an hour.
+   */
+  approveServingRequests(access: ApiAccess, machines: readonly ServingMachine[], signal: AbortSignal): Promise<readonly string[]>;
+  /** Makes the API server store each Secret again with the key that it writes with now. */
+  rewriteSecrets(access: ApiAccess, signal: AbortSignal): Promise<void>;
   /** Applies the objects in this order with server-side apply, as field manager "slipway". */
   apply(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<void>;
   /**

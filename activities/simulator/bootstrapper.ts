@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { RequestOf } from '../../simulator/protocol.ts';
+import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderProblemDetector } from '../../domain/node/problem-detector.ts';
 import type { BootstrapOptions, Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandResult, SshTarget } from '../seams/command-runner.ts';
@@ -27,6 +28,10 @@ export function createSimulatedBootstrapper(client: SimulatorClient): Bootstrapp
     },
     async writeFile(target, { path }, signal) {
       await client.call('writeFiles', { ...at(target), paths: [path] }, { signal, answer: z.null() });
+    },
+    readSize: async () => undefined,
+    async loadEncryption(target, _request, signal) {
+      await client.call('writeFiles', { ...at(target), paths: [encryptionConfigPath] }, { signal, answer: z.null() });
     },
     async stopApiServer(target, signal) {
       await client.call('stopApiServer', at(target), { signal, answer: z.null() });

@@ -91,6 +91,9 @@ export function createSimulatedWorkloadCluster(client: SimulatorClient): Workloa
     },
     // Simulated Nodes have no conditions from other programs.
     forgetConditions: async () => undefined,
+    // Simulated kubelets request no certificates, and a simulated API server stores no Secrets.
+    approveServingRequests: async (_access, machines) => machines.map(({ name }) => name),
+    rewriteSecrets: async () => undefined,
     apply,
     async deliver(access, { objects }, signal) {
       await apply(access, objects, signal);

@@ -1,8 +1,10 @@
+import { createHmac, randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
 import type { ProvidedPki } from '../../api/desired-cluster.ts';
 import type { BackupSecrets } from '../../domain/backup/backup-manifest.ts';
+import type { SecretsKeys } from '../../domain/kubeadm/encryption-config.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { type ClusterPki, createClusterPki } from '../pki/cluster-pki.ts';
 import { resolvePki } from '../pki/provided-pki.ts';
@@ -37,6 +39,13 @@ export type ClusterSecrets = {
    */
   ensureHostKey(uid: string, machineUid: string): Promise<SshHostKey>;
   /**
+   * Returns all keys that the cluster ever had for its Secrets, and makes key number `number` if it is missing.
+   * @throws ClusterDeletedError
+   */
+  ensureSecretsKeys(uid: string, number: number): Promise<SecretsKeys>;
+  /** Returns the keys for Secrets and their seed, for a backup. */
+  listSecretsKeys(uid: string): Promise<NonNullable<BackupSecrets['secretsKeys']>>;
+  /**
    * Stores a secret text of a manifest and returns a reference "UID/fingerprint", which workflows use instead. The same
    * text always gets the same reference, so an unchanged manifest stays unchanged. `kept` is 'delivered' for objects of
    * a ClusterResourceSet: they may have hundreds of KiB and never reach a Machine's commands, so listInterned leaves
@@ -68,7 +77,8 @@ export type ClusterSecrets = {
 };
 
 /** Secrets to restore. The cluster generates the keys that are left out. */
-export type RestorableSecrets = Pick<BackupSecrets, 'interned' | 'delivered'> & Partial<Pick<BackupSecrets, 'pki' | 'ssh' | 'hostKeys'>>;
+export type RestorableSecrets = Pick<BackupSecrets, 'interned' | 'delivered'> &
+  Partial<Pick<BackupSecrets, 'pki' | 'ssh' | 'hostKeys' | 'secretsKeys'>>;
 
 const REFERENCE = /^(?<uid>[a-z0-9-]{1,63})\/(?<fingerprint>[0-9a-f]{64})$/;
 
@@ -106,8 +116,23 @@ export function createClusterSecrets(dependencies: {
     const make = async (): Promise<string> => JSON.stringify(createSshKey(`slipway-${name}`));
     return decode(sshSchema, await values.ensure({ uid, key: sshKey(uid), make }), sshKey(uid)).publicKey;
   };
+  const listSecretsKeys: ClusterSecrets['listSecretsKeys'] = async (uid) => {
+    const prefix = secretsKey(uid, '');
+    const keys = await store.list(prefix);
+    return Object.fromEntries(await Promise.all(keys.map(async (key) => [key.slice(prefix.length), await values.load(key)] as const)));
+  };
   return {
     ensureSshKey,
+    listSecretsKeys,
+    async ensureSecretsKeys(uid, number) {
+      // Derives each key from a seed that no Machine gets. A store that was restored from an older backup then makes the same key
+      // again, and can still read the newer backups.
+      const seed = await values.ensure({ uid, key: secretsKey(uid, 'seed'), make: async () => randomBytes(32).toString('base64') });
+      const make = async (): Promise<string> => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
+      if (number > 0) await values.ensure({ uid, key: secretsKey(uid, String(number)), make });
+      const { seed: _seed, ...keys } = await listSecretsKeys(uid);
+      return keys;
+    },
     async ensure(identity, provided = {}) {
       const { uid } = identity;
       // Creates the certificate authorities first, so that no SSH key is generated if that fails.
@@ -144,9 +169,10 @@ export function createClusterSecrets(dependencies: {
       const [interned, delivered] = await Promise.all([read('interned'), read('delivered')]);
       return { interned, delivered };
     },
-    async restore(uid, { pki, ssh, hostKeys = {}, interned, delivered }) {
-      const put = async (key: string, value: object): Promise<void> => {
-        const stored: unknown = JSON.parse(await values.ensure({ uid, key, make: async () => JSON.stringify(value) }));
+    async restore(uid, { pki, ssh, hostKeys = {}, secretsKeys = {}, interned, delivered }) {
+      const put = async (key: string, value: object | string): Promise<void> => {
+        const text = await values.ensure({ uid, key, make: async () => (typeof value === 'string' ? value : JSON.stringify(value)) });
+        const stored: unknown = typeof value === 'string' ? text : JSON.parse(text);
         if (!isDeepStrictEqual(stored, value)) {
           throw new RecordConflictError(
             `${key} in the store differs from the backup's. Nothing was changed. Look for a second cluster with that UID.`,
@@ -156,6 +182,7 @@ export function createClusterSecrets(dependencies: {
       if (pki !== undefined) await put(pkiKey(uid), pki);
       if (ssh !== undefined) await put(sshKey(uid), ssh);
       for (const [machine, key] of Object.entries(hostKeys)) await put(hostKey(uid, machine), key);
+      for (const [name, key] of Object.entries(secretsKeys)) await put(secretsKey(uid, name), key);
       const references = new Map<string, string>();
       for (const [before, text] of Object.entries(interned)) references.set(before, await internSecret(uid, text));
       for (const [before, text] of Object.entries(delivered)) references.set(before, await internSecret(uid, text, 'delivered'));
@@ -189,6 +216,10 @@ function sshKey(uid: string): string {
 
 function hostKey(uid: string, machineUid: string): string {
   return clusterKey(uid, 'secrets', 'host-keys', machineUid);
+}
+
+function secretsKey(uid: string, name: string): string {
+  return clusterKey(uid, 'secrets', 'secrets-keys', name);
 }
 
 function deliveredKey(uid: string, fingerprint: string): string {

@@ -23,7 +23,7 @@ export type ControlPlaneLook = (request: LookRequest, signal: AbortSignal) => Pr
 /** Collects the facts that show whether an idle cluster is healthy. Only asks etcd if the API server does not answer. */
 export function createControlPlaneLook(deps: {
   readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
-  readonly workload: Pick<WorkloadCluster, 'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig'>;
+  readonly workload: Pick<WorkloadCluster, 'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests'>;
   readonly members: Pick<EtcdMembers, 'observe'>;
   readonly certificateEnds: CertificateEnds;
   readonly now: () => number;

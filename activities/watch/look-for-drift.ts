@@ -57,11 +57,12 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 
 /**
  * Returns a function that checks parts of a cluster besides its Machines: load balancer, kubeadm configuration and
- * network add-on. It checks them every endpointEveryMs, or at every call while something is wrong.
+ * network add-on. It checks them every endpointEveryMs, or at every call while something is wrong. As often, it
+ * approves the serving certificates that kubelets renew.
  */
 export function createDriftLook(deps: {
   readonly provider: Pick<Provider, 'endpoint'>;
-  readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig'>;
+  readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests'>;
   readonly now: () => number;
 }) {
   const { provider, workload, now } = deps;
@@ -80,6 +81,9 @@ export function createDriftLook(deps: {
       observe((signal) => provider.endpoint.listBackends(request, signal)),
       observe((signal) => workload.hasKubeadmConfig(apiAccess(request), signal)),
       isOurs ? observe((signal) => workload.hasNetworkAddon(apiAccess(request), signal)) : undefined,
+      request.desired.controlPlane.safeguards?.kubeletServingCertificates === true
+        ? observe((signal) => workload.approveServingRequests(apiAccess(request), request.machines, signal))
+        : undefined,
     ]);
     const seen = [
       ...seeEndpoint(request, backends),

@@ -42,7 +42,6 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
   { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record' },
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },
-  { path: ['resourceSets'], kind: 'ClusterResourceSet', field: 'spec', effect: 'immutable' },
   { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable' },
   { path: ['backupSchedule'], kind: 'BackupSchedule', field: 'spec', effect: 'record' },
   { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
@@ -59,6 +58,9 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
   { path: ['unhealthyInRange'], field: 'spec.remediation.triggerIf.unhealthyInRange', effect: 'record' },
 ];
 
+/** Fields of a ClusterResourceSet. After a change the objects of all sets are applied again. */
+export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
+
 /** Fields that are read only when a Machine is removed, so changing them needs no other work. */
 const deletionFields = (owner: string): readonly Field[] => [
   { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.deletion.nodeDrainTimeoutSeconds`, effect: 'record', show: inSeconds },
@@ -73,6 +75,7 @@ const deletionFields = (owner: string): readonly Field[] => [
 const CONFIG = 'spec.kubeadmConfigSpec';
 const INIT = `${CONFIG}.initConfiguration`;
 const JOIN = `${CONFIG}.joinConfiguration`;
+const SAFEGUARDS: Field = { path: ['safeguards'], kind: 'ClusterSafeguards', field: 'spec', show: (value) => value === true };
 const MACHINE: readonly Field[] = [
   { path: ['infrastructure', 'ssh'], kind: 'SSHMachineTemplate', field: 'spec.template.spec' },
   { path: ['infrastructure', 'inMemory'], kind: 'DevMachineTemplate', field: 'spec.template.spec.backend.inMemory' },
@@ -108,6 +111,8 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   },
   { path: ['join'], field: JOIN },
   { path: ['bootstrap'], field: CONFIG },
+  { path: ['secretsKey'], kind: 'ClusterSafeguards', field: 'spec.secretsKey', effect: 'nodes' },
+  SAFEGUARDS,
 ];
 
 const TEMPLATE = 'spec.template.spec';
@@ -141,4 +146,5 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
   },
   { path: ['join'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.joinConfiguration` },
   { path: ['bootstrap'], kind: 'KubeadmConfigTemplate', field: TEMPLATE },
+  SAFEGUARDS,
 ];

@@ -3,6 +3,7 @@ import {
   CONTROL_PLANE_FIELDS,
   DEPLOYMENT_FIELDS,
   HEALTH_CHECK_FIELDS,
+  RESOURCE_SET_FIELDS,
   type ChangeEffect,
   type Field,
 } from './change-effects.ts';
@@ -62,10 +63,20 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
     summarise: viewHealthCheck,
     effect: 'record',
   }),
+  ...compareNamed({
+    previous: previous.resourceSets ?? [],
+    next: next.resourceSets ?? [],
+    kind: 'ClusterResourceSet',
+    fields: RESOURCE_SET_FIELDS,
+    view: asItIs,
+    summarise: ({ strategy, resources }) => ({ strategy, resources: resources.map(({ kind, name }) => `${kind}/${name}`) }),
+    effect: 'nodes',
+  }),
 ];
 
 const selectClusterFields = ({
   machineDeployments: _deployments,
+  resourceSets: _sets,
   controlPlane,
   pki,
   remediation,
@@ -90,7 +101,10 @@ const selectProvided = ({ validityDays: _days, ...pki }: ProvidedPki = {}): Pick
 const selectControlPlaneFields = ({ controlPlane: { name: _name, ...fields }, pki }: DesiredCluster) =>
   fillIn({ ...fields, authorityDays: pki?.validityDays });
 
-type Owner = Pick<DesiredMachineDeployment, 'deletion' | 'join'> & { readonly rollout?: object; readonly remediation?: object };
+type Owner = Pick<DesiredMachineDeployment, 'deletion' | 'join' | 'bootstrap' | 'safeguards'> & {
+  readonly rollout?: object;
+  readonly remediation?: object;
+};
 
 /** Fills in missing sections, such as `rollout`, with empty maps, so that the diff lists an added or removed section field by field. */
 const fillIn = <T extends Owner>(owner: T) => ({
@@ -98,6 +112,8 @@ const fillIn = <T extends Owner>(owner: T) => ({
   rollout: owner.rollout ?? {},
   deletion: owner.deletion ?? {},
   remediation: owner.remediation ?? {},
+  safeguards: owner.safeguards ?? {},
+  bootstrap: { ...owner.bootstrap, kubeletConfiguration: owner.bootstrap.kubeletConfiguration ?? {} },
   join: { ...owner.join, timeouts: owner.join?.timeouts ?? {} },
 });
 

@@ -133,7 +133,16 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
       join: convertCommand(config.joinConfiguration),
     }),
     bootstrap: convertBootstrap(resources, config),
+    ...convertSafeguards(resources),
   };
+};
+
+/** Returns only what the manifest chooses. The rest depends on whether the cluster exists; see settleSafeguards. */
+const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlPlane, 'safeguards' | 'secretsKey'> => {
+  const spec = ofKind(resources, 'ClusterSafeguards')[0]?.manifest?.spec;
+  if (spec === undefined) return {};
+  const { clusterName: _name, secretsKey, ...chosen } = spec;
+  return withoutEmpty({ safeguards: defined(chosen), secretsKey });
 };
 
 const convertDeployment = (resources: readonly Resource[], name: string): DesiredMachineDeployment => {

@@ -46,7 +46,7 @@ const convertUser = (user: UserManifest, readSecret: ReadSecret): BootstrapUser 
   };
 };
 
-/** Converts the parts of a KubeadmConfigSpec that do not concern kubeadm itself: files, users, commands and mounts. */
+/** Converts the parts of a KubeadmConfigSpec that do not concern kubeadm itself: files, users, commands, mounts and the kubelet. */
 export const convertBootstrap = (resources: readonly Resource[], manifest: ConfigManifest): BootstrapSpec => {
   const readSecret: ReadSecret = ({ secret }) => {
     const found = ofKind(resources, 'Secret').find(({ name }) => name === secret.name)?.manifest;
@@ -59,5 +59,6 @@ export const convertBootstrap = (resources: readonly Resource[], manifest: Confi
     preKubeadmCommands: preKubeadmCommands.map(plain),
     postKubeadmCommands: postKubeadmCommands.map(plain),
     ...withoutEmpty({ bootCommands: bootCommands?.map(plain), mounts, verbosity }),
+    ...withoutEmpty({ kubeletConfiguration: withoutEmpty(manifest.kubeletConfiguration ?? {}) }),
   };
 };

@@ -10,6 +10,7 @@ import { numberAt } from '../read/manifest-document.ts';
 import { CA_VALIDITY } from '../validation/certificate-rules.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import type { ClusterManifest } from '../schema/cluster.ts';
+import { labelsOfCluster } from '../read/machine-owners.ts';
 
 /**
  * Converts ClusterResourceSets, the choice of network add-on and certificates. Adds no field for those that the manifest lacks,
@@ -19,7 +20,7 @@ export const convertProvided = (
   resources: readonly Resource[],
   { metadata }: ClusterManifest,
 ): Pick<DesiredCluster, 'resourceSets' | 'networkAddon' | 'pki'> => {
-  const resourceSets = convertSets(resources, metadata.labels ?? {});
+  const resourceSets = convertSets(resources, labelsOfCluster(metadata));
   const pki = convertPki(resources, metadata.name);
   const chosen = metadata.annotations?.[NETWORK_ADDON_ANNOTATION];
   const isProvided = chosen === undefined ? resourceSets.some(deliversNetwork) : chosen === 'provided';

@@ -27,3 +27,9 @@ export const listMachineOwners = (resources: readonly Resource[]): readonly Labe
       })),
   ];
 };
+
+/** Returns the labels by which a ClusterResourceSet selects a Cluster: its own, and its name. */
+export const labelsOfCluster = (metadata: {
+  readonly name: string;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+}): Readonly<Record<string, string>> => ({ [CLUSTER_LABEL]: metadata.name, ...metadata.labels });

@@ -5,6 +5,7 @@ import type { Check, Wrong } from '../validation/wrong.ts';
 import { clusterConfigurationSchema, typeMeta } from './cluster-configuration.ts';
 import { integer, list, notSupported, object, only, text, addWrong } from './fields.ts';
 import { file, user } from './files-and-users.ts';
+import { kubeletConfigurationSchema } from './kubelet-configuration.ts';
 import { nodeRegistrationSchema } from './node-registration.ts';
 
 /** Matches a valid field of a line in /etc/fstab, where spaces separate the fields. */
@@ -111,6 +112,9 @@ export const commonFields = {
     expected: 'leave it out, or use "cloud-config"',
   }),
   ignition: notSupported('Ignition is not supported', 'use files and preKubeadmCommands'),
+  kubeletConfiguration: kubeletConfigurationSchema
+    .optional()
+    .describe("Settings of the kubelet. Slipway's own field; Cluster API has none."),
   verbosity: integer({ min: 0, max: 10, expected: 'use a number from 0 to 10' }).optional().describe("kubeadm's -v."),
 };
 

@@ -32,6 +32,7 @@ import {
   type SecretManifest,
 } from './provided-objects.ts';
 import { clusterAutoscalerSchema, type ClusterAutoscalerManifest } from './cluster-autoscaler.ts';
+import { clusterSafeguardsSchema, type ClusterSafeguardsManifest } from './cluster-safeguards.ts';
 import { remediationPolicySchema, type RemediationPolicyManifest } from './remediation-policy.ts';
 import {
   sshClusterSchema,
@@ -67,6 +68,7 @@ export type Manifests = {
   readonly BackupSchedule: BackupScheduleManifest;
   readonly RemediationPolicy: RemediationPolicyManifest;
   readonly ClusterAutoscaler: ClusterAutoscalerManifest;
+  readonly ClusterSafeguards: ClusterSafeguardsManifest;
   readonly SSHHostPool: SSHHostPoolManifest;
 };
 
@@ -89,6 +91,7 @@ export const SCHEMAS: { readonly [K in Kind]: Readonly<Record<Version<K>, z.ZodT
   BackupSchedule: { v1alpha1: backupScheduleSchema },
   RemediationPolicy: { v1alpha1: remediationPolicySchema },
   ClusterAutoscaler: { v1alpha1: clusterAutoscalerSchema },
+  ClusterSafeguards: { v1alpha1: clusterSafeguardsSchema },
   SSHHostPool: { v1alpha1: sshHostPoolSchema },
 };
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { EXTENDED_RESOURCES_ANNOTATION, readExtendedResources } from '../extended-resources.ts';
 import { LIMITS } from '../limits.ts';
 import { checkAnnotationsSize, checkLabelKey, checkLabelValue } from '../validation/labels.ts';
 import { checkNamespace } from '../validation/names.ts';
@@ -27,7 +28,18 @@ export const labels = checked(textMap({ key: checkLabelKey, value: () => checkLa
     : { reason: 'Too long', message: `has ${count} entries`, expected: `use at most ${LIMITS.labels}` };
 });
 
-const annotations = checked(textMap({ key: checkLabelKey }), checkAnnotationsSize);
+const checkAnnotation =
+  (key: string): Check<string> =>
+  (value) =>
+    key !== EXTENDED_RESOURCES_ANNOTATION || readExtendedResources({ [key]: value }) !== undefined
+      ? undefined
+      : {
+          message: 'is not a list of extended resources',
+          expected:
+            'write each name once, with a domain other than kubernetes.io and a whole number: "example.com/fpga=2,example.com/licence=8"',
+        };
+
+const annotations = checked(textMap({ key: checkLabelKey, value: checkAnnotation }), checkAnnotationsSize);
 
 export const objectMeta = (checkObjectName: Check<string>) =>
   object({

@@ -6,10 +6,16 @@ import { checkObjectName } from './names.ts';
 import type { Wrong } from './wrong.ts';
 
 /** Kinds that belong to the cluster named in spec.clusterName. */
-const NAMING = ['MachineHealthCheck', 'BackupSchedule', 'RemediationPolicy', 'ClusterAutoscaler'] as const satisfies readonly Kind[];
+const NAMING = [
+  'MachineHealthCheck',
+  'BackupSchedule',
+  'RemediationPolicy',
+  'ClusterAutoscaler',
+  'ClusterSafeguards',
+] as const satisfies readonly Kind[];
 
 /** Kinds of which a cluster may have only one, because two could contradict each other. */
-const SINGLE: ReadonlySet<Kind> = new Set<Kind>(['BackupSchedule', 'RemediationPolicy', 'ClusterAutoscaler']);
+const SINGLE: ReadonlySet<Kind> = new Set<Kind>(['BackupSchedule', 'RemediationPolicy', 'ClusterAutoscaler', 'ClusterSafeguards']);
 
 /** Checks that each object that belongs to a cluster, such as a BackupSchedule, names the Cluster of the manifest. */
 export const checkClusterNameRules = (resources: readonly Resource[]): readonly ManifestProblem[] =>

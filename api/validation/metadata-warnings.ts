@@ -8,6 +8,7 @@ import type { Resource } from '../read/read-resources.ts';
 import { PAUSED_ANNOTATION } from '../remediation.ts';
 import { notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
+import { EXTENDED_RESOURCES_ANNOTATION } from '../extended-resources.ts';
 
 /** Kinds whose labels and annotations have no effect. */
 const UNREAD: ReadonlySet<Resource['kind']> = new Set<Resource['kind']>([
@@ -25,6 +26,7 @@ const UNREAD: ReadonlySet<Resource['kind']> = new Set<Resource['kind']>([
   'BackupSchedule',
   'RemediationPolicy',
   'ClusterAutoscaler',
+  'ClusterSafeguards',
   'SSHHostPool',
 ]);
 
@@ -41,6 +43,9 @@ const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined
   if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
   if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations that steer Cluster API's controllers have no effect");
   if (!key.startsWith('slipway.dev/') || OWN_ANNOTATIONS[kind]?.includes(key)) return undefined;
+  if (key === EXTENDED_RESOURCES_ANNOTATION) {
+    return notUsed('Slipway reads this annotation only on a template of Machines', 'put it into the metadata of the template');
+  }
   const [place] = Object.entries(OWN_ANNOTATIONS).find(([, known]) => known.includes(key)) ?? [];
   if (place !== undefined) return notUsed(`Slipway reads this annotation only on a ${place}`, `put it on the ${place}`);
   const names = OWN_ANNOTATIONS[kind] ?? [];

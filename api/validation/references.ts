@@ -43,6 +43,7 @@ const OWNERS: ReadonlySet<Kind> = new Set<Kind>([
   'BackupSchedule',
   'RemediationPolicy',
   'ClusterAutoscaler',
+  'ClusterSafeguards',
   'SSHHostPool',
 ]);
 /** Kinds that provided-references.ts checks, because references to them are not at fixed paths. */

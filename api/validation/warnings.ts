@@ -11,6 +11,7 @@ import { findIgnoredMetadata } from './metadata-warnings.ts';
 import { findMissingPrograms } from './remediation-rules.ts';
 import { isSet, notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
+import { labelsOfCluster } from '../read/machine-owners.ts';
 
 /** Paths of a MachineDeployment's strategy in v1beta1 and v1beta2. */
 const STRATEGIES: readonly Path[] = [
@@ -41,7 +42,7 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
 
 /** Returns warnings for ClusterResourceSets whose selector does not match the labels of this Cluster. */
 const findUnselected = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const labels = ofKind(resources, 'Cluster')[0]?.manifest?.metadata.labels ?? {};
+  const labels = labelsOfCluster(ofKind(resources, 'Cluster')[0]?.manifest?.metadata ?? { name: '' });
   return ofKind(resources, 'ClusterResourceSet')
     .filter(({ manifest }) => manifest !== undefined && !selects(manifest.spec.clusterSelector, labels))
     .map(({ document }) =>

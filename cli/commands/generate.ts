@@ -1,5 +1,7 @@
 import { Option, type Command } from 'commander';
 import { addGenerateFlags, generateFrom, generatePolicyFrom, type GenerateFlags, type PolicyFlags } from '../arguments/generate-flags.ts';
+import type { TenantFlags } from '../arguments/tenant-flags.ts';
+import { collectArgument } from '../flags.ts';
 import { writeData } from '../terminal.ts';
 
 export function register(command: Command): void {
@@ -19,6 +21,23 @@ export function register(command: Command): void {
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .action(async (flags: PolicyFlags) => {
       writeData(await generatePolicyFrom(flags));
+    });
+  command
+    .command('tenant')
+    .argument('<name>', "the tenant's name")
+    .summary('print a tenant: Namespaces with admins, quota and network policy')
+    .description('Prints a tenant as a ClusterResourceSet, which you can change and add to the manifest of a cluster (docs/tenants.md).')
+    .requiredOption('--cluster <name>', "name of the tenant's cluster")
+    .option('--namespace <name>', "a Namespace of the tenant; may be repeated (default: the tenant's name)", collectArgument)
+    .option('--cpu <quantity>', 'quota of each Namespace: sum of the CPU limits', '4')
+    .option('--memory <quantity>', 'quota of each Namespace: sum of the memory limits', '8Gi')
+    .option('--storage <quantity>', 'quota of each Namespace: for volumes, and as much for ephemeral storage', '50Gi')
+    .option('--pods <count>', 'quota of each Namespace: number of Pods', '50')
+    .option('--pool', "run the tenant's Pods only on Nodes with its label and taint")
+    .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
+    .action(async (name: string, flags: TenantFlags) => {
+      const { generateTenantFrom } = await import('../arguments/tenant-flags.ts');
+      writeData(generateTenantFrom(name, flags));
     });
   command
     .command('schema')

@@ -39,9 +39,10 @@ export function register(command: Command): void {
     .option('--keep-context', 'with --merge: leave current-context as it is')
     .option('--user <name>', 'kubeconfig: for this user instead of an administrator; RBAC decides what the user may do')
     .option('--group <name>', 'with --user: a group of the user; may be repeated', collectArgument)
+    .option('--tenant <name>', 'kubeconfig: for an admin of this tenant; --user names the person')
     .option(
       '--ttl <duration>',
-      'kubeconfig: how long the certificate is valid, 10m to 8760h (default: 24h with --user, else 8760h)',
+      'kubeconfig: how long the certificate is valid, 10m to 8760h (default: 24h with --user or --tenant, else 8760h)',
       durationArgument,
     )
     .option('--reason <text>', 'kubeconfig: why, for the history')
@@ -77,7 +78,7 @@ export function register(command: Command): void {
     });
 }
 
-const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'ttl', 'reason'] as const;
+const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'tenant', 'ttl', 'reason'] as const;
 const listFlags = ['cluster', 'watch', 'timeout', 'blocked'] as const;
 
 function refuseFlags(flags: GetFlags, refused: readonly (keyof GetFlags)[], why: string): void {

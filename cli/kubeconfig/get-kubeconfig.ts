@@ -1,4 +1,6 @@
 import { defined } from '../../api/defined.ts';
+import { TENANT_NAME_LENGTH, tenantGroup } from '../../api/tenant.ts';
+import { checkName } from '../../api/validation/names.ts';
 import { findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
@@ -19,6 +21,7 @@ export type KubeconfigFlags = {
   readonly keepContext?: true;
   readonly user?: string;
   readonly group?: readonly string[];
+  readonly tenant?: string;
   readonly ttl?: number;
 };
 
@@ -29,7 +32,7 @@ export type KubeconfigHolder = { readonly identity?: ClientIdentity; readonly tt
 export async function writeKubeconfig(names: readonly string[], flags: KubeconfigFlags): Promise<void> {
   const [name, ...more] = names;
   if (name === undefined || more.length > 0) throw new UsageError({ what: 'name one cluster: slipway get kubeconfig NAME' });
-  const holder = holderOf(flags);
+  const holder = holderOf(withTenant(flags));
   const { filename, merge, keepContext } = flags;
   if (keepContext === true && merge !== true) throw new UsageError({ what: '--keep-context goes with --merge' });
   const issued = await withTemporal((session) => fetchKubeconfig(session, name, holder));
@@ -64,6 +67,17 @@ export function accessTo(state: ClusterState): ClusterAccessReference {
     what: `cluster ${identity.name} has no network yet: it is ${state.phase}`,
     next: [`slipway watch cluster ${identity.name}`],
   });
+}
+
+/** Turns --tenant into the user and group of the tenant's admin. @throws UsageError if no tenant can have that name */
+function withTenant(flags: KubeconfigFlags): KubeconfigFlags {
+  const { tenant, user, group = [] } = flags;
+  if (tenant === undefined) return flags;
+  const wrong = checkName(TENANT_NAME_LENGTH)(tenant);
+  if (wrong !== undefined) {
+    throw new UsageError({ what: `--tenant: ${wrong.message}`, unchanged: 'no certificate was made', next: [wrong.expected] });
+  }
+  return { ...flags, user: user ?? `${tenantGroup(tenant)}:admin`, group: [...group, tenantGroup(tenant)] };
 }
 
 /**

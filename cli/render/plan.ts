@@ -78,6 +78,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS and kube-proxy' },
   UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
   ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
+  RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'give the API servers another key, and rewrite all Secrets' },
   RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
   UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
   RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },

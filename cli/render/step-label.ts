@@ -45,6 +45,8 @@ export function stepVerb({ kind }: Pick<Step, 'kind'>): string {
       return 'upgrade add-ons';
     case 'UpdateNodes':
       return 'update Nodes';
+    case 'RotateSecretsKey':
+      return 'key of Secrets';
     case 'ConfigureDetector':
       return 'node-problem-detector';
     case 'DeleteCluster':

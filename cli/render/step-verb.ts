@@ -14,6 +14,7 @@ const verbs: Readonly<Record<string, string>> = {
   UpgradeAddons: 'upgrade',
   UpdateNodes: 'update',
   ConfigureDetector: 'configure',
+  RotateSecretsKey: 'rotate',
   RemoveMachine: 'remove',
   UncordonNode: 'uncordon',
   RestartMachine: 'restart',

@@ -53,6 +53,7 @@ export function printFields(): string {
           'MachineHealthCheck',
           'RemediationPolicy',
           'ClusterAutoscaler',
+          'ClusterSafeguards',
           'ClusterResourceSet',
           'ConfigMap',
           'Secret',

@@ -54,8 +54,8 @@ export type NodeGroup = GroupAnnotations & {
    * case unless the operation only replaces a single Machine.
    */
   readonly busy?: { readonly message: string; readonly holdsGrowth?: true };
-  /** Labels and taints that the group's Nodes get from the manifest and from Slipway. */
-  readonly manifest: { readonly labels: Labels; readonly taints: readonly Taint[] };
+  /** Labels, taints and extended resources that the group's Nodes get from the manifest and from Slipway. */
+  readonly manifest: { readonly labels: Labels; readonly taints: readonly Taint[]; readonly resources?: Resources };
   /** Resources that the kubelet reserves: `kubeReserved`, `systemReserved` and the hard eviction limits. */
   readonly reserved?: Resources;
   /** Machines without a Node. `since`: when each was requested. */

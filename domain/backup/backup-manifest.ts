@@ -109,6 +109,8 @@ export type BackupSecrets = {
   readonly ssh: { readonly privateKey: string; readonly publicKey: string };
   /** SSH host keys in OpenSSH format, by the Machine's UID. They identify Machines that still run. */
   readonly hostKeys: Readonly<Record<string, { readonly privateKey: string; readonly publicKey: string }>>;
+  /** Keys that encrypt the Secrets in the snapshot, by number, and the `seed` of later keys; undefined if the cluster has none. */
+  readonly secretsKeys?: Readonly<Record<string, string>>;
   /** Texts of the manifest's secrets, by the reference ("UID/fingerprint") that replaces them in the stored specifications. */
   readonly interned: Readonly<Record<string, string>>;
   /** Secrets that ClusterResourceSets deliver, by reference. */

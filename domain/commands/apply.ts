@@ -17,6 +17,7 @@ import { checkCoreDns } from '../version/check-coredns.ts';
 import { decideClusterVersions } from '../version/decide-cluster-versions.ts';
 import { checkGrowth } from './check-growth.ts';
 import { accept, operationFor, refuse, refuseStale, type Caller, type Decision } from './command.ts';
+import { checkEncryption, settleSafeguards } from './settle-safeguards.ts';
 
 export type ApplyRequest = Caller & {
   /** Specification as the admission workflow returned it. It contains references instead of secrets. */
@@ -63,7 +64,10 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   return accept(withOverrides(withoutTakenOver(changeDesired(state, { verb: 'apply', desired }, start)), merged), 'started', { reasons });
 }
 
-function create({ desired, placement, actor, reason, onFailure }: ApplyRequest, now: number): Decision {
+function create({ desired: manifest, placement, actor, reason, onFailure }: ApplyRequest, now: number): Decision {
+  const desired = settleSafeguards(manifest);
+  const wrong = checkEncryption(desired);
+  if (wrong !== undefined) return refuse('Invalid', wrong);
   const start = { verb: 'create', actor, onFailure, now, ...defined({ reason }) } as const;
   return accept(startOperation(newCluster({ placement, desired, now }), start), 'started', { reasons: ['no such cluster exists'] });
 }

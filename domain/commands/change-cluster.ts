@@ -2,7 +2,7 @@ import { compareDesired, type DesiredChange } from '../../api/compare/compare-de
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import { publishedBefore } from '../rollout/published.ts';
+import { addonsHash, publishedBefore } from '../rollout/published.ts';
 import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { findObstacle } from '../rollout/upgrade-way.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
@@ -16,6 +16,7 @@ import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
+import { checkEncryption } from './settle-safeguards.ts';
 
 export type ChangeRequest = {
   readonly actor: string;
@@ -63,6 +64,8 @@ export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal 
 export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
+  const unreadable = checkEncryption(desired, state);
+  if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
   const owner: Owner = { role: 'control-plane', name: desired.controlPlane.name };
   const why = whyIrreplaceable(desired, owner);
   const fields = changes.filter(({ field, effect }) => effect === 'rollout' && touches(field, owner)).map(({ field }) => field);
@@ -150,7 +153,10 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 /** Stores a new specification. Removes approvals and skipped phases that applied only to the old one. */
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
   // Until steps apply the new specification, the cluster has the configuration and add-ons of the old one, so their hashes are kept.
-  const published = publishedBefore(state);
+  const before = publishedBefore(state);
+  // A rotation that is taken back half-way must run again, although the manifest then names the key that was published last.
+  const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
+  const published = isOtherKey ? { ...before, secretsKey: 'changing' } : before;
   const words = wordsThatCount({ ...state, desired });
   const { skipped = [], ...rest } = state;
   const leaving = new Set(state.machines.filter((machine) => machine.phase === 'Deleting').map(({ name }) => name));
@@ -163,6 +169,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...words,
     published,
     desired,
+    addonsReady: state.addonsReady && addonsHash(desired) === addonsHash(state.desired),
     revision: state.revision + 1,
     ...wholeBefore(state),
   });

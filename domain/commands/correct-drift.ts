@@ -41,6 +41,7 @@ function applyMissingSettings(state: ClusterState, now: number): ClusterState {
 
 const missing: Partial<Readonly<Record<StepKind, string>>> = {
   UpdateNodes: 'labels, annotations or taints of Nodes differ from the manifest',
+  RotateSecretsKey: 'Secrets are not encrypted with the key of the manifest',
   ConfigureDetector: "node-problem-detector's setup differs from the manifest",
 };
 

@@ -5,6 +5,7 @@ import { kindOf, type Owner } from '../state/owner.ts';
 import { RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
 import { withoutMarks } from '../state/accept-command.ts';
+import { settleSafeguards } from './settle-safeguards.ts';
 
 export type ApplyConflict = { readonly change: DesiredChange; readonly override: FieldOverride };
 
@@ -29,7 +30,7 @@ export function mergeApply(request: {
   readonly manifest: DesiredCluster;
 }): MergedApply {
   const { current, overrides, manifest } = request;
-  const marked = leaveToAutoscaler(manifest, overrides);
+  const marked = leaveToAutoscaler(settleSafeguards(manifest, current), overrides);
   const { desired, restarted } = keepRestarts({ current, overrides, desired: keepReplicas(current, marked, overrides) });
   const changes = compareDesired(current, desired);
   const leftOut = new Set([...leftOutFields(marked), ...restarted]);

@@ -3,6 +3,7 @@ import type { ControlPlaneComponent, DesiredCluster, EnvironmentVariable, ExtraA
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { apiAddress, clusterEndpoint } from '../network/reach.ts';
 import { extraArgs } from './extra-args.ts';
+import { guardApiServer } from './api-server-safeguards.ts';
 
 /**
  * Raises the controller manager's limit on requests. At start and at each change of leader it makes about 130 requests
@@ -33,6 +34,7 @@ export function clusterConfiguration(request: {
   // ECDSA instead of kubeadm's default RSA, because RSA keys take seconds to generate and slow down each TLS handshake.
   const { certificateValidityPeriodDays: validityDays, encryptionAlgorithm = 'ECDSA-P256' } = configuration;
   const { extraEnvs, imageRepository, serverCertSANs, peerCertSANs } = configuration.etcd;
+  const profiling: ExtraArgs = controlPlane.safeguards?.noProfiling === true ? { profiling: 'false' } : {};
   return {
     apiVersion: 'kubeadm.k8s.io/v1beta4',
     kind: 'ClusterConfiguration',
@@ -45,7 +47,7 @@ export function clusterConfiguration(request: {
       dnsDomain: network.serviceDomain,
     },
     apiServer: {
-      ...component(configuration.apiServer, {}, collectLess),
+      ...component({ ...configuration.apiServer, ...guardApiServer(controlPlane) }, profiling, collectLess),
       // The provider host reaches the API server through a port on 127.0.0.1.
       certSANs: [
         ...new Set([
@@ -57,8 +59,8 @@ export function clusterConfiguration(request: {
         ]),
       ],
     },
-    controllerManager: component(configuration.controllerManager, controllerManagerArgs),
-    scheduler: component(configuration.scheduler),
+    controllerManager: component(configuration.controllerManager, { ...controllerManagerArgs, ...profiling }),
+    scheduler: component(configuration.scheduler, profiling),
     etcd: {
       local: {
         dataDir: '/var/lib/etcd',

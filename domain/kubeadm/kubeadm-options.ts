@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findOwner } from '../state/owner.ts';
 import type { Machine } from '../state/machine.ts';
+import { privatePaths } from './private-files.ts';
 
 /** Options for running kubeadm on a Machine that are not in its configuration file. */
 export type KubeadmOptions = {
@@ -15,6 +16,8 @@ export type KubeadmOptions = {
   readonly kubeletCertificates?: string;
   /** Log level of kubeadm, its flag -v. */
   readonly verbosity?: number;
+  /** Files and folders that only root may read once kubeadm has written them. */
+  readonly privatePaths?: readonly string[];
 };
 
 export function kubeadmOptions(
@@ -30,6 +33,6 @@ export function kubeadmOptions(
   return {
     apiServerPort: desired.network.apiServerPort,
     skipPhases: settings?.skipPhases ?? [],
-    ...defined({ verbosity, kubeletCertificates }),
+    ...defined({ verbosity, kubeletCertificates, privatePaths: privatePaths(desired) }),
   };
 }

@@ -27,15 +27,17 @@ export function nodeRegistration(request: {
   readonly registration: NodeRegistration;
   /** Taints of the Machine template. The Node has them from the start, before any Pod can be scheduled. */
   readonly machineTaints?: readonly MachineTaint[];
+  /** Flags of the kubelet that Slipway adds for this owner. */
+  readonly ownArgs?: ExtraArgs;
 }) {
-  const { machine, registration, machineTaints = [] } = request;
+  const { machine, registration, machineTaints = [], ownArgs = {} } = request;
   const taints = mergeTaints(machine, registration.taints, machineTaints);
   return {
     name: machine.name,
     criSocket,
     imagePullPolicy: registration.imagePullPolicy ?? 'IfNotPresent',
     ...defined({ imagePullSerial: registration.imagePullSerial }),
-    kubeletExtraArgs: extraArgs({ 'node-ip': machine.address }, registration.kubeletExtraArgs, zoneLabel(machine, registration)),
+    kubeletExtraArgs: extraArgs({ 'node-ip': machine.address }, ownArgs, registration.kubeletExtraArgs, zoneLabel(machine, registration)),
     ignorePreflightErrors: ignoredPreflightErrors(registration),
     ...defined({ taints }),
   };

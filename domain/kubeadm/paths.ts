@@ -36,3 +36,5 @@ export const stagedKubeadmPath = `${stagedFolder}/kubeadm`;
 export const stagedInstallPath = `${stagedFolder}/install.sh`;
 /** File with the credential that the kubelet uses to request its certificate. */
 export const kubeletBootstrapPath = '/etc/kubernetes/bootstrap-kubelet.conf';
+/** The API server's keys for Secrets. kubeadm mounts this folder into its Pod, and `kubeadm reset` empties it. */
+export const encryptionConfigPath = '/etc/kubernetes/pki/encryption.yaml';

@@ -8,6 +8,7 @@ import { kubeletConfiguration, kubeProxyConfiguration } from './component-config
 import { nodeRegistration } from './node-registration.ts';
 import { discoveryPath, patchesFolder } from './paths.ts';
 import { renderDocuments } from './render-documents.ts';
+import { dropInArgs } from './kubelet-drop-in.ts';
 
 export type KubeadmConfigRequest = {
   readonly desired: DesiredCluster;
@@ -30,6 +31,7 @@ export function renderInitConfig(request: KubeadmConfigRequest & { readonly unus
       nodeRegistration: nodeRegistration({
         machine,
         registration: desired.controlPlane.initNodeRegistration,
+        ownArgs: dropInArgs(desired.controlPlane, desired.controlPlane.initNodeRegistration),
         ...taintsOf(desired.controlPlane),
       }),
       ...commandSettings({ patches: patchesFolder, ...desired.controlPlane.init }),
@@ -51,7 +53,7 @@ export function renderJoinConfig(request: KubeadmConfigRequest): string {
       apiVersion: 'kubeadm.k8s.io/v1beta4',
       kind: 'JoinConfiguration',
       discovery: { file: { kubeConfigPath: discoveryPath } },
-      nodeRegistration: nodeRegistration({ machine, registration, ...taintsOf(owner) }),
+      nodeRegistration: nodeRegistration({ machine, registration, ownArgs: dropInArgs(owner, registration), ...taintsOf(owner) }),
       ...(machine.role === 'control-plane'
         ? { controlPlane: { localAPIEndpoint: { advertiseAddress: machine.address, bindPort: desired.network.apiServerPort } } }
         : {}),

@@ -2,6 +2,7 @@ import type { Machine } from '../state/machine.ts';
 import { initCommands } from './init-commands.ts';
 import { skipAllBut, type JoinPhase } from './join-phases.ts';
 import { tellLastWords } from './last-words.ts';
+import { makePrivate } from './private-files.ts';
 import { restoreDataScript } from './restore-data.ts';
 import { waitForStaticPods } from './static-pods.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
@@ -59,6 +60,7 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
   // kubeadm stops at the first phase that fails, and names it.
   const joinOnly = (...kept: readonly JoinPhase[]) =>
     `${join} --skip-phases=${skipAllBut(kept, { version: machine.version, alsoSkipped: options.skipPhases }).join(',')}`;
+  const after = [...makePrivate(options.privatePaths), ...finish];
   switch (stage) {
     case 'init':
       return [...before, ...onceOnly(...initCommands({ machine, options })), ...after];
@@ -138,7 +140,7 @@ function onceOnly(...kubeadm: readonly string[]): readonly string[] {
   return [`if [ ! -e ${kubeadmDonePath} ]; then`, ...kubeadm, `touch ${kubeadmDonePath}`, 'fi'];
 }
 
-const after = [
+const finish = [
   `if [ -f ${postKubeadmPath} ]; then sh -eu ${postKubeadmPath}; fi`,
   `rm -f ${discoveryPath} ${beforeKubeadmPath}`,
   `touch ${bootstrapCompletePath}`,

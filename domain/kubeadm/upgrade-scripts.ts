@@ -13,6 +13,7 @@ import {
   uploadConfigPath,
   uploadKubeconfigPath,
 } from './paths.ts';
+import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
 
 /**
@@ -49,15 +50,22 @@ export type NodeOptions = {
   readonly ignorePreflightErrors: readonly string[];
   /** Folders of patches for a Machine that ran `kubeadm init`, and for one that joined. */
   readonly patches: { readonly init?: string; readonly join?: string };
+  readonly privatePaths?: readonly string[];
 };
 
 export function nodeOptions(desired: DesiredCluster, machine: Pick<Machine, 'role' | 'owner'>): NodeOptions {
   const { controlPlane } = desired;
   const owner = findOwner(desired, machine) ?? controlPlane;
+  const common = defined({ privatePaths: privatePaths(desired) });
   if ('nodeRegistration' in owner) {
-    return { ignorePreflightErrors: ignoredPreflightErrors(owner.nodeRegistration), patches: defined({ join: owner.join?.patches }) };
+    return {
+      ...common,
+      ignorePreflightErrors: ignoredPreflightErrors(owner.nodeRegistration),
+      patches: defined({ join: owner.join?.patches }),
+    };
   }
   return {
+    ...common,
     ignorePreflightErrors: ignoredPreflightErrors(owner.joinNodeRegistration),
     patches: { init: owner.init?.patches ?? patchesFolder, join: owner.join?.patches ?? patchesFolder },
   };
@@ -112,6 +120,7 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     // Installing the new version stops the kubelet, which must run again even if the installation fails.
     `trap 'systemctl start kubelet' EXIT`,
     `sh ${stagedInstallPath}`,
+    ...makePrivate(request.node?.privatePaths),
     'systemctl restart kubelet',
     'systemctl try-restart node-problem-detector',
     `rm -rf ${stagedFolder}`,

@@ -1,4 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { EXTENDED_RESOURCES_ANNOTATION, readExtendedResources, type ExtendedResources } from '../../api/extended-resources.ts';
 import type { Taint } from '../../api/taint.ts';
 import { selectNodeAnnotations, selectNodeLabels } from '../../api/node-labels.ts';
 import { findOwner, kindOf } from '../state/owner.ts';
@@ -18,11 +19,13 @@ export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMet
   const owner = findOwner(desired, machine);
   const labels = { ...machine.ordered?.labels, ...selectNodeLabels(owner?.machineMetadata.labels ?? {}) };
   const annotations = selectNodeAnnotations(owner?.machineMetadata.annotations ?? {});
+  const resources = owner?.machineMetadata.annotations[EXTENDED_RESOURCES_ANNOTATION];
   const always = nodeTaints(desired, machine);
   return {
     labels,
     annotations: {
       ...annotations,
+      ...(resources === undefined ? {} : { [EXTENDED_RESOURCES_ANNOTATION]: resources }),
       'cluster.x-k8s.io/cluster-name': desired.name,
       'cluster.x-k8s.io/cluster-namespace': desired.namespace,
       'cluster.x-k8s.io/machine': machine.name,
@@ -49,4 +52,20 @@ export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMet
 export function nodeTaints(desired: DesiredCluster, machine: Machine): readonly Taint[] {
   const taints = findOwner(desired, machine)?.taints ?? [];
   return [...taints.flatMap(({ propagation, ...taint }) => (propagation === 'Always' ? [taint] : [])), ...(machine.conditionTaints ?? [])];
+}
+
+/**
+ * Returns the changes to a Node's capacity that give it the extended resources in the `wanted` annotations. null removes a resource
+ * that only the Node's own annotation still lists. Resources of device plugins are in neither, and stay.
+ */
+export function decideCapacity(
+  node: Pick<NodeMetadata, 'annotations'> & { readonly capacity: ExtendedResources },
+  wanted: Pick<NodeMetadata, 'annotations'>,
+): Readonly<Record<string, number | null>> {
+  const resources = readExtendedResources(wanted.annotations) ?? {};
+  const gone = Object.keys(readExtendedResources(node.annotations) ?? {}).filter((name) => !(name in resources) && name in node.capacity);
+  return {
+    ...Object.fromEntries(Object.entries(resources).filter(([name, amount]) => node.capacity[name] !== amount)),
+    ...Object.fromEntries(gone.map((name) => [name, null])),
+  };
 }

@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import { EXTENDED_RESOURCES_ANNOTATION } from '../../api/extended-resources.ts';
 import type { Taint } from '../../api/taint.ts';
 import type { NodeMetadata } from './node-labels.ts';
 
@@ -36,6 +37,7 @@ export function decideNodeUpdate<T extends NodeTaint>(node: NodeState<T>, wanted
   const labels = changeOf(node.labels, wanted.labels, broughtBefore(node, tracked.labels));
   const annotations = changeOf(node.annotations, wanted.annotations, [
     ...broughtBefore(node, tracked.annotations),
+    EXTENDED_RESOURCES_ANNOTATION,
     ...(wanted.taints === undefined ? [] : [tracked.taints]),
   ]);
   const taints = wanted.taints === undefined ? undefined : changedTaints(node, wanted.taints);

@@ -22,7 +22,14 @@ import { planUpgrade } from '../rollout/upgrade-way.ts';
  * Steps that have to follow the agreed order, because they remove something or change the cluster permanently. Joins
  * and replacements may run between them.
  */
-const ordered: readonly StepKind[] = ['UploadConfig', 'UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RemoveMachine'];
+const ordered: readonly StepKind[] = [
+  'UploadConfig',
+  'UpgradeAddons',
+  'UpdateNodes',
+  'ConfigureDetector',
+  'RotateSecretsKey',
+  'RemoveMachine',
+];
 
 export type PlanFollowed =
   /** The next steps match the plan that the user confirmed. `state` keeps only the rest of that plan. */

@@ -15,6 +15,7 @@ import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-la
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { toStepPlan, type StepPlan } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
+import { addonsHash } from '../rollout/published.ts';
 
 /**
  * A stage of a cluster's life. `after`: its precondition. `plan`: returns the steps that may start now, and why others have to wait;
@@ -141,8 +142,8 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
 }
 
 /** Installs the network add-on and the manifest's resources. Without a network, no Node becomes Ready. */
-function installAddons({ addonsReady }: ClusterState): readonly LanePlan[] {
-  return addonsReady ? [] : [startAll([{ kind: 'InstallAddons', reasons: ['the API server answers'] }])];
+function installAddons({ addonsReady, desired }: ClusterState): readonly LanePlan[] {
+  return addonsReady ? [] : [startAll([{ kind: 'InstallAddons', brings: addonsHash(desired), reasons: ['the API server answers'] }])];
 }
 
 /** Changes what needs no new Machine: cordons, the version of the add-ons, labels and taints of Nodes. */

@@ -4,7 +4,7 @@ import type { Evidence } from '../state/evidence.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
 import { advanceMachine, phaseWhenDone } from '../state/machine-phases.ts';
-import { recordPublished } from '../rollout/published.ts';
+import { addonsHash, recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
 import { recordRestart } from '../remediation/record-remediation.ts';
 import type { Step, StepReport } from '../state/step.ts';
@@ -170,7 +170,8 @@ function recordFact(state: ClusterState, step: Step): ClusterState {
   if (step.kind === 'RestoreControlPlane') return recordServing(state, step);
   if (step.kind === 'EnsureInfrastructure') return { ...state, infrastructureReady: true };
   if (step.kind === 'UncordonNode') return recordUncordoned(state, step.machine);
-  if (step.kind === 'InstallAddons') return { ...state, addonsReady: true };
+  // The manifest may have changed while the step ran. Steps that an older release began have no hash.
+  if (step.kind === 'InstallAddons') return { ...state, addonsReady: [undefined, addonsHash(state.desired)].includes(step.brings) };
   // The Machine is forgotten only now that its etcd member, Node and infrastructure are gone, so that its address is not reused earlier.
   if (step.kind === 'RemoveMachine') return { ...state, machines: state.machines.filter(({ name }) => name !== step.machine) };
   return recordPublished(state, step);

@@ -127,7 +127,7 @@ const joins: readonly StepKind[] = ['InitControlPlane', 'JoinControlPlane', 'Joi
  */
 export function planInPlace(state: ClusterState, operation: Operation | undefined): LanePlan {
   if (state.published === undefined) return { start: [], waiting: [] };
-  const { nodes, detector = noDetector } = wantedPublished(state.desired, state.desired.controlPlane);
+  const { nodes, detector = noDetector, secretsKey = '0' } = wantedPublished(state.desired, state.desired.controlPlane);
   const before = publishedBefore(state);
   const steps: readonly PlannedStep[] = [
     ...(before.nodes === nodes
@@ -136,6 +136,9 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
     ...((before.detector ?? noDetector) === detector
       ? []
       : [{ kind: 'ConfigureDetector', brings: detector, reasons: ['it needs no new Machine'] } as const]),
+    ...((before.secretsKey ?? '0') === secretsKey
+      ? []
+      : [{ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['running API servers can load another key'] } as const]),
   ];
   // A running join of another operation gives its Node the labels and taints from when it started. Nodes are therefore
   // updated only after that join.

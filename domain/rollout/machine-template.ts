@@ -27,10 +27,14 @@ export const controlPlaneTemplate = remember((controlPlane: DesiredControlPlane,
     joinNodeRegistration,
     join,
     bootstrap,
+    safeguards,
   } = controlPlane;
   // RSA-2048 was once the default and was not stored. A manifest that names it must not replace Machines.
   const clusterConfiguration = { ...others, encryptionAlgorithm: encryptionAlgorithm === 'RSA-2048' ? undefined : encryptionAlgorithm };
-  return { version, hash: canonicalHash({ version, infrastructure, clusterConfiguration, joinNodeRegistration, join, bootstrap }) };
+  return {
+    version,
+    hash: canonicalHash({ version, infrastructure, clusterConfiguration, joinNodeRegistration, join, bootstrap, safeguards }),
+  };
 });
 
 /**
@@ -52,8 +56,8 @@ export function withoutEtcdTag<Desired extends Pick<DesiredControlPlane, 'cluste
 
 /** @param version Kubernetes version for new Machines, which may be older than the desired one during an upgrade */
 export const workerTemplate = remember((deployment: DesiredMachineDeployment, version: string): MachineTemplate => {
-  const { infrastructure, nodeRegistration, join, bootstrap, failureDomain } = deployment;
-  return { version, hash: canonicalHash({ version, infrastructure, nodeRegistration, join, bootstrap, failureDomain }) };
+  const { infrastructure, nodeRegistration, join, bootstrap, failureDomain, safeguards } = deployment;
+  return { version, hash: canonicalHash({ version, infrastructure, nodeRegistration, join, bootstrap, failureDomain, safeguards }) };
 });
 
 /** Returns the hash of the owner's template at the Machine's version. Undefined: the manifest has no such owner. */

@@ -16,16 +16,22 @@ export function wantedPublished(
 }
 
 const publishedOf = remember(({ controlPlane, machineDeployments, remediation }: DesiredCluster, version: string): Published => {
-  const { clusterConfiguration } = controlPlane;
+  const { clusterConfiguration, safeguards, secretsKey } = controlPlane;
   const { dns, imageRepository } = clusterConfiguration;
   const owners = [controlPlane, ...machineDeployments].map(({ name, machineMetadata, taints = [] }) => ({ name, machineMetadata, taints }));
   return {
-    config: canonicalHash({ version, clusterConfiguration }),
+    config: canonicalHash({ version, clusterConfiguration, safeguards }),
     addons: canonicalHash({ version, dns, imageRepository }),
     nodes: canonicalHash(owners.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
     detector: remediation?.problemDetector === undefined ? noDetector : canonicalHash(remediation.problemDetector),
+    ...(secretsKey === undefined ? {} : { secretsKey: String(secretsKey) }),
   };
 });
+
+/** Returns a hash of what the step InstallAddons applies and a manifest may change later. */
+export function addonsHash({ resourceSets, controlPlane }: DesiredCluster): string {
+  return canonicalHash({ resourceSets, networkPolicies: controlPlane.safeguards?.networkPolicies });
+}
 
 /** Value of `Published.detector` if node-problem-detector is not installed. */
 export const noDetector = 'none';
@@ -40,6 +46,7 @@ const published: Partial<Readonly<Record<StepKind, keyof Published>>> = {
   UpgradeAddons: 'addons',
   UpdateNodes: 'nodes',
   ConfigureDetector: 'detector',
+  RotateSecretsKey: 'secretsKey',
 };
 
 /** Records that a step has written its content into the cluster. */

@@ -4,7 +4,7 @@ import type { Owner } from '../state/owner.ts';
 
 /**
  * Returns the current specification with the owner's template from an earlier revision, like `kubectl rollout undo`.
- * Replicas and the settings for rollouts and remediations stay as they are now. Without an owner, returns the whole earlier
+ * Replicas, safeguards and the settings for rollouts and remediations stay as they are now. Without an owner, returns the whole earlier
  * revision.
  * @returns undefined if the earlier revision does not have this owner
  */
@@ -27,9 +27,17 @@ export function withEarlierTemplate(
 }
 
 function earlierControlPlane(current: DesiredControlPlane, earlier: DesiredControlPlane): DesiredControlPlane {
-  const { replicas: _replicas, metadata: _metadata, rollout: _rollout, remediation: _remediation, ...template } = earlier;
-  const { replicas, metadata, rollout, remediation } = current;
-  return { ...template, replicas, ...defined({ metadata, rollout, remediation }) };
+  const {
+    replicas: _replicas,
+    metadata: _metadata,
+    rollout: _rollout,
+    remediation: _remediation,
+    safeguards: _safeguards,
+    secretsKey: _key,
+    ...template
+  } = earlier;
+  const { replicas, metadata, rollout, remediation, safeguards, secretsKey } = current;
+  return { ...template, replicas, ...defined({ metadata, rollout, remediation, safeguards, secretsKey }) };
 }
 
 function earlierDeployment(current: DesiredMachineDeployment, earlier: DesiredMachineDeployment): DesiredMachineDeployment {
@@ -41,12 +49,13 @@ function earlierDeployment(current: DesiredMachineDeployment, earlier: DesiredMa
     minReadySeconds: _ready,
     progressDeadlineSeconds: _deadline,
     deletePolicy: _policy,
+    safeguards: _safeguards,
     ...template
   } = earlier;
-  const { replicas, metadata, rollout, maxInFlight, minReadySeconds, progressDeadlineSeconds, deletePolicy } = current;
+  const { replicas, metadata, rollout, maxInFlight, minReadySeconds, progressDeadlineSeconds, deletePolicy, safeguards } = current;
   return {
     ...template,
     replicas,
-    ...defined({ metadata, rollout, maxInFlight, minReadySeconds, progressDeadlineSeconds, deletePolicy }),
+    ...defined({ metadata, rollout, maxInFlight, minReadySeconds, progressDeadlineSeconds, deletePolicy, safeguards }),
   };
 }

@@ -23,6 +23,7 @@ const phasesOf: Readonly<Record<StepKind, { readonly start?: MachinePhase; reado
   UpgradeAddons: {},
   UpdateNodes: {},
   ConfigureDetector: {},
+  RotateSecretsKey: {},
   DeleteCluster: {},
 };
 

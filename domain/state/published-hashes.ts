@@ -2,4 +2,11 @@
  * Hashes of what Slipway last wrote into the cluster: kubeadm's ConfigMaps, the add-ons, labels and taints of Nodes,
  * and the settings of node-problem-detector (undefined: it is not installed).
  */
-export type Published = { readonly config: string; readonly addons: string; readonly nodes: string; readonly detector?: string };
+export type Published = {
+  readonly config: string;
+  readonly addons: string;
+  readonly nodes: string;
+  readonly detector?: string;
+  /** Number of the key with which all Secrets were last written; undefined: they were never encrypted. */
+  readonly secretsKey?: string;
+};

@@ -14,6 +14,7 @@ const stepKinds = [
   'UpgradeAddons',
   'UpdateNodes',
   'ConfigureDetector',
+  'RotateSecretsKey',
   'RemoveMachine',
   'UncordonNode',
   'RestartMachine',
@@ -170,6 +171,8 @@ export function stepId(cluster: string, kind: StepKind, subject?: string): strin
       return `cluster/${cluster}/update-nodes`;
     case 'ConfigureDetector':
       return `cluster/${cluster}/node-problem-detector`;
+    case 'RotateSecretsKey':
+      return `cluster/${cluster}/secrets-key`;
     case 'DeleteCluster':
       return `cluster/${cluster}/delete`;
     case 'RemoveEtcdMember':

@@ -20,6 +20,7 @@ export const costs = Object.freeze({
   'coredns/build': { cpu: 35, alone: 10 },
   'containerd/build': { cpu: 45, alone: 5 },
   'flannel/build': { cpu: 10, alone: 5 },
+  'kube-network-policies/build': { cpu: 20, alone: 5 },
   'node-problem-detector/build': { cpu: 100, alone: 5 },
   'temporal/build': { cpu: 380, alone: 20 },
   'temporal/package': { cpu: 5, alone: 10 },

@@ -61,7 +61,7 @@ test('a minor upgrade replaces all Machines while a client writes, and no acknow
 test('a cluster that has lost its control plane is recovered from its backup, and an old kubeconfig still works', async () => {
   const installation = installed();
   const kubectl = await kubectlFor(installation, cluster);
-  await kubectl('create', 'configmap', 'before', '--from-literal=word=here');
+  await kubectl('create', 'secret', 'generic', 'before', '--from-literal=word=here');
   const backup = (await installation.succeed(['backup', 'create', `cluster/${cluster}`])).trim();
   await kubectl('create', 'configmap', 'after', '--from-literal=word=gone');
   const machines = await getMachines(installation, cluster);
@@ -74,6 +74,7 @@ test('a cluster that has lost its control plane is recovered from its backup, an
   note(`recovered 1 + 1 in ${Math.round((performance.now() - startedAt) / 1000)} s`);
   const sound = await expectSound(installation, cluster);
   expect(sound.machines.map(({ name }) => name)).not.toContain(lost);
-  expect(await kubectl('get', 'configmap', 'before', '-o', 'jsonpath={.data.word}')).toBe('here');
+  expect(atob(await kubectl('get', 'secret', 'before', '-o', 'jsonpath={.data.word}'))).toBe('here');
+  expect(await kubectl('-n', 'kube-system', 'logs', '-l', 'component=etcd')).not.toBe('');
   await expect(kubectl('get', 'configmap', 'after')).rejects.toThrow(/NotFound/);
 });

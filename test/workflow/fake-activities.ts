@@ -155,6 +155,8 @@ function hostActivities(act: Act): HostActivities {
     stopApiServer: answering('stopApiServer', { stopped: true }),
     markOutOfService: answering('markOutOfService', { left: [] }),
     taintBreakfix: onMachine('taintBreakfix'),
+    loadSecretsKey: async () => undefined,
+    rewriteSecrets: async () => undefined,
     configureDetector: async () => ({ left: [] }),
     decideAutoscaling: async () => ({ changes: [] }),
     confirmRemovals: async ({ changes }) => ({ changes }),

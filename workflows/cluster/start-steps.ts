@@ -130,7 +130,7 @@ export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step
 }
 
 /** Kinds of steps whose input lists all Machines, because they work on every Node. */
-const ofAll: readonly StepKind[] = ['UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RestoreControlPlane'];
+const ofAll: readonly StepKind[] = ['UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RotateSecretsKey', 'RestoreControlPlane'];
 
 /**
  * Returns the Machines that a step needs: usually its own and the control planes. A list of hundreds of Machines in

@@ -35,6 +35,7 @@ import { updateNodes } from '../steps/update-nodes.ts';
 import { upgradeAddons } from '../steps/upgrade-addons.ts';
 import { upgradeMachine } from '../steps/upgrade-machine.ts';
 import { uploadConfig } from '../steps/upload-config.ts';
+import { rotateSecretsKey } from '../steps/rotate-secrets-key.ts';
 
 const workflowOf = {
   EnsureInfrastructure: ensureInfrastructure,
@@ -50,6 +51,7 @@ const workflowOf = {
   UpgradeAddons: upgradeAddons,
   UpdateNodes: updateNodes,
   ConfigureDetector: configureDetector,
+  RotateSecretsKey: rotateSecretsKey,
   RemoveMachine: removeMachine,
   UncordonNode: uncordonNode,
   RestartMachine: restartMachine,

@@ -10,6 +10,7 @@ import type { createPatchActivities } from '../../activities/patch-activities.ts
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
 import type { createRemediationActivities } from '../../activities/remediation-activities.ts';
 import type { createRecoveryActivities } from '../../activities/recovery-activities.ts';
+import type { createSecretsKeyActivities } from '../../activities/secrets-key-activities.ts';
 import type { createUpgradeActivities } from '../../activities/upgrade-activities.ts';
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
 
@@ -23,6 +24,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createRemovalActivities> &
   ReturnType<typeof createPatchActivities> &
   ReturnType<typeof createRemediationActivities> &
+  ReturnType<typeof createSecretsKeyActivities> &
   ReturnType<typeof createUpgradeActivities> &
   ReturnType<typeof createRecoveryActivities>;
 

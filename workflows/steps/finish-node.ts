@@ -12,7 +12,8 @@ import { machineTask } from './step-context.ts';
  */
 export async function finishNode(input: StepInput, run: StepRun): Promise<void> {
   const task = machineTask(input);
-  await run.skippable('Node ready', ({ wait }) => wait.waitForNode({ ...task, ...nodeMetadata(input.desired, task.machine) }));
+  const serving = input.desired.controlPlane.safeguards?.kubeletServingCertificates === true ? { servingCertificate: true as const } : {};
+  await run.skippable('Node ready', ({ wait }) => wait.waitForNode({ ...task, ...nodeMetadata(input.desired, task.machine), ...serving }));
   if (input.desired.remediation?.problemDetector === undefined) return;
   try {
     await configureDetectorOn(input, run, [task.machine]);

@@ -14,10 +14,11 @@ export async function installAddons(input: StepInput): Promise<StepReport> {
 
 export async function applyAddons(input: StepInput, { skippable }: StepRun): Promise<void> {
   const scope = clusterScope(input);
-  const { network, networkAddon, resourceSets = [] } = input.desired;
+  const { network, networkAddon, controlPlane, resourceSets = [] } = input.desired;
   const { podCIDR, apiServerPort } = network;
   if (networkAddon === undefined) {
-    await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort }));
+    const policies = controlPlane.safeguards?.networkPolicies === true ? { networkPolicies: true as const } : {};
+    await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort, ...policies }));
   }
   for (const set of resourceSets) {
     await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));

@@ -33,7 +33,7 @@ export type Example = { readonly node: NodeFacts; readonly pods: readonly PodCla
 /** Returns the template of a group: from one of its Nodes, else from the remembered Node, else from the group's annotations. */
 export function templateOf(
   group: NodeGroup,
-  { daemonSets, settings }: AutoscalerInput,
+  { daemonSets, settings }: Pick<AutoscalerInput, 'daemonSets' | 'settings'>,
   known: { readonly example: Example | undefined; readonly remembered: NodeTemplate | undefined },
 ): KnownTemplate | undefined {
   const template = withManifest(group, known.remembered ?? fromAnnotations(group));
@@ -72,11 +72,13 @@ export function exampleOf({ name, capacity }: NodeGroup, input: AutoscalerInput)
 }
 
 /**
- * Returns the template to remember for the time when the group has no Nodes. Leaves out labels and taints from the
- * manifest, because these may change until then.
+ * Returns the template to remember for the time when the group has no Nodes. Leaves out labels, taints and resources from
+ * the manifest, because these may change until then.
  */
 export function rememberNode({ node, pods }: Example, { manifest, labels, taints }: NodeGroup, settings: AutoscalerSettings): NodeTemplate {
   const said = new Set([...ownLabels, ...Object.keys(manifest.labels), ...Object.keys(labels)]);
+  const unsaid = (all: Resources): Resources =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => manifest.resources?.[name] === undefined));
   const overhead: Record<string, number> = {};
   for (const { requests } of pods.filter(({ mirror }) => mirror === true)) {
     overhead['pods'] = (overhead['pods'] ?? 0) + 1;
@@ -87,8 +89,8 @@ export function rememberNode({ node, pods }: Example, { manifest, labels, taints
     taints: node.taints.filter(
       (taint) => !passes(taint, settings) && ![...manifest.taints, ...taints].some(({ key }) => key === taint.key),
     ),
-    capacity: node.capacity,
-    allocatable: node.allocatable,
+    capacity: unsaid(node.capacity),
+    allocatable: unsaid(node.allocatable),
     overhead,
     ...(node.volumeLimits && { volumeLimits: node.volumeLimits }),
   };
@@ -110,6 +112,8 @@ function withManifest({ manifest, labels, taints }: NodeGroup, template: NodeTem
     ...template,
     labels: { ...template.labels, ...manifest.labels, ...labels } satisfies Labels,
     taints: [...template.taints, ...said, ...taints],
+    capacity: { ...template.capacity, ...manifest.resources },
+    allocatable: { ...template.allocatable, ...manifest.resources },
   };
 }
 

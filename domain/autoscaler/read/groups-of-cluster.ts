@@ -14,6 +14,9 @@ import type { Owner } from '../../state/owner.ts';
 import { touchesOwner } from '../../state/scope.ts';
 import type { NodeGroup } from '../input.ts';
 import type { Resources } from '../pod-class.ts';
+import { readExtendedResources } from '../../../api/extended-resources.ts';
+import { withoutEmpty } from '../../../api/generate/without-empty.ts';
+import { kubeletSettings, type HostSize } from '../../kubeadm/kubelet-drop-in.ts';
 import { countRoom, findSpec, nodeLabelsOf, withSpec, type OrderSpec, type PoolState } from '../../hosts/order.ts';
 
 type Installation = { readonly hosts: readonly HostEntry[]; readonly pools: readonly PoolState[]; readonly architecture?: string };
@@ -35,9 +38,11 @@ export function groupsOfCluster(state: ClusterState, { hosts = [], pools = [], a
     ...readNodeGroup(deployment.metadata?.annotations ?? {}),
   }));
   return {
-    nodeGroups: read.flatMap(({ deployment, group }) =>
-      group === undefined ? [] : [{ ...standingOf(state, deployment, { hosts, pools, ...defined({ architecture }) }), ...group }],
-    ),
+    nodeGroups: read.flatMap(({ deployment, group }) => {
+      if (group === undefined) return [];
+      const whole = { ...standingOf(state, deployment, { hosts, pools, ...defined({ architecture }) }), ...group };
+      return [{ ...whole, reserved: reservedBy(deployment, sizeOf(whole)) }];
+    }),
     warnings: read.flatMap(({ deployment, group, problems, notes }) => [
       ...problems.map(
         ({ annotation, wrong: { message, expected } }) =>
@@ -72,8 +77,8 @@ function standingOf(
     manifest: {
       labels: { ...labelsOf(deployment, architecture), ...(spec && nodeLabelsOf(spec)) },
       taints: [...(deployment.nodeRegistration.taints ?? []), ...(deployment.taints ?? []).map(({ propagation: _how, ...taint }) => taint)],
+      ...withoutEmpty({ resources: readExtendedResources(deployment.machineMetadata.annotations) }),
     },
-    reserved: reservedBy(deployment.nodeRegistration.kubeletExtraArgs),
     unregistered: machines.filter(({ phase }) => phase !== 'Running').map(({ name, createdAt }) => ({ machine: name, since: createdAt })),
     ...defined({ spareHosts, failure, capacity: spec && capacityOf(spec) }),
   };
@@ -124,10 +129,18 @@ function lastFailure(state: ClusterState, owner: Owner, undelivered: number): No
 /** Default of the kubelet's hard eviction limit in bytes: it evicts Pods when less memory than this is free. */
 const usualEviction = 100 * 2 ** 20;
 
-/** Returns the resources that a kubelet reserves according to its flags. */
-function reservedBy(flags: ExtraArgs): Resources {
-  const lists = ['kube-reserved', 'system-reserved'].map((flag) => pairsOf(flags[flag], '='));
-  const [[, evicted] = []] = pairsOf(flags['eviction-hard'], '<').filter(([signal]) => signal === 'memory.available');
+function sizeOf({ capacity: { cpu, memory } = {} }: GroupAnnotations): HostSize | undefined {
+  return cpu === undefined || memory === undefined ? undefined : { cpu, memory };
+}
+
+/** Returns the resources that a kubelet reserves. As in the kubelet, a flag replaces the field of the same meaning. */
+function reservedBy(deployment: DesiredMachineDeployment, size: HostSize | undefined): Resources {
+  const flags = deployment.nodeRegistration.kubeletExtraArgs;
+  const { kubeReserved, systemReserved, evictionHard } = kubeletSettings(deployment, size);
+  const read = (flag: string, sign: '=' | '<', field: Readonly<Record<string, string>> = {}) =>
+    flag in flags ? pairsOf(flags[flag], sign) : Object.entries(field);
+  const lists = [read('kube-reserved', '=', kubeReserved), read('system-reserved', '=', systemReserved)];
+  const [[, evicted] = []] = read('eviction-hard', '<', evictionHard).filter(([signal]) => signal === 'memory.available');
   const reserved: Record<string, number> = { memory: parseQuantity(evicted ?? '') ?? usualEviction };
   for (const [resource, amount] of lists.flat()) {
     reserved[resource] = (reserved[resource] ?? 0) + (parseQuantity(amount, resource === 'cpu' ? 1000 : 1) ?? 0);

@@ -59,7 +59,7 @@ export async function moveEtcdLeader(via: string, to: string): Promise<void> {
   await etcdctl(leader, `move-leader ${member.id}`);
 }
 
-function etcdctl(machine: string, command: string): Promise<string> {
+export function etcdctl(machine: string, command: string): Promise<string> {
   const pki = '/etc/kubernetes/pki/etcd';
   const flags = `--endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
   // On a busy machine etcd may need longer than etcdctl's default of five seconds.

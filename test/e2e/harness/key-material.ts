@@ -26,6 +26,7 @@ export async function clusterKeyMaterial(
     ...privateKeyNeedles('sa.key', pki.serviceAccount.privateKeyPem),
     ...pemNeedles('SSH key', (await secrets.loadSshKey(uid)).privateKey),
     ...hostKeys.flatMap(({ privateKey }, index) => pemNeedles(`SSH host key ${index + 1}`, privateKey)),
+    ...Object.entries(await secrets.listSecretsKeys(uid)).map(([name, key]) => needle(`key for Secrets: ${name}`, key)),
     ...(await storeKeyNeedles(installation)),
   ];
 }

@@ -8,9 +8,9 @@ import type { Installation } from './installation.ts';
 export type Kubectl = (...args: readonly string[]) => Promise<string>;
 
 /** Returns a function that runs kubectl with the kubeconfig from `slipway get kubeconfig`, and returns its standard output. */
-export async function kubectlFor(installation: Installation, cluster: string): Promise<Kubectl> {
-  const kubeconfig = join(installation.home.root, `${cluster}.kubeconfig`);
-  await installation.succeed(['get', 'kubeconfig', cluster, '-f', kubeconfig]);
+export async function kubectlFor(installation: Installation, cluster: string, tenant?: string): Promise<Kubectl> {
+  const kubeconfig = join(installation.home.root, `${tenant ?? cluster}.kubeconfig`);
+  await installation.succeed(['get', 'kubeconfig', cluster, '-f', kubeconfig, ...(tenant === undefined ? [] : ['--tenant', tenant])]);
   return async (...args) => {
     const { stdout } = await promisify(execFile)(toolPath('kubectl'), [...args], {
       env: { ...installation.env, KUBECONFIG: kubeconfig },

@@ -23,6 +23,7 @@ const recordWith = (standing: ClusterRecord['standing'], machines: ClusterRecord
 const secrets: Parameters<typeof collectContents>[0]['secrets'] = {
   loadPki: async () => sampleSecrets.pki,
   loadSshKey: async () => ({ ...sampleSecrets.ssh }),
+  listSecretsKeys: async () => ({}),
   listReferenced: async () => ({ interned: {}, delivered: {} }),
   ensureHostKey: async () => ({ privateKey: 'key', publicKey: 'public', fingerprint: '' }),
 };

@@ -110,6 +110,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   carryAddonImages: { in: ['rollouts'] },
   checkMemberLists: { in: ['rollouts'] },
   updateNodes: { in: ['rollouts'] },
+  loadSecretsKey: { not: 'a rotation of the key for Secrets: test/full/safeguards.test.ts' },
+  rewriteSecrets: { not: 'a rotation of the key for Secrets: test/full/safeguards.test.ts' },
   configureDetector: { in: ['rollouts'] },
   decideAutoscaling: { not: 'simulated clusters have no scheduler that would ask for it: autoscaler.test.ts strikes it' },
   confirmRemovals: { not: 'reads what a scheduler sees, and simulated clusters have none: test/full/autoscaler.test.ts' },

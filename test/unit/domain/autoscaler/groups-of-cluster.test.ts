@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { templateOf } from '../../../../domain/autoscaler/place/node-template.ts';
+import { DEFAULT_SETTINGS } from '../../../../domain/autoscaler/settings.ts';
 import { groupsOfCluster } from '../../../../domain/autoscaler/read/groups-of-cluster.ts';
 import { whyNotScaled } from '../../../../domain/commands/autoscale.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
@@ -35,6 +37,19 @@ describe("the autoscaler's node groups of a cluster", () => {
 
   test('a node group takes its sizes from the annotations and its target from the current replicas', () => {
     expect(groupOf(cluster())).toMatchObject({ name: 'demo-md-0', minSize: 1, maxSize: 5, target: 2, unregistered: [] });
+  });
+
+  test('a group without Nodes counts its extended resources, and what its hosts will reserve', () => {
+    const capacity = 'capacity.cluster-autoscaler.kubernetes.io/';
+    const machineMetadata = { labels: {}, annotations: { 'slipway.dev/extended-resources': 'example.com/fpga=2' } };
+    const state = cluster(
+      { replicas: 0, machineMetadata, safeguards: { nodeLimits: true }, infrastructure: { extraMounts: [], ssh: {} } },
+      { [`${size}max-size`]: '5', [`${capacity}cpu`]: '2', [`${capacity}memory`]: '4Gi' },
+    );
+    const templates = groupsOfCluster(state).nodeGroups.map((group) =>
+      templateOf(group, { daemonSets: [], settings: DEFAULT_SETTINGS }, { example: undefined, remembered: undefined }),
+    );
+    expect(templates).toMatchObject([{ allocatable: { 'example.com/fpga': 2, cpu: 1930, memory: (3072 - 100) * 2 ** 20 } }]);
   });
 
   test('a group on SSH hosts can grow by the free hosts that fit, less those that it has already requested', () => {

@@ -1,0 +1,50 @@
+// @peculiar/x509 requires this import first, for its side effect.
+// oxlint-disable-next-line import/no-unassigned-import
+import 'reflect-metadata';
+import { ApiException, type CertificatesV1Api, type V1CertificateSigningRequest } from '@kubernetes/client-node';
+import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension } from '@peculiar/x509';
+import { decideServingRequest, type ServingMachine, type ServingRequest } from '../../domain/node/serving-request.ts';
+import { listAll } from './list-all.ts';
+
+const fieldSelector = 'spec.signerName=kubernetes.io/kubelet-serving';
+
+/** Implements WorkloadCluster.approveServingRequests. */
+export async function approveServingRequests(
+  api: Pick<CertificatesV1Api, 'listCertificateSigningRequest' | 'replaceCertificateSigningRequestApproval'>,
+  machines: readonly ServingMachine[],
+): Promise<readonly string[]> {
+  const all = await listAll((page) => api.listCertificateSigningRequest({ fieldSelector, ...page }));
+  const oldestFirst = all.toSorted((a, b) => Number(a.metadata?.creationTimestamp) - Number(b.metadata?.creationTimestamp));
+  for (const pending of oldestFirst.filter(({ status }) => (status?.conditions ?? []).length === 0)) {
+    const { action, reasons } = decideServingRequest(readRequest(pending), machines);
+    if (action === 'leave') continue;
+    const conditions = [{ type: 'Approved', status: 'True', reason: 'SlipwayApproved', message: reasons.join('; ') }];
+    try {
+      await api.replaceCertificateSigningRequestApproval({
+        name: pending.metadata?.name ?? '',
+        body: Object.assign(pending, { status: { conditions } }),
+      });
+    } catch (error) {
+      // Another worker has approved or Kubernetes has deleted the request since the list.
+      if (!(error instanceof ApiException) || ![404, 409].includes(error.code)) throw error;
+    }
+  }
+  const newest = new Map(oldestFirst.map(({ spec, status }) => [spec.username, status]));
+  return machines.map(({ name }) => name).filter((name) => newest.get(`system:node:${name}`)?.certificate !== undefined);
+}
+
+/** A request that cannot be parsed gets no subject and no names, so that it stays pending and does not hold up the others. */
+function readRequest({ spec: { username = '', groups = [], usages = [], request } }: V1CertificateSigningRequest): ServingRequest {
+  try {
+    const { subjectName, extensions } = new Pkcs10CertificateRequest(Buffer.from(request, 'base64').toString('utf8'));
+    const subject = subjectName
+      .toJSON()
+      .flatMap((part) => Object.entries(part).flatMap(([type, values]) => values.map((value) => `${type}=${value}`)));
+    const names = extensions.flatMap((extension) =>
+      extension instanceof SubjectAlternativeNameExtension ? extension.names.items.map(({ type, value }) => `${type}:${value}`) : [],
+    );
+    return { username, groups, usages, subject, names };
+  } catch {
+    return { username, groups, usages, subject: [], names: [] };
+  }
+}

@@ -1,0 +1,48 @@
+import { keyBefore, renderEncryptionConfig } from '../domain/kubeadm/encryption-config.ts';
+import type { Machine } from '../domain/state/machine.ts';
+import { apiAccess } from './kubernetes/api-access.ts';
+import { cancellationSignal, reportProgress } from './progress.ts';
+import type { Bootstrapper } from './seams/bootstrapper.ts';
+import type { ClusterScope } from './seams/cluster-scope.ts';
+import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import { sshTarget } from './ssh/ssh-target.ts';
+import type { ClusterSecrets } from './store/cluster-secrets.ts';
+import { untilAllEnded } from './until-all-ended.ts';
+
+type KeyRequest = ClusterScope & {
+  readonly machines: readonly Machine[];
+  readonly apiServerPort: number;
+  /** Number of the key; 0 stands for no encryption. */
+  readonly key: number;
+  readonly use: 'read' | 'write';
+};
+
+/** Changes the key with which running API servers encrypt Secrets. */
+export function createSecretsKeyActivities(deps: {
+  readonly bootstrapper: Pick<Bootstrapper, 'loadEncryption'>;
+  readonly workload: Pick<WorkloadCluster, 'rewriteSecrets'>;
+  readonly secrets: Pick<ClusterSecrets, 'ensureSecretsKeys'>;
+}) {
+  return {
+    /** Gives the key to the API servers of these Machines, and waits until all have loaded it. */
+    async loadSecretsKey({ cluster, machines, apiServerPort, key, use }: KeyRequest): Promise<void> {
+      const keys = await deps.secrets.ensureSecretsKeys(cluster.uid, key);
+      const config = renderEncryptionConfig(keys, use === 'write' ? key : keyBefore(keys, key));
+      const signal = cancellationSignal();
+      reportProgress({ phase: `key ${key}`, waitingFor: 'the API servers, which read their keys once a minute' });
+      await untilAllEnded(
+        machines.map((machine) =>
+          deps.bootstrapper.loadEncryption(
+            sshTarget({ cluster, machine }),
+            { config, server: `https://${machine.address}:${apiServerPort}` },
+            signal,
+          ),
+        ),
+      );
+    },
+
+    async rewriteSecrets(scope: ClusterScope): Promise<void> {
+      await deps.workload.rewriteSecrets(apiAccess(scope), cancellationSignal());
+    },
+  };
+}

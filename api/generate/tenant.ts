@@ -1,0 +1,202 @@
+import { stringify } from 'yaml';
+import { defined } from '../defined.ts';
+import { apiVersionOf } from '../kinds.ts';
+import { CLUSTER_LABEL } from '../read/machine-owners.ts';
+import { POOL_KEY, TENANT_LABEL, tenantGroup } from '../tenant.ts';
+
+export type TenantRequest = {
+  readonly name: string;
+  readonly cluster: string;
+  /** Namespace of the objects in the manifest. */
+  readonly targetNamespace?: string;
+  /** The tenant's Namespaces in the cluster. */
+  readonly namespaces: readonly string[];
+  /** Quota of each Namespace, as quantities. */
+  readonly quota: Readonly<Record<'cpu' | 'memory' | 'storage' | 'pods', string>>;
+  /** True if the tenant's Pods run only on Nodes of its own. */
+  readonly hasPool: boolean;
+};
+
+/** Taints that Kubernetes itself lets Pods tolerate. A list of allowed tolerations must have them, or no Pod is admitted. */
+const USUAL_TAINTS = ['not-ready', 'unreachable', 'memory-pressure', 'disk-pressure', 'pid-pressure', 'unschedulable'];
+
+const namespaceOf = (namespace: string, { name, hasPool }: TenantRequest) => {
+  const pool = hasPool ? [{ key: POOL_KEY, operator: 'Equal', value: name, effect: 'NoSchedule' }] : [];
+  const allowed = [...USUAL_TAINTS.map((taint) => ({ key: `node.kubernetes.io/${taint}`, operator: 'Exists' })), ...pool];
+  return {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: {
+      name: namespace,
+      labels: { [TENANT_LABEL]: name, 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/warn': 'baseline' },
+      annotations: {
+        'scheduler.alpha.kubernetes.io/tolerationsWhitelist': JSON.stringify(allowed),
+        ...(hasPool && {
+          'scheduler.alpha.kubernetes.io/defaultTolerations': JSON.stringify(pool),
+          'scheduler.alpha.kubernetes.io/node-selector': `${POOL_KEY}=${name}`,
+        }),
+      },
+    },
+  };
+};
+
+/** Kinds of which a tenant may have only so many, because each object takes room in etcd. */
+const COUNTED = [
+  'configmaps',
+  'secrets',
+  'services',
+  'serviceaccounts',
+  'persistentvolumeclaims',
+  'replicationcontrollers',
+  'deployments.apps',
+  'replicasets.apps',
+  'statefulsets.apps',
+  'daemonsets.apps',
+  'jobs.batch',
+  'cronjobs.batch',
+];
+
+const limitsOf = (namespace: string, { quota }: TenantRequest) => [
+  {
+    apiVersion: 'v1',
+    kind: 'ResourceQuota',
+    metadata: { name: 'tenant', namespace },
+    spec: {
+      hard: {
+        'limits.cpu': quota.cpu,
+        'limits.memory': quota.memory,
+        'limits.ephemeral-storage': quota.storage,
+        'requests.storage': quota.storage,
+        pods: quota.pods,
+        'services.nodeports': '0',
+        'services.loadbalancers': '0',
+        ...Object.fromEntries(COUNTED.map((resource) => [`count/${resource}`, '200'])),
+      },
+    },
+  },
+  {
+    apiVersion: 'v1',
+    kind: 'LimitRange',
+    metadata: { name: 'tenant', namespace },
+    spec: {
+      limits: [
+        {
+          type: 'Container',
+          default: { cpu: '500m', memory: '512Mi', 'ephemeral-storage': '1Gi' },
+          defaultRequest: { cpu: '100m', memory: '128Mi', 'ephemeral-storage': '100Mi' },
+        },
+      ],
+    },
+  },
+];
+
+const networkPolicyOf = (namespace: string, { name }: TenantRequest) => {
+  const own = [{ namespaceSelector: { matchLabels: { [TENANT_LABEL]: name } } }];
+  const dns = {
+    to: [
+      {
+        namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } },
+        podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } },
+      },
+    ],
+    ports: ['UDP', 'TCP'].map((protocol) => ({ protocol, port: 53 })),
+  };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'tenant', namespace },
+    spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'], ingress: [{ from: own }], egress: [{ to: own }, dns] },
+  };
+};
+
+const adminsOf = (namespace: string, { name }: TenantRequest) => ({
+  apiVersion: 'rbac.authorization.k8s.io/v1',
+  kind: 'RoleBinding',
+  metadata: { name: 'tenant-admins', namespace },
+  roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'admin' },
+  subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'Group', name: tenantGroup(name) }],
+});
+
+/** What the ClusterRole admin allows and a tenant must not do. Each rule has the expression that an allowed request fulfils. */
+const RULES = [
+  {
+    rule: 'network',
+    match: { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], operations: ['CREATE', 'UPDATE', 'DELETE'] },
+    validations: [
+      {
+        expression: "authorizer.group('').resource('resourcequotas').namespace(request.namespace).check('delete').allowed()",
+        message: "only the cluster's administrators may change the NetworkPolicies of a tenant",
+      },
+    ],
+  },
+  {
+    rule: 'pods',
+    match: { apiGroups: [''], resources: ['pods'], operations: ['CREATE'] },
+    validations: [
+      {
+        expression: '!has(object.spec.nodeName)',
+        message: "a tenant's Pod may not set nodeName, because that passes by the taints of Nodes",
+      },
+      {
+        expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')",
+        message: "a tenant's Pod may not have a system priority, because that evicts the Pods of others",
+      },
+    ],
+  },
+  {
+    rule: 'services',
+    match: { apiGroups: [''], resources: ['services'], operations: ['CREATE', 'UPDATE'] },
+    validations: [
+      {
+        expression: '!has(object.spec.externalIPs)',
+        message: "a tenant's Service may not have externalIPs, because they divert the traffic of others",
+      },
+    ],
+  },
+];
+
+const admissionPoliciesOf = ({ name }: TenantRequest) =>
+  RULES.flatMap(({ rule, match, validations }) => {
+    const common = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: `tenant-${name}-${rule}` } };
+    const matchConstraints = {
+      namespaceSelector: { matchLabels: { [TENANT_LABEL]: name } },
+      resourceRules: [{ apiVersions: ['*'], ...match }],
+    };
+    return [
+      { ...common, kind: 'ValidatingAdmissionPolicy', spec: { matchConstraints, validations } },
+      { ...common, kind: 'ValidatingAdmissionPolicyBinding', spec: { policyName: common.metadata.name, validationActions: ['Deny'] } },
+    ];
+  });
+
+const write = (objects: readonly object[]): string =>
+  objects
+    .map((object) => stringify(object, { indentSeq: false, lineWidth: 0, compat: 'yaml-1.1', aliasDuplicateObjects: false }))
+    .join('---\n');
+
+const poolHelp = (name: string): string => `# Give the MachineDeployment of the tenant's pool this label and taint:
+#   spec.template.metadata.labels: {${POOL_KEY}: ${name}}
+#   spec.template.spec.taints: [{key: ${POOL_KEY}, value: ${name}, effect: NoSchedule, propagation: Always}]
+`;
+
+/** Returns a tenant as a ClusterResourceSet with its ConfigMap. The RoleBindings come last, so that no admin has access before the limits. */
+export const generateTenant = (request: TenantRequest): string => {
+  const { name, cluster, targetNamespace, namespaces, hasPool } = request;
+  const objects = [
+    ...namespaces.flatMap((each) => [namespaceOf(each, request), ...limitsOf(each, request), networkPolicyOf(each, request)]),
+    ...admissionPoliciesOf(request),
+    ...namespaces.map((each) => adminsOf(each, request)),
+  ];
+  const metadata = { name: `tenant-${name}`, ...defined({ namespace: targetNamespace }) };
+  const set = {
+    apiVersion: apiVersionOf('ClusterResourceSet', 'v1beta2'),
+    kind: 'ClusterResourceSet',
+    metadata,
+    spec: {
+      strategy: 'Reconcile',
+      clusterSelector: { matchLabels: { [CLUSTER_LABEL]: cluster } },
+      resources: [{ kind: 'ConfigMap', name: metadata.name }],
+    },
+  };
+  const head = `---\n# Tenant ${name}. Add these documents to the manifest of cluster ${cluster}, and apply it.\n${hasPool ? poolHelp(name) : ''}`;
+  return head + write([set, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'tenant.yaml': write(objects) } }]);
+};

@@ -1,0 +1,22 @@
+/** The protections that a new cluster has by default, each with its description for the reference. */
+export const SAFEGUARDS = {
+  auditLog: 'The API server logs who did what to /var/log/kubernetes/audit, and rotates the log.',
+  secretsEncryption: 'The API server encrypts Secrets before it stores them in etcd. Cannot be switched off once the cluster has it.',
+  noProfiling: 'API server, controller manager and scheduler run with `profiling=false`.',
+  podSecurity: 'Pods outside kube-system must meet the Pod Security level `baseline`, unless their Namespace has another label.',
+  tenantPools: 'The admission plugins PodNodeSelector and PodTolerationRestriction keep the Pods of a tenant on its pool.',
+  kubeletServingCertificates: "Kubelets serve with certificates of the cluster's authority, and the API server checks them.",
+  privateFiles: "Only root can read certificates and the kubelet's configuration.",
+  nodeLimits: 'Kubelets limit processes, evict Pods before memory runs out and, on hosts, reserve memory and CPU for the system.',
+  networkPolicies: "Slipway's network add-on enforces NetworkPolicies.",
+} as const;
+
+export type SafeguardName = keyof typeof SAFEGUARDS;
+
+export const SAFEGUARD_NAMES = Object.keys(SAFEGUARDS).filter((name): name is SafeguardName => name in SAFEGUARDS);
+
+/**
+ * Safeguards by name. In a manifest, a missing name means "no choice". In a stored cluster it means "off", and no value is false, so
+ * that clusters of releases without safeguards keep their template hashes.
+ */
+export type Safeguards = { readonly [Name in SafeguardName]?: boolean };

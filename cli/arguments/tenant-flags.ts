@@ -1,0 +1,50 @@
+import { defined } from '../../api/defined.ts';
+import { generateTenant } from '../../api/generate/tenant.ts';
+import { NAME_LENGTHS } from '../../api/limits.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import { TENANT_NAME_LENGTH } from '../../api/tenant.ts';
+import { checkName, checkNamespace } from '../../api/validation/names.ts';
+import type { Check } from '../../api/validation/wrong.ts';
+import { UsageError } from '../errors.ts';
+
+export type TenantFlags = Readonly<Record<'cluster' | 'cpu' | 'memory' | 'storage' | 'pods', string>> & {
+  readonly namespace?: readonly string[];
+  readonly pool?: true;
+  readonly targetNamespace?: string;
+};
+
+const checkQuantity: Check<string> = (text) =>
+  parseQuantity(text) === undefined ? { message: 'is not a quantity', expected: 'write a quantity such as 4, 500m or 8Gi' } : undefined;
+
+const checkCount: Check<string> = (text) =>
+  /^\d{1,6}$/.test(text) ? undefined : { message: 'is not a whole number', expected: 'write a number such as 50' };
+
+const checkOwnNamespace: Check<string> = (name) =>
+  checkNamespace(name) ??
+  (name === 'default' || name.startsWith('kube-')
+    ? { message: `Namespace ${name} belongs to the cluster`, expected: 'use another name' }
+    : undefined);
+
+/** Returns the manifest of a tenant. @throws UsageError for a flag that is not valid */
+export function generateTenantFrom(name: string, flags: TenantFlags): string {
+  const { cluster, cpu, memory, storage, pods, namespace = [name], pool, targetNamespace } = flags;
+  for (const [flag, wrong] of [
+    ['NAME', checkName(TENANT_NAME_LENGTH)(name)],
+    ['--cluster', checkName(NAME_LENGTHS.cluster)(cluster)],
+    ...namespace.map((each) => [flags.namespace === undefined ? 'NAME' : '--namespace', checkOwnNamespace(each)] as const),
+    ...Object.entries({ cpu, memory, storage }).map(([resource, amount]) => [`--${resource}`, checkQuantity(amount)] as const),
+    ['--pods', checkCount(pods)],
+    ['--target-namespace', targetNamespace === undefined ? undefined : checkNamespace(targetNamespace)],
+  ] as const) {
+    if (wrong !== undefined) throw new UsageError({ what: `${flag}: ${wrong.message}`, next: [wrong.expected] });
+  }
+  const quota = { cpu, memory, storage, pods };
+  return generateTenant({
+    name,
+    cluster,
+    namespaces: [...new Set(namespace)],
+    quota,
+    hasPool: pool === true,
+    ...defined({ targetNamespace }),
+  });
+}

@@ -1,0 +1,77 @@
+import type { DesiredCluster, DesiredControlPlane } from '../../api/desired-cluster.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { SAFEGUARD_NAMES, type SafeguardName, type Safeguards } from '../../api/safeguards.ts';
+import { templateHash } from '../rollout/machine-template.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { unfinishedOperations } from '../state/operations-of.ts';
+
+/** Safeguards that a worker gets when it is made. networkPolicies is one, because the Machine brings the program's image. */
+const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'privateFiles', 'nodeLimits', 'networkPolicies'];
+
+/**
+ * Fills in the safeguards that a manifest leaves out: a new cluster gets all, and an existing one keeps what it has. A new default
+ * therefore never replaces a Machine.
+ * @param current specification of the cluster; undefined if it does not exist yet
+ */
+export function settleSafeguards(manifest: DesiredCluster, current?: DesiredCluster): DesiredCluster {
+  const { safeguards: chosen = {}, secretsKey: chosenKey, ...controlPlane } = manifest.controlPlane;
+  const usual = (name: SafeguardName): boolean =>
+    current === undefined
+      ? name !== 'secretsEncryption' || !hasOwnEncryption(controlPlane)
+      : current.controlPlane.safeguards?.[name] === true;
+  const on = SAFEGUARD_NAMES.filter((name) => chosen[name] ?? usual(name));
+  const secretsKey = chosenKey ?? (on.includes('secretsEncryption') ? (current?.controlPlane.secretsKey ?? 1) : undefined);
+  return {
+    ...manifest,
+    controlPlane: { ...controlPlane, ...switchedOn(on), ...withoutEmpty({ secretsKey }) },
+    machineDeployments: manifest.machineDeployments.map(({ safeguards: _before, ...deployment }) => ({
+      ...deployment,
+      ...switchedOn(on.filter((name) => ofWorkers.includes(name))),
+    })),
+  };
+}
+
+function switchedOn(names: readonly SafeguardName[]): { readonly safeguards?: Safeguards } {
+  return withoutEmpty({ safeguards: Object.fromEntries(names.map((name) => [name, true])) });
+}
+
+function hasOwnEncryption({ clusterConfiguration }: Pick<DesiredControlPlane, 'clusterConfiguration'>): boolean {
+  return 'encryption-provider-config' in clusterConfiguration.apiServer.extraArgs;
+}
+
+/**
+ * Returns why a cluster cannot get this encryption of Secrets; undefined if it can. At every moment, each API server must be able to
+ * read what any other has written.
+ * @param state undefined if the cluster does not exist yet
+ */
+export function checkEncryption(desired: DesiredCluster, state?: ClusterState): string | undefined {
+  const { safeguards, secretsKey } = desired.controlPlane;
+  const before = state?.desired.controlPlane.secretsKey;
+  const field = 'ClusterSafeguards.spec';
+  if (safeguards?.secretsEncryption !== true) {
+    if (before !== undefined) {
+      return `${field}.secretsEncryption cannot be switched off, because API servers could no longer read Secrets. To store them unencrypted, set secretsKey: 0`;
+    }
+    return secretsKey === undefined ? undefined : `${field}.secretsKey needs secretsEncryption: true`;
+  }
+  if (hasOwnEncryption(desired.controlPlane)) {
+    return `the API server's argument encryption-provider-config would replace the keys of ${field}.secretsEncryption. Leave the argument out`;
+  }
+  if (state === undefined || secretsKey === before) return undefined;
+  if (before === undefined) {
+    return secretsKey === 0
+      ? undefined
+      : `${field}.secretsEncryption takes two applies on a cluster that exists, because its API servers cannot read encrypted Secrets yet. Apply it with secretsKey: 0, which replaces the control plane, and then with secretsKey: 1`;
+  }
+  return isReadyForKey(state, desired)
+    ? undefined
+    : `${field}.secretsKey cannot change while Machines are made or replaced. Apply the other changes first, and wait for their end`;
+}
+
+/** True if every API server has Slipway's keys, and no abort can lead back to API servers without them. */
+function isReadyForKey(state: ClusterState, desired: DesiredCluster): boolean {
+  const { phase, machines, previous = desired, holdUps = [] } = state;
+  const mayAbort = unfinishedOperations(state).length > 0 || holdUps.length > 0;
+  if (phase !== 'Provisioned' || (mayAbort && previous.controlPlane.secretsKey === undefined)) return false;
+  return machines.every((machine) => machine.role === 'worker' || machine.template === templateHash(desired, machine));
+}

@@ -1,0 +1,108 @@
+import type { DesiredMachineDeployment, ExtraArgs, NodeRegistration } from '../../api/desired-cluster.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import type { KubeletSettings } from '../../api/kubelet-settings.ts';
+import { renderDocuments } from './render-documents.ts';
+
+type Owner = Pick<DesiredMachineDeployment, 'safeguards' | 'bootstrap' | 'infrastructure'>;
+
+/** Size of a host: cpu in thousandths of a core, memory in bytes. */
+export type HostSize = { readonly cpu: number; readonly memory: number };
+
+const mebibyte = 2 ** 20;
+const gibibyte = 2 ** 30;
+
+/** Shares that are reserved of each next amount, as on GKE. */
+type Tiers = readonly (readonly [amount: number, share: number])[];
+const cpuTiers: Tiers = [
+  [1000, 0.06],
+  [1000, 0.01],
+  [2000, 0.005],
+  [Number.POSITIVE_INFINITY, 0.0025],
+];
+const memoryTiers: Tiers = [
+  [4 * gibibyte, 0.25],
+  [4 * gibibyte, 0.2],
+  [8 * gibibyte, 0.1],
+  [112 * gibibyte, 0.06],
+  [Number.POSITIVE_INFINITY, 0.02],
+];
+
+function shareOf(total: number, [tier, ...rest]: Tiers): number {
+  return tier === undefined || total <= 0 ? 0 : Math.min(total, tier[0]) * tier[1] + shareOf(total - tier[0], rest);
+}
+
+/** The kubelet's own defaults. They are written out, because a kubelet that is given one signal ignores the others. */
+const usualOnHosts = {
+  'memory.available': '100Mi',
+  'nodefs.available': '10%',
+  'nodefs.inodesFree': '5%',
+  'imagefs.available': '15%',
+  'imagefs.inodesFree': '5%',
+};
+
+/** Memory is reserved as on GKE, but no more than EKS reserves for that number of Pods. Soft eviction begins at 5 % of the memory. */
+function limitsBySize({ cpu, memory }: HostSize, maxPods = 110): KubeletSettings {
+  const reserved = Math.min(shareOf(memory, memoryTiers) / mebibyte, 255 + 11 * maxPods);
+  const soft = Math.min(Math.max((0.05 * memory) / mebibyte, 200), 1024);
+  return {
+    kubeReserved: { cpu: `${Math.round(shareOf(cpu, cpuTiers))}m`, memory: `${Math.round(reserved)}Mi` },
+    evictionSoft: { 'memory.available': `${Math.round(soft)}Mi` },
+  };
+}
+
+/** False also if the manifest patches the kubelet's configuration through kubeadm, because the drop-in would override that patch. */
+function hasLimits({ safeguards, bootstrap }: Owner): boolean {
+  return safeguards?.nodeLimits === true && !bootstrap.files.some(({ path }) => /\/kubeletconfiguration[^/]*$/.test(path));
+}
+
+/** True if the kubelet's settings depend on the size of its Machine. A container has no size: it sees that of the engine's host. */
+export function dependsOnSize(owner: Owner): boolean {
+  return hasLimits(owner) && owner.infrastructure.ssh !== undefined;
+}
+
+/** Returns the settings of an owner's kubelets: the limits of the safeguard nodeLimits, and over them those of the manifest. */
+export function kubeletSettings(owner: Owner, size?: HostSize): KubeletSettings {
+  const own = owner.bootstrap.kubeletConfiguration ?? {};
+  const limits: KubeletSettings = {
+    ...(hasLimits(owner) && { podPidsLimit: 4096, evictionHard: { 'memory.available': usualOnHosts['memory.available'] } }),
+    ...(size !== undefined && dependsOnSize(owner) && limitsBySize(size, own.maxPods)),
+  };
+  const hard = { ...limits.evictionHard, ...own.evictionHard };
+  const evictionSoft = { ...limits.evictionSoft, ...own.evictionSoft };
+  const gracePeriods = Object.keys(evictionSoft).map((signal) => [signal, own.evictionSoftGracePeriod?.[signal] ?? '1m30s'] as const);
+  return withoutEmpty({
+    ...limits,
+    ...own,
+    kubeReserved: { ...limits.kubeReserved, ...own.kubeReserved },
+    evictionHard: owner.infrastructure.ssh === undefined || Object.keys(hard).length === 0 ? hard : { ...usualOnHosts, ...hard },
+    evictionSoft,
+    evictionSoftGracePeriod: Object.fromEntries(gracePeriods),
+  });
+}
+
+function settingsToWrite(owner: Owner, size?: HostSize): object {
+  return { ...kubeletSettings(owner, size), ...(owner.safeguards?.kubeletServingCertificates === true && { serverTLSBootstrap: true }) };
+}
+
+function folderOf({ kubeletExtraArgs }: NodeRegistration): string {
+  return [kubeletExtraArgs['config-dir'] ?? []].flat().at(-1) ?? '/etc/kubernetes/kubelet.conf.d';
+}
+
+/** Returns the flag with which the kubelet finds its drop-in, if it has one. */
+export function dropInArgs(owner: Owner, registration: NodeRegistration): ExtraArgs {
+  return Object.keys(settingsToWrite(owner)).length === 0 ? {} : { 'config-dir': folderOf(registration) };
+}
+
+/**
+ * Returns the file with the kubelet's settings for one Machine, if it has any. kubeadm's own file is the same for all Nodes, and
+ * `kubeadm upgrade` replaces it. The name sorts first, so that the manifest's files in that folder win.
+ */
+export function renderDropIn(
+  owner: Owner,
+  { registration, size }: { readonly registration: NodeRegistration; readonly size: HostSize | undefined },
+): readonly { readonly path: string; readonly content: string }[] {
+  const settings = settingsToWrite(owner, size);
+  if (Object.keys(settings).length === 0) return [];
+  const content = renderDocuments([{ apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...settings }]);
+  return [{ path: `${folderOf(registration)}/00-slipway.conf`, content }];
+}

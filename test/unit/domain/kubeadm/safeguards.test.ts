@@ -1,0 +1,79 @@
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { ExtraArgs } from '../../../../api/desired-cluster.ts';
+import type { KubeletSettings } from '../../../../api/kubelet-settings.ts';
+import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
+import { guardApiServer } from '../../../../domain/kubeadm/api-server-safeguards.ts';
+import { keyBefore, renderEncryptionConfig } from '../../../../domain/kubeadm/encryption-config.ts';
+import { kubeletSettings, renderDropIn } from '../../../../domain/kubeadm/kubelet-drop-in.ts';
+import { desired } from '../support/clusters.ts';
+
+const { controlPlane } = settleSafeguards(desired());
+
+const onHost = (kubeletConfiguration: KubeletSettings = {}) => ({
+  ...controlPlane,
+  infrastructure: { extraMounts: [], ssh: {} },
+  bootstrap: { ...controlPlane.bootstrap, kubeletConfiguration },
+});
+
+describe("the kubelet's settings", () => {
+  const size = { cpu: 2000, memory: 4 * 2 ** 30 };
+
+  test.for([
+    [1, 1, { cpu: '60m', memory: '256Mi' }, '200Mi'],
+    [2, 4, { cpu: '70m', memory: '1024Mi' }, '205Mi'],
+    [16, 64, { cpu: '110m', memory: '1465Mi' }, '1024Mi'],
+  ] as const)('a host of %i cores and %i GiB reserves by its size', ([cores, gibibytes, kubeReserved, soft]) => {
+    expect(kubeletSettings(onHost(), { cpu: cores * 1000, memory: gibibytes * 2 ** 30 })).toMatchObject({
+      kubeReserved,
+      evictionSoft: { 'memory.available': soft },
+      evictionSoftGracePeriod: { 'memory.available': '1m30s' },
+    });
+  });
+
+  test("a container reserves nothing, and its Pods are not evicted for the engine's disk", () => {
+    expect(kubeletSettings(controlPlane, size)).toEqual({ podPidsLimit: 4096, evictionHard: { 'memory.available': '100Mi' } });
+  });
+
+  test("the manifest's maps are merged key by key", () => {
+    expect(kubeletSettings(onHost({ kubeReserved: { cpu: '1' }, evictionHard: { 'memory.available': '1Gi' } }), size)).toMatchObject({
+      kubeReserved: { cpu: '1', memory: '1024Mi' },
+      evictionHard: { 'memory.available': '1Gi', 'nodefs.available': '10%' },
+    });
+  });
+
+  test('a cluster without safeguards gets no file', () => {
+    const { controlPlane: older } = desired();
+    expect(renderDropIn(older, { registration: older.joinNodeRegistration, size })).toEqual([]);
+    expect(guardApiServer(older)).toEqual({ files: [], extraArgs: {}, extraVolumes: [] });
+  });
+});
+
+describe("the API server's own arguments", () => {
+  const { clusterConfiguration: configuration } = controlPlane;
+  const guarded = (extraArgs: ExtraArgs) =>
+    guardApiServer({ ...controlPlane, clusterConfiguration: { ...configuration, apiServer: { ...configuration.apiServer, extraArgs } } });
+
+  test("replace Slipway's audit log and admission configuration", () => {
+    const { files, extraVolumes, extraArgs } = guarded({ 'audit-log-path': '-', 'admission-control-config-file': '/own.yaml' });
+    expect([files, extraVolumes, extraArgs['audit-policy-file']]).toEqual([[], [], undefined]);
+  });
+
+  test('keep the admission plugins that they enable and disable', () => {
+    expect(guarded({}).extraArgs['enable-admission-plugins']).toBe('NodeRestriction,PodNodeSelector,PodTolerationRestriction');
+    const { extraArgs } = guarded({ 'enable-admission-plugins': 'AlwaysPullImages', 'disable-admission-plugins': 'PodNodeSelector' });
+    expect(extraArgs['enable-admission-plugins']).toBe('AlwaysPullImages,PodTolerationRestriction');
+  });
+});
+
+test('an API server writes with one key and reads with all', () => {
+  const keys = { 1: 'one', 2: 'two' };
+  const [one, two] = [
+    { name: 'key-1', secret: 'one' },
+    { name: 'key-2', secret: 'two' },
+  ];
+  const providers = (writing: number): unknown => parse(renderEncryptionConfig(keys, writing));
+  expect(providers(2)).toMatchObject({ resources: [{ providers: [{ secretbox: { keys: [two, one] } }, { identity: {} }] }] });
+  expect(providers(0)).toMatchObject({ resources: [{ providers: [{ identity: {} }, { secretbox: { keys: [one, two] } }] }] });
+  expect([keyBefore(keys, 2), keyBefore({ 1: 'one' }, 1)]).toEqual([1, 0]);
+});

@@ -1,0 +1,17 @@
+import { isStaying, joinedControlPlanes } from '../../domain/state/machine.ts';
+import type { StepReport } from '../../domain/state/step.ts';
+import type { StepInput } from '../contracts/contracts.ts';
+import { clusterScope } from './step-context.ts';
+import { runStep } from './step-run.ts';
+
+/** Encrypts all Secrets with the manifest's key. No API server writes with that key before all can read with it. */
+export async function rotateSecretsKey(input: StepInput): Promise<StepReport> {
+  return runStep(input, async ({ phase }) => {
+    const { controlPlane, network } = input.desired;
+    const machines = joinedControlPlanes(input.machines).filter(isStaying);
+    const request = { ...clusterScope(input), machines, key: controlPlane.secretsKey ?? 0, apiServerPort: network.apiServerPort };
+    await phase('API servers read with the key', ({ remote }) => remote.loadSecretsKey({ ...request, use: 'read' }));
+    await phase('API servers write with the key', ({ remote }) => remote.loadSecretsKey({ ...request, use: 'write' }));
+    await phase('Secrets rewritten', ({ delivery }) => delivery.rewriteSecrets(clusterScope(input)));
+  });
+}
