@@ -148,6 +148,15 @@ describe('a new cluster', () => {
 });
 
 describe('Nodes', () => {
+  test('run the program for NetworkPolicies in little memory, and note what it costs at rest', async () => {
+    const read = 'cd /proc/$(pgrep -x netpol) && cat task/*/schedstat | awk "{ sum += \\$1 } END { print sum / 1e6 }"';
+    const script = `${read} && sleep 30 && ${read} && awk '/^(RssAnon|VmRSS)/ { print $2 / 1024 }' status`;
+    const [before = 0, after = 0, resident = 0, own = 0] = (await readInside(shared, script)).split('\n').map(Number);
+    note(`kube-network-policies: ${(after - before).toFixed(1)} ms of CPU in 30 s, ${resident.toFixed(0)} MiB, ${own.toFixed(0)} MiB its own`);
+    expect(own).toBeGreaterThan(0);
+    expect(own).toBeLessThan(30);
+  });
+
   test("have Slipway's limits and, over them, the manifest's", async () => {
     expect(JSON.parse(await admin('get', '--raw', `/api/v1/nodes/${shared}/proxy/configz`))).toMatchObject({
       kubeletconfig: {
