@@ -46,6 +46,8 @@ test('SSH hosts become a cluster, and are free again after it is deleted', async
     await installation.succeed(['apply', '-f', manifest, '--yes']);
     const kubectl = await kubectlFor(installation, cluster);
     const nodes = await getNodes(kubectl);
+    const settings = await kubectl('get', '--raw', `/api/v1/nodes/${nodes[0]?.metadata.name}/proxy/configz`);
+    expect(settings).toMatch(/"kubeReserved":\{"cpu":"\d+m","memory":"\d+Mi"\}/);
     expect(nodes.map(({ metadata }) => metadata.name).toSorted()).toEqual(
       (await getMachines(installation, cluster)).map(({ name }) => name).toSorted(),
     );

@@ -152,7 +152,9 @@ describe('Nodes', () => {
     const read = 'cd /proc/$(pgrep -x netpol) && cat task/*/schedstat | awk "{ sum += \\$1 } END { print sum / 1e6 }"';
     const script = `${read} && sleep 30 && ${read} && awk '/^(RssAnon|VmRSS)/ { print $2 / 1024 }' status`;
     const [before = 0, after = 0, resident = 0, own = 0] = (await readInside(shared, script)).split('\n').map(Number);
-    note(`kube-network-policies: ${(after - before).toFixed(1)} ms of CPU in 30 s, ${resident.toFixed(0)} MiB, ${own.toFixed(0)} MiB its own`);
+    note(
+      `kube-network-policies: ${(after - before).toFixed(1)} ms of CPU in 30 s, ${resident.toFixed(0)} MiB, ${own.toFixed(0)} MiB its own`,
+    );
     expect(own).toBeGreaterThan(0);
     expect(own).toBeLessThan(30);
   });

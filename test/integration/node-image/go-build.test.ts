@@ -51,7 +51,15 @@ describe('the Go module that pins a build', () => {
     const shared = machineModules(wanted.release);
     const own = ['github.com/containerd/', 'k8s.io/cri-'].map((below) => ({ of: containerdModule, below }));
     const policies = { ...shared, modules: { ...shared.modules, 'sigs.k8s.io/kube-network-policies': 'v0.8.0' } };
-    expect(sets).toEqual([shared, shared, shared, { ...shared, libraries: [...own, ...(shared.libraries ?? [])] }, shared, policies, shared]);
+    expect(sets).toEqual([
+      shared,
+      shared,
+      shared,
+      { ...shared, libraries: [...own, ...(shared.libraries ?? [])] },
+      shared,
+      policies,
+      shared,
+    ]);
   });
 
   test('Go builds run one after the other, also after a failure, and Go queries do not wait for them', async () => {
