@@ -61,7 +61,7 @@ await Promise.all([timeCreates(`with faults, beside ${calm.length} scales`, name
   done.abort(),
 );
 await injecting;
-print(`faults: ${[...injected].map(([fault, count]) => `${fault} ${count} times`).join(', ')}`);
+print(`faults: ${[...injected].map(([fault, times]) => `${fault} ${times} times`).join(', ')}`);
 
 const problems = Object.keys(installation.faults).flatMap((fault) =>
   injected.has(fault) ? [] : [`too few clusters for the fault "${fault}"`],

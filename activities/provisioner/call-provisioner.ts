@@ -60,8 +60,8 @@ type Ran = { readonly stdout: string; readonly stderr: string; /** Why the progr
 
 async function run({ command, args, env, timeoutMs }: Provisioner, input: string, signal: AbortSignal): Promise<Ran> {
   signal.throwIfAborted();
-  // Slipway's and Temporal's variables hold the store's key and tokens.
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(?:SLIPWAY|TEMPORAL)_/.test(name));
+  // These variables hold the store's key and password, and Temporal's tokens.
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(?:SLIPWAY_|TEMPORAL_|PGPASSWORD$)/.test(name));
   const child = spawn('/bin/sh', ['-c', guardScript, 'sh', command, ...args], {
     env: Object.fromEntries([...inherited, ...env.map(({ name, value }) => [name, value] as const)]),
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],

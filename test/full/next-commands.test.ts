@@ -245,5 +245,5 @@ test('the worker of a new store starts with the key that the suggested command g
   const [port, uiPort] = await findFreePorts(2);
   const refused = await fresh.run(wordsOf(`up --port ${port} --ui-port ${uiPort}`), { env });
   await paste(fresh, refused, slipway('store key generate'));
-  await fresh.succeed(['up'], { env });
+  expect(await fresh.run(['up'], { env })).toMatchObject({ code: 0 });
 });

@@ -57,7 +57,7 @@ test('systemd runs two workers of the installed package, and restarts one that i
   const untilStarts = (count: number) =>
     until(`${count} starts of workers`, async () => {
       const log = await readInside(host, 'journalctl -t slipway-worker -o cat');
-      expect(log.match(/^worker ready/gm) ?? [], log).toHaveLength(count);
+      if (log.match(/^worker ready/gm)?.length !== count) throw new Error(log);
       return log;
     });
   await untilStarts(2);
