@@ -8,6 +8,7 @@ import type { StepReport } from '../domain/state/step.ts';
 import type * as workflows from '../workflows/all.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';
 import { retriedSignal } from '../workflows/contracts/messages.ts';
+import { HostsOrderedError } from '../activities/provisioner/errors.ts';
 
 const heartbeatMs = 2000;
 const maxMessage = 4000;
@@ -94,6 +95,8 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
       nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
       details: [details],
+      // Temporal neither logs nor counts a benign failure, and a cluster that waits for ordered hosts asks often.
+      ...(error instanceof HostsOrderedError && { category: 'BENIGN' }),
     });
     failure.stack = '';
     return failure;

@@ -28,7 +28,7 @@ export function renderAutoscaler(view: AutoscalerView): string {
     }),
     ...differences.map(
       ({ group, resource, announced, found }) =>
-        `${group}: its Nodes have ${resource} ${writeAmount(resource, found)}, its annotation says ${writeAmount(resource, announced)}; the Nodes count\n`,
+        `${group}: its Nodes have ${resource} ${writeAmount(resource, found)}, its annotation or parameter says ${writeAmount(resource, announced)}; the Nodes count\n`,
     ),
     renderChanges(view),
     ...(waiting.length === 0 ? [] : [`\nPods without a Node\n${waiting.map(renderWaiting).join('')}`]),

@@ -40,7 +40,11 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
     const backOff =
       before !== undefined && now < Math.max(before.until, before.failedAt + settings.nodeGroupBackoffResetTimeout) ? before : undefined;
     const isBackedOff = backOff !== undefined && now < backOff.until;
-    return { starting, upcoming: isBackedOff ? 0 : starting + group.unregistered.length + toBeMade, ...(backOff && { backOff }) };
+    return {
+      starting,
+      upcoming: isBackedOff ? 0 : starting + group.unregistered.length + Math.max(toBeMade, group.ordered ?? 0),
+      ...(backOff && { backOff }),
+    };
   }
   const message =
     isNews && group.failure !== undefined

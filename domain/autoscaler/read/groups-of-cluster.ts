@@ -9,7 +9,7 @@ import type { HostEntry } from '../../hosts/host.ts';
 import { outdatedWorkers } from '../../rollout/rollout-turn.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isStaying } from '../../state/machine.ts';
-import { unfinishedOperations } from '../../state/operations-of.ts';
+import { operationOfOwner, unfinishedOperations } from '../../state/operations-of.ts';
 import type { Owner } from '../../state/owner.ts';
 import { touchesOwner } from '../../state/scope.ts';
 import type { NodeGroup } from '../input.ts';
@@ -80,6 +80,7 @@ function standingOf(
       ...withoutEmpty({ resources: readExtendedResources(deployment.machineMetadata.annotations) }),
     },
     unregistered: machines.filter(({ phase }) => phase !== 'Running').map(({ name, createdAt }) => ({ machine: name, since: createdAt })),
+    ...(spec !== undefined && operationOfOwner(state, owner)?.phase === 'Running' && { ordered: unplaced }),
     ...defined({ spareHosts, failure, capacity: spec && capacityOf(spec) }),
   };
 }

@@ -250,6 +250,11 @@ describe('which node group the autoscaler grows', () => {
     expect(again).toEqual(drawn);
   });
 
+  test('the replacement of a repaired Machine counts as upcoming while its machine is ordered', () => {
+    const groups = [0, 1].map((ordered) => group('large', { capacity: large, target: 1, ordered }));
+    expect(groups.map((each) => grown(input({ ...facts, nodeGroups: [each] })))).toEqual([{ large: 1 }, {}]);
+  });
+
   test('a group whose provisioner refuses some machines keeps the others', () => {
     const short = group('small', { target: 3, failure: { at: now - minute, message: 'quota exceeded', undelivered: 1 } });
     const memory = { ...input({}).memory, requests: { small: { at: now - minute } } };
