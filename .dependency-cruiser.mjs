@@ -4,7 +4,7 @@
  */
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 const only = (folder, allowed) => ({
-  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|cli|node-image|test|bench)/`,
+  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|provisioners|cli|node-image|test|bench)/`,
 });
 
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
@@ -48,6 +48,12 @@ export default {
       'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects.',
       { path: '^cli/' },
       { path: '^(activities|simulator|workers|test|bench)/|^workflows/(?!contracts/|all\\.ts)' },
+    ),
+    forbid(
+      'provisioners-stand-alone',
+      'A provisioner knows only the protocol.',
+      { path: '^provisioners/' },
+      only('provisioners/', ['api/']),
     ),
     forbid('workers-do-not-see-cli', 'A worker runs without a terminal.', { path: '^workers/' }, { path: '^(cli|test|bench)/' }),
     forbid(

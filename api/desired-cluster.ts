@@ -314,9 +314,11 @@ export type FailureDomain = {
 
 /** SSHCluster.spec: address at which the API servers of a cluster of hosts are reached. */
 export type DesiredEndpoint = {
-  /** Host at which the API servers are reached: an IP address or DNS name. */
-  readonly host: string;
+  /** Host at which the API servers are reached: an IP address or DNS name. undefined: the provisioner of `ordered` chooses it. */
+  readonly host?: string;
   readonly port: number;
+  /** Load balancer that Slipway runs on machines which it orders from this pool. Never set together with `loadBalancer`. */
+  readonly ordered?: { readonly pool: string; readonly replicas: number };
   /** Load balancer that Slipway runs; undefined: the user provides the endpoint. */
   readonly loadBalancer?: {
     /** Names of hosts of the inventory that run the load balancer. The address in `host` moves between them. */

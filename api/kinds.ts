@@ -26,6 +26,8 @@ export const KINDS = {
   DevMachineTemplate: { group: GROUPS.infrastructure, versions: SERVED },
   SSHCluster: { group: GROUPS.infrastructure, versions: SERVED },
   SSHMachineTemplate: { group: GROUPS.infrastructure, versions: SERVED },
+  OpenStackCluster: { group: GROUPS.infrastructure, versions: SERVED },
+  OpenStackMachineTemplate: { group: GROUPS.infrastructure, versions: SERVED },
   MachineDeployment: { group: GROUPS.core, versions: SERVED },
   KubeadmConfigTemplate: { group: GROUPS.bootstrap, versions: SERVED },
   MachineHealthCheck: { group: GROUPS.core, versions: SERVED },
@@ -44,15 +46,21 @@ export type Version<K extends Kind = Kind> = (typeof KINDS)[K]['versions'][numbe
 
 /**
  * Kinds that describe a cluster's infrastructure. Each can be used wherever the others can. The Dev kinds are the newer
- * names of the Docker kinds; the SSH kinds are Slipway's own, for hosts.
+ * names of the Docker kinds; the SSH kinds are Slipway's own, for hosts. The OpenStack kinds stand for hosts that
+ * slipway-openstack makes.
  */
-export const INFRASTRUCTURE_CLUSTERS = ['DockerCluster', 'DevCluster', 'SSHCluster'] as const satisfies readonly Kind[];
-export const MACHINE_TEMPLATES = ['DockerMachineTemplate', 'DevMachineTemplate', 'SSHMachineTemplate'] as const satisfies readonly Kind[];
+export const INFRASTRUCTURE_CLUSTERS = ['DockerCluster', 'DevCluster', 'SSHCluster', 'OpenStackCluster'] as const satisfies readonly Kind[];
+export const MACHINE_TEMPLATES = [
+  'DockerMachineTemplate',
+  'DevMachineTemplate',
+  'SSHMachineTemplate',
+  'OpenStackMachineTemplate',
+] as const satisfies readonly Kind[];
 
 export const KIND_NAMES = Object.keys(KINDS).filter((kind): kind is Kind => kind in KINDS);
 
 /** Returns a kind with its article, for example "a Cluster" or "an SSHHostPool". */
-export const withArticle = (kind: string): string => `${kind.startsWith('SSH') ? 'an' : 'a'} ${kind}`;
+export const withArticle = (kind: string): string => `${/^(SSH|Open)/.test(kind) ? 'an' : 'a'} ${kind}`;
 
 export const isKind = (kind: string): kind is Kind => Object.hasOwn(KINDS, kind);
 

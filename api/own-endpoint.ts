@@ -6,3 +6,12 @@ export const FAILS_WITH_MACHINE = "the endpoint would be one machine's address, 
 /** Returns whether a cluster of hosts has no endpoint. It is then reached at the address of its only control-plane Machine. */
 export const isReachedAtMachine = ({ controlPlane, endpoint }: Pick<DesiredCluster, 'controlPlane' | 'endpoint'>): boolean =>
   controlPlane.infrastructure.ssh !== undefined && endpoint === undefined;
+
+/**
+ * Default virtual router ID: the last number of the endpoint's address. It mostly differs between clusters of one
+ * network, because their addresses differ. VRRP does not allow 0, so 255 takes its place.
+ */
+export const defaultRouterID = (address: string): number => Number(address.split('.').at(-1)) || 255;
+
+/** Number of machines that Slipway orders for a load balancer. */
+export const ORDERED_LOAD_BALANCERS = 2;

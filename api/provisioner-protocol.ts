@@ -22,7 +22,15 @@ const shared = values.describe('`shared` of the answer to the PrepareRequest; em
 const order = word.describe('ID of the order, and value of the tag `slipway-order`. It is a valid host name: use it to name the machine.');
 
 export const provisionerRequestSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('PrepareRequest'), ...ofPool, cluster }),
+  z.object({
+    kind: z.literal('PrepareRequest'),
+    ...ofPool,
+    cluster,
+    endpoint: z
+      .object({ port })
+      .optional()
+      .describe('Set if Slipway runs a load balancer on machines of this pool. The answer then needs `endpoint`.'),
+  }),
   z.object({
     kind: z.literal('CreateRequest'),
     ...ofPool,
@@ -47,8 +55,7 @@ export const provisionerAnswerSchemas = {
     endpoint: z
       .object({
         host: address.describe('Address at which clients reach the API servers.'),
-        port: port.optional(),
-        virtualAddress: z.ipv4().optional().describe("Address that Slipway's load balancer holds in the machines' network."),
+        virtualAddress: z.ipv4().describe("Address that Slipway's load balancer holds in the machines' network."),
       })
       .optional(),
   }),

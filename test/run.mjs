@@ -64,6 +64,7 @@ const rows = [
         'workflows',
         'activities',
         'simulator',
+        'provisioners',
         'workers',
         'cli',
       ],

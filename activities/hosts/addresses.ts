@@ -11,6 +11,7 @@ import { ClusterDeletedError } from '../store/errors.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { HostNotClaimedError, NoHostError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
+import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts';
 import { countRoom, withSpec } from '../../domain/hosts/order.ts';
 import { requireHosts } from '../provisioner/order-hosts.ts';
 
@@ -75,14 +76,15 @@ export function createHostAddresses(deps: {
           );
         }
       }
-      const address = endpoint?.host ?? firstPlace?.address;
+      const ordered = endpoint?.ordered && (await findOrderedEndpoint(inventory, cluster, endpoint.ordered));
+      const address = endpoint?.host ?? ordered?.host ?? firstPlace?.address;
       if (address === undefined) throw new TypeError(`cluster ${cluster.name} has neither an endpoint nor a control plane`);
       const port = endpoint?.port ?? apiServerPort;
       return {
         host: deps.host,
         loadBalancerAddress: address,
         ...(port === apiServerPort ? {} : { loadBalancerPort: port }),
-        ...defined({ loadBalancer: endpoint?.loadBalancer }),
+        ...defined({ loadBalancer: ordered?.loadBalancer ?? endpoint?.loadBalancer }),
         apiServerHost: address,
         apiServerHostPort: port,
       };
@@ -100,10 +102,9 @@ export function createHostAddresses(deps: {
         );
         await giveBack(cluster, left);
       }
-      await claim(
-        cluster,
-        names.filter((name) => !before.has(name)).map((machine) => ({ machine, requirements: {}, ...hosts[machine] })),
-      );
+      const machines = names.filter((name) => !before.has(name)).map((machine) => ({ machine, requirements: {}, ...hosts[machine] }));
+      if (endpoint?.ordered !== undefined) await orderLoadBalancer(inventory, cluster, { ...endpoint.ordered, machines });
+      await claim(cluster, machines);
       const now = await listOwn(cluster);
       return Object.fromEntries(
         names.flatMap((name) => {

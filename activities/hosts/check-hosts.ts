@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { warn, type HostFinding } from '../../domain/hosts/host-finding.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
+import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
 import type { ReachFinding } from '../../domain/hosts/reach-between.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
@@ -49,8 +50,10 @@ export async function checkHosts({
   const others = (await inventory.list()).map((entry) => ({ ...entry, ...seen.get(entry.host.name) }));
   const reached: ReachFinding[] = [];
   const reachable = others.filter(({ host }) => seen.has(host.name));
-  for (let start = 0; start < reachable.length; start += sideBySide) {
-    reached.push(...(await testReach({ runner, hosts: reachable.slice(start, start + sideBySide), signal })));
+  for (const neighbours of Map.groupBy(reachable, ({ host }) => networkOf(host)).values()) {
+    for (let start = 0; start < neighbours.length; start += sideBySide) {
+      reached.push(...(await testReach({ runner, hosts: neighbours.slice(start, start + sideBySide), signal })));
+    }
   }
   return Promise.all(
     looked.map(async ({ name, look }): Promise<HostEntry> => {

@@ -100,7 +100,7 @@ export function createHostLoadBalancer(deps: {
       // that do not answer.
       const isInUse = carriers.some(({ look }) => readSlots(look.config).size > 0);
       if (silent[0] !== undefined && !isInUse) throw silent[0];
-      const endpoint = apiAddress(allocation);
+      const endpoint = heldAddress(allocation);
       await setUpCarriers({ run, carriers, addresses: hosts.map(nodeAddress), endpoint, virtualRouterID, signal });
       await untilServing(
         carriers.map(({ host }) => host),
@@ -110,14 +110,14 @@ export function createHostLoadBalancer(deps: {
     },
     async setBackends(scope, backends, signal) {
       const { answers, silent } = await askAll(await findOwn(scope), async (host) => {
-        await changeBackends(haproxyOn(host, apiAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal);
+        await changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal);
         return host.name;
       });
       // One load balancer host that took the new backends is enough. Unreachable hosts get them later, and listBackends reports the gap.
       if (answers.length === 0) throw silent[0];
     },
     async listBackends({ cluster, allocation }, signal) {
-      const endpoint = apiAddress(allocation);
+      const endpoint = heldAddress(allocation);
       const options = { signal, timeoutMs: lookTimeoutMs };
       const { answers, silent } = await askAll(await findOwn({ cluster, allocation }), async (host) => {
         const { stdout } = await run(host, 'checking the load balancer', askStandingScript(endpoint.host), options);
@@ -131,6 +131,12 @@ export function createHostLoadBalancer(deps: {
       return mergeBackends(answers);
     },
   };
+}
+
+/** Returns the address and port at which the load balancer's hosts listen. */
+function heldAddress(allocation: ClusterAllocation): HostAndPort {
+  const { host, port } = apiAddress(allocation);
+  return { host: allocation.loadBalancer?.virtualAddress ?? host, port };
 }
 
 function loadBalancerOf({ loadBalancer }: ClusterAllocation): NonNullable<ClusterAllocation['loadBalancer']> {

@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process';
+import { extname } from 'node:path';
 import { Writable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
 import type { ProvisionedPool, Provisioner } from '../../api/host-pool.ts';
+import { OPENSTACK_PROGRAM } from '../../api/openstack-parameters.ts';
 import { PROVISIONER_API_VERSION, provisionerAnswerSchemas, provisionerRefusalSchema } from '../../api/provisioner-protocol.ts';
 import type { ProvisionerAnswer, ProvisionerRefusal, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
@@ -62,7 +65,7 @@ async function run({ command, args, env, timeoutMs }: Provisioner, input: string
   signal.throwIfAborted();
   // These variables hold the store's key and password, and Temporal's tokens.
   const inherited = Object.entries(process.env).filter(([name]) => !/^(?:SLIPWAY_|TEMPORAL_|PGPASSWORD$)/.test(name));
-  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', command, ...args], {
+  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', ...findProgram(command), ...args], {
     env: Object.fromEntries([...inherited, ...env.map(({ name, value }) => [name, value] as const)]),
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     detached: true,
@@ -102,6 +105,12 @@ async function run({ command, args, env, timeoutMs }: Provisioner, input: string
   clearTimeout(timer);
   signal.removeEventListener('abort', onAbort);
   return { stdout: Buffer.concat(chunks).toString('utf8'), stderr, problem };
+}
+
+/** Returns the words that start a provisioner. Slipway's own runs from beside the worker, so it need not be on PATH. */
+function findProgram(command: string): readonly string[] {
+  if (command !== OPENSTACK_PROGRAM) return [command];
+  return [process.execPath, fileURLToPath(new URL(`../../provisioners/openstack/main${extname(import.meta.url)}`, import.meta.url))];
 }
 
 function explainStatus(status: number | null): string {

@@ -79,7 +79,14 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
 async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Promise<void> {
   const { inventory, pool, signal } = context;
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
-  const answer = await callProvisioner(pool, { kind: 'PrepareRequest', ...request }, signal);
+  const wanted = (await context.records.load(cluster.uid))?.desired.endpoint;
+  const endpoint = wanted?.ordered?.pool === pool.name ? { port: wanted.port } : undefined;
+  const answer = await callProvisioner(pool, { kind: 'PrepareRequest', ...request, ...defined({ endpoint }) }, signal);
+  if (endpoint !== undefined && answer.kind === 'PrepareAnswer' && answer.endpoint === undefined) {
+    throw new ProvisionerError(
+      `pool ${pool.name}: PrepareRequest: ${pool.provisioner.command} answered without the endpoint that loadBalancer.pool of cluster ${cluster.name} needs`,
+    );
+  }
   await inventory.pools.saveUse(
     pool.name,
     answer.kind === 'Refusal'

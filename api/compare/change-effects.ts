@@ -38,6 +38,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['backend'], kind: 'DevCluster', field: 'spec.backend', effect: 'immutable' },
   { path: ['infrastructureKind'], field: 'spec.infrastructureRef.kind', effect: 'immutable' },
   { path: ['endpoint', 'loadBalancer'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
+  { path: ['endpoint', 'ordered'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
   { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'immutable' },
   { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
   { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record' },

@@ -13,6 +13,7 @@ import type { ClusterConfigurationManifest } from '../schema/cluster-configurati
 import { isMap } from '../read/manifest-document.ts';
 import type { CommandManifest } from '../schema/kubeadm-config.ts';
 import type { NodeRegistrationManifest } from '../schema/node-registration.ts';
+import { CLOUD_ARGUMENTS } from '../validation/arguments.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 
@@ -21,7 +22,7 @@ export const MACHINE_ARGUMENTS: readonly string[] = ['cgroup-driver', 'cgroup-ro
 
 export const convertNodeRegistration = (manifest: NodeRegistrationManifest | undefined): NodeRegistration => ({
   kubeletExtraArgs: Object.fromEntries(
-    Object.entries(manifest?.kubeletExtraArgs ?? {}).filter(([name]) => !MACHINE_ARGUMENTS.includes(name)),
+    Object.entries(manifest?.kubeletExtraArgs ?? {}).filter(([name]) => ![...MACHINE_ARGUMENTS, ...CLOUD_ARGUMENTS].includes(name)),
   ),
   ...(manifest?.taints === undefined
     ? {}

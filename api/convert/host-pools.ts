@@ -1,7 +1,15 @@
 import { DEFAULT_HOST, DEFAULT_PROVISIONER } from '../defaults.ts';
 import { defined } from '../defined.ts';
 import type { SecretValue } from '../desired-cluster.ts';
-import { nameHost, SSH_KEY_SECRET, type HostPower, type PackageRepository, type ProvisionedPool, type WantedHost } from '../host-pool.ts';
+import {
+  nameHost,
+  SSH_KEY_SECRET,
+  type HostPower,
+  type PackageRepository,
+  type ProvisionedPool,
+  type Provisioner,
+  type WantedHost,
+} from '../host-pool.ts';
 import type { SSHHostPoolManifest } from '../schema/ssh-host-pool.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
@@ -9,6 +17,7 @@ import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readHostKey } from '../validation/hosts.ts';
 import { normalizePrivateKey } from '../validation/ssh-private-keys.ts';
 import { parseDuration } from '../validation/durations.ts';
+import { withOpenStackPool } from './openstack.ts';
 
 /** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
 export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
@@ -34,28 +43,32 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
     }));
   });
 
-/** Returns the SSHHostPools in checked documents that have a provisioner. */
-export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] =>
-  ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
+/** Returns the pools in checked documents that have a provisioner: SSHHostPools, and that of an OpenStackCluster. */
+export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] => {
+  const pools = ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
     if (manifest?.spec.provisioner === undefined) return [];
-    const { user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, provisioner: given } = manifest.spec;
-    const env = (given.env ?? []).map(({ name: variable, value = '', valueFrom }) =>
-      valueFrom === undefined
-        ? { name: variable, value }
-        : { name: variable, value: findText(resources, valueFrom.secretKeyRef) ?? '', isSecret: true as const },
-    );
-    const provisioner = {
-      command: given.command,
-      args: given.args ?? [],
-      env,
-      parameters: given.parameters ?? {},
-      minMachines: given.minMachines ?? DEFAULT_PROVISIONER.minMachines,
-      maxMachines: given.maxMachines ?? DEFAULT_PROVISIONER.maxMachines,
-      idleTimeoutMs: parseDuration(given.idleTimeout ?? DEFAULT_PROVISIONER.idleTimeout) ?? 0,
-      timeoutMs: parseDuration(given.timeout ?? DEFAULT_PROVISIONER.timeout) ?? 0,
-    };
+    const { user = DEFAULT_HOST.user, port = DEFAULT_HOST.port } = manifest.spec;
+    const provisioner = convertProvisioner(resources, manifest.spec.provisioner);
     return [{ name, user, port, ...defined({ packageRepository: convertRepository(manifest.spec.packageRepository) }), provisioner }];
   });
+  return withOpenStackPool(resources, pools, (given) => convertProvisioner(resources, given));
+};
+
+const convertProvisioner = (
+  resources: readonly Resource[],
+  given: NonNullable<SSHHostPoolManifest['spec']['provisioner']>,
+): Provisioner => ({
+  command: given.command,
+  args: given.args ?? [],
+  env: (given.env ?? []).map(({ name, value = '', valueFrom }) =>
+    valueFrom === undefined ? { name, value } : { name, value: findText(resources, valueFrom.secretKeyRef) ?? '', isSecret: true },
+  ),
+  parameters: given.parameters ?? {},
+  minMachines: given.minMachines ?? DEFAULT_PROVISIONER.minMachines,
+  maxMachines: given.maxMachines ?? DEFAULT_PROVISIONER.maxMachines,
+  idleTimeoutMs: parseDuration(given.idleTimeout ?? DEFAULT_PROVISIONER.idleTimeout) ?? 0,
+  timeoutMs: parseDuration(given.timeout ?? DEFAULT_PROVISIONER.timeout) ?? 0,
+});
 
 const findText = (resources: readonly Resource[], { name, key }: { readonly name: string | undefined; readonly key: string }) => {
   const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name)?.manifest;

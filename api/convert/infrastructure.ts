@@ -1,16 +1,21 @@
 import { defined } from '../defined.ts';
 import type { ClusterNetwork, DesiredEndpoint, FailureDomain, HostRequirements, MachineInfrastructure } from '../desired-cluster.ts';
+import { defaultRouterID, ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { findManifest, findReferred } from '../read/find-manifest.ts';
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES } from '../kinds.ts';
 import type { Resource } from '../read/read-resources.ts';
 import type { SSHMachineTemplateManifest } from '../schema/ssh.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
+import { convertOpenStackEndpoint, findOpenStackPool } from './openstack.ts';
 
 type Reference = { readonly kind: string; readonly name: string };
 
 /** Converts the referenced machine template, of any kind, to the infrastructure settings of a Machine. */
 export const convertMachine = (resources: readonly Resource[], reference: Reference): MachineInfrastructure => {
   const machine = findReferred(resources, MACHINE_TEMPLATES, reference).spec.template.spec;
+  if ('identityRef' in machine) {
+    return { ssh: { pool: findOpenStackPool(resources), ...withoutEmpty({ parameters: machine.parameters }) }, extraMounts: [] };
+  }
   if ('ssh' in machine) {
     return { ssh: convertRequirements(machine.ssh), extraMounts: [], ...withoutEmpty({ preLoadImages: machine.preLoadImages }) };
   }
@@ -35,32 +40,39 @@ const convertRequirements = ({
 }: SSHMachineTemplateManifest['spec']['template']['spec']['ssh']): HostRequirements =>
   withoutEmpty({ pool, hostSelector: withoutEmpty({ ...hostSelector }), parameters });
 
-export const convertFailureDomains = (resources: readonly Resource[], reference: Reference): readonly FailureDomain[] =>
-  Object.entries(findReferred(resources, INFRASTRUCTURE_CLUSTERS, reference).spec?.failureDomains ?? {})
+export const convertFailureDomains = (resources: readonly Resource[], reference: Reference): readonly FailureDomain[] => {
+  const { spec } = findReferred(resources, INFRASTRUCTURE_CLUSTERS, reference);
+  if (spec !== undefined && 'zones' in spec) return spec.zones.toSorted().map((name) => ({ name, controlPlane: true }));
+  return Object.entries(spec?.failureDomains ?? {})
     .map(([name, { controlPlane, attributes }]) => ({ name, controlPlane: controlPlane ?? false, ...withoutEmpty({ attributes }) }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+};
 
-/** Returns the endpoint of an SSHCluster; undefined for Docker, where Slipway makes the endpoint. */
+/** Returns the endpoint of an SSHCluster or OpenStackCluster; undefined for Docker, where Slipway makes the endpoint. */
 export const convertEndpoint = (
   resources: readonly Resource[],
   { kind, name }: Reference,
   { apiServerPort }: ClusterNetwork,
 ): DesiredEndpoint | undefined => {
+  if (kind === 'OpenStackCluster') {
+    return convertOpenStackEndpoint(findManifest(resources, kind, name).spec, { pool: findOpenStackPool(resources), apiServerPort });
+  }
   if (kind !== 'SSHCluster') return undefined;
   const { controlPlaneEndpoint, loadBalancer } = findManifest(resources, kind, name).spec ?? {};
+  if (loadBalancer?.pool !== undefined) {
+    const ordered = { pool: loadBalancer.pool, replicas: ORDERED_LOAD_BALANCERS };
+    return { ...defined({ host: controlPlaneEndpoint?.host.toLowerCase() }), port: controlPlaneEndpoint?.port ?? apiServerPort, ordered };
+  }
   if (controlPlaneEndpoint === undefined) return undefined;
   const host = controlPlaneEndpoint.host.toLowerCase();
   return {
     host,
     port: controlPlaneEndpoint.port ?? apiServerPort,
     ...defined({
-      loadBalancer: loadBalancer && { hosts: loadBalancer.hosts, virtualRouterID: loadBalancer.virtualRouterID ?? lastNumber(host) },
+      loadBalancer: loadBalancer?.hosts && {
+        hosts: loadBalancer.hosts,
+        virtualRouterID: loadBalancer.virtualRouterID ?? defaultRouterID(host),
+      },
     }),
   };
 };
-
-/**
- * Default virtual router ID: the last number of the endpoint's address. It mostly differs between clusters of one
- * network, because their addresses differ. VRRP does not allow 0, so 255 takes its place.
- */
-const lastNumber = (address: string): number => Number(address.split('.').at(-1)) || 255;

@@ -11,6 +11,7 @@ import { checkEndpoint } from '../validation/endpoint-rules.ts';
 import { checkHostPools } from '../validation/host-pool-rules.ts';
 import { checkMachineRules } from '../validation/machine-rules.ts';
 import { checkNetworkRules } from '../validation/network-rules.ts';
+import { checkOpenStack } from '../validation/openstack-rules.ts';
 import { checkProvidedReferences } from '../validation/provided-references.ts';
 import { checkProvidedRules } from '../validation/provided-rules.ts';
 import { checkReferences } from '../validation/references.ts';
@@ -55,6 +56,7 @@ export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedMa
       ...checkClusterConfiguration(resources),
       ...checkDroppedFeatures(resources),
       ...checkHostPools(resources),
+      ...checkOpenStack(resources),
     ],
   };
 };

@@ -13,6 +13,7 @@ export type ProblemReason =
   | 'Not used'
   | 'Insecure'
   | 'Ends soon'
+  | 'Differs'
   | 'Stays so';
 
 /** One problem or warning about a manifest. */

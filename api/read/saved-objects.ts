@@ -51,6 +51,8 @@ const MADE: ReadonlySet<unknown> = new Set([
   'KubeadmConfig',
   'DockerMachine',
   'DevMachine',
+  'OpenStackMachine',
+  'OpenStackServer',
   'ClusterResourceSetBinding',
 ]);
 

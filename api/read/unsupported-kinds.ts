@@ -22,6 +22,8 @@ const INSTEAD: Readonly<Record<string, string>> = {
   MachineSet: 'use a MachineDeployment',
   DockerMachine: 'use a DevMachineTemplate',
   DevMachine: 'use a DevMachineTemplate',
+  OpenStackMachine: 'use an OpenStackMachineTemplate',
+  OpenStackClusterIdentity: 'name a Secret with clouds.yaml in the identityRef of the OpenStackCluster',
   KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
   MachineDrainRule: 'leave it out',
   ClusterResourceSetBinding: 'leave it out',

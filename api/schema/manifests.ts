@@ -23,6 +23,12 @@ import {
   type MachineDeploymentManifest,
 } from './machine-deployment.ts';
 import { machineHealthCheckSchema, type MachineHealthCheckManifest } from './machine-health-check.ts';
+import { openStackClusterSchema, openStackClusterV1Beta2, type OpenStackClusterManifest } from './openstack-cluster.ts';
+import {
+  openStackMachineTemplateSchema,
+  openStackMachineTemplateV1Beta2,
+  type OpenStackMachineTemplateManifest,
+} from './openstack-machine.ts';
 import {
   clusterResourceSetSchema,
   configMapSchema,
@@ -59,6 +65,8 @@ export type Manifests = {
   readonly DevMachineTemplate: DevMachineTemplateManifest;
   readonly SSHCluster: SSHClusterManifest;
   readonly SSHMachineTemplate: SSHMachineTemplateManifest;
+  readonly OpenStackCluster: OpenStackClusterManifest;
+  readonly OpenStackMachineTemplate: OpenStackMachineTemplateManifest;
   readonly MachineDeployment: MachineDeploymentManifest;
   readonly KubeadmConfigTemplate: KubeadmConfigTemplateManifest;
   readonly MachineHealthCheck: MachineHealthCheckManifest;
@@ -82,6 +90,8 @@ export const SCHEMAS: { readonly [K in Kind]: Readonly<Record<Version<K>, z.ZodT
   DevMachineTemplate: { v1beta1: devMachineTemplateSchema, v1beta2: devMachineTemplateV1Beta2 },
   SSHCluster: { v1beta1: sshClusterSchema, v1beta2: sshClusterV1Beta2 },
   SSHMachineTemplate: { v1beta1: sshMachineTemplateSchema, v1beta2: sshMachineTemplateV1Beta2 },
+  OpenStackCluster: { v1beta1: openStackClusterSchema, v1beta2: openStackClusterV1Beta2 },
+  OpenStackMachineTemplate: { v1beta1: openStackMachineTemplateSchema, v1beta2: openStackMachineTemplateV1Beta2 },
   MachineDeployment: { v1beta1: machineDeploymentSchema, v1beta2: machineDeploymentV1Beta2 },
   KubeadmConfigTemplate: { v1beta1: kubeadmConfigTemplateSchema, v1beta2: kubeadmConfigTemplateV1Beta2 },
   MachineHealthCheck: { v1beta1: machineHealthCheckSchema, v1beta2: machineHealthCheckV1Beta2 },

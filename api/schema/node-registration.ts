@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { checkKubeletArgument } from '../validation/arguments.ts';
+import { checkKubeletArgument, CLOUD_ARGUMENTS } from '../validation/arguments.ts';
 import { checkLabelKey, checkLabelValue } from '../validation/labels.ts';
 import { argumentMap, type ArgumentsSchema } from './arguments.ts';
 import { list, notSupported, object, only, text } from './fields.ts';
@@ -37,7 +37,8 @@ export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
     taints: list(taint, { max: LIMITS.taints, key: ({ key, effect }) => `${key}:${effect}` })
       .optional()
       .describe("On a control plane these replace kubeadm's default taint; [] means no taints."),
-    kubeletExtraArgs: extraArgs(checkKubeletArgument)
+    // checkOpenStack checks the arguments for a cloud, because that depends on other documents.
+    kubeletExtraArgs: extraArgs((name) => (CLOUD_ARGUMENTS.includes(name) ? () => undefined : checkKubeletArgument(name)))
       .optional()
       .describe('Extra arguments. Those that kubeadm or Slipway set are refused.'),
     ignorePreflightErrors: list(text(checkPreflightError), { max: 100 }).optional(),

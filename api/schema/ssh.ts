@@ -35,11 +35,26 @@ const loadBalancer = object({
         });
       }
     })
+    .optional()
     .describe('Names of the inventory hosts that run HAProxy. If one fails, the address moves to another.'),
+  pool: text(checkObjectName)
+    .optional()
+    .describe("Instead of `hosts`: an SSHHostPool whose provisioner makes the endpoint's address, and two machines that run HAProxy."),
   virtualRouterID: integer({ min: 1, max: 255, expected: 'use a number from 1 to 255 that no other VRRP router in the network has' })
     .optional()
     .describe('VRRP router ID, unique in the network. Default: the last number of the address.'),
-}).optional();
+})
+  .superRefine((given, context) => {
+    if (given.pool === undefined && given.hosts === undefined) {
+      const expected = 'name two hosts of the inventory, or write pool with an SSHHostPool that has a provisioner';
+      addWrong(context, { reason: 'Required value', message: 'is missing', expected }, ['hosts']);
+    }
+    for (const field of ['hosts', 'virtualRouterID'] as const) {
+      if (given.pool === undefined || given[field] === undefined) continue;
+      addWrong(context, { reason: 'Forbidden', message: 'pool is set as well', expected: 'keep one of them' }, [field]);
+    }
+  })
+  .optional();
 
 const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1beta2', domains: FailureDomains) =>
   object({
@@ -48,7 +63,7 @@ const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1
     metadata: objectMeta(checkObjectName),
     spec: object({ controlPlaneEndpoint, loadBalancer, failureDomains: domains.optional() })
       .superRefine((spec, context) => {
-        const wrong = spec.loadBalancer === undefined ? undefined : checkSharedAddress(spec.controlPlaneEndpoint?.host ?? '');
+        const wrong = spec.loadBalancer?.hosts === undefined ? undefined : checkSharedAddress(spec.controlPlaneEndpoint?.host ?? '');
         if (wrong !== undefined) addWrong(context, wrong, ['controlPlaneEndpoint', 'host']);
       })
       .optional(),

@@ -108,6 +108,12 @@ export const checkArgument =
     return undefined;
   };
 
+/**
+ * kubelet flags for a cloud controller manager. They never reach a kubelet: a manifest for OpenStack gets a warning for them, and any
+ * other is refused.
+ */
+export const CLOUD_ARGUMENTS: readonly string[] = ['cloud-provider', 'provider-id'];
+
 export const checkKubeletArgument =
   (name: string): Check<string> =>
   (value) =>

@@ -29,9 +29,10 @@ export const checkDeploymentRules = (resources: readonly Resource[]): readonly M
   const clusters = ofKind(resources, 'Cluster');
   const [first] = clusters;
   if (first === undefined || first.name === '') return [];
-  const domains = INFRASTRUCTURE_CLUSTERS.flatMap((kind) => ofKind(resources, kind)).flatMap(({ manifest }) =>
-    Object.keys(manifest?.spec?.failureDomains ?? {}),
-  );
+  // Only the cloud knows the zones of an OpenStackCluster.
+  const domains = INFRASTRUCTURE_CLUSTERS.filter((kind) => kind !== 'OpenStackCluster')
+    .flatMap((kind) => ofKind(resources, kind))
+    .flatMap(({ manifest }) => Object.keys(manifest?.spec?.failureDomains ?? {}));
   return ofKind(resources, 'MachineDeployment').flatMap((deployment) => [
     ...checkClusterNames(deployment, (clusters.find(({ name }) => name === textAt(deployment.document, CLUSTER_NAME)) ?? first).name),
     ...checkSelector(deployment),

@@ -18,6 +18,8 @@ const UNREAD: ReadonlySet<Resource['kind']> = new Set<Resource['kind']>([
   'DevMachineTemplate',
   'SSHCluster',
   'SSHMachineTemplate',
+  'OpenStackCluster',
+  'OpenStackMachineTemplate',
   'KubeadmConfigTemplate',
   'MachineHealthCheck',
   'ClusterResourceSet',
@@ -29,6 +31,8 @@ const UNREAD: ReadonlySet<Resource['kind']> = new Set<Resource['kind']>([
   'ClusterSafeguards',
   'SSHHostPool',
 ]);
+
+const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 
 /** Slipway's own annotations, by the kind on which they have an effect. */
 const OWN_ANNOTATIONS: Readonly<Partial<Record<Resource['kind'], readonly string[]>>> = {
@@ -69,10 +73,10 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
   ]);
   return (
     paths
-      // Ignores the label with the cluster's name, because every object may have it.
+      // Ignores the labels with the cluster's name and for `clusterctl move`, because every object may have them.
       .filter((path) =>
         Object.keys(textsAt(document, path)).some(
-          (key) => key !== CLUSTER_LABEL && !(kind === 'MachineHealthCheck' && key === PAUSED_ANNOTATION),
+          (key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && !(kind === 'MachineHealthCheck' && key === PAUSED_ANNOTATION),
         ),
       )
       .map((path) => ({

@@ -6,6 +6,7 @@ import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readNodeMask } from './arguments.ts';
 import { countMachines } from './machine-rules.ts';
 import { checkPodNetworkSize, checkServiceNetworkSize, formatNetwork, overlaps, parseNetwork, type Network } from './networks.ts';
+import { listManagedAddresses } from './openstack-rules.ts';
 import type { Wrong } from './wrong.ts';
 
 const PODS: Path = ['spec', 'clusterNetwork', 'pods', 'cidrBlocks', 0];
@@ -62,7 +63,7 @@ const describeOverlap = (pods: string): Wrong => ({
 const findMachineIn = (resources: readonly Resource[], network: Network, whose: 'Pods' | 'Services'): Wrong | undefined => {
   const endpoints = ofKind(resources, 'SSHCluster').map(({ document }) => textAt(document, ['spec', 'controlPlaneEndpoint', 'host']) ?? '');
   const hosts = ofKind(resources, 'SSHHostPool').flatMap(({ manifest }) => manifest?.spec.hosts?.map(({ address }) => address) ?? []);
-  const inside = [...endpoints, ...hosts].find((address) => {
+  const inside = [...endpoints, ...hosts, ...listManagedAddresses(resources)].find((address) => {
     const own = parseNetwork(`${address}/32`);
     return own !== undefined && overlaps(own, network);
   });

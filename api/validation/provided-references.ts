@@ -8,6 +8,7 @@ import { findNearest } from './suggestions.ts';
 type Reference = { readonly document: ManifestDocument; readonly path: Path; readonly kind: 'ConfigMap' | 'Secret'; readonly name: string };
 
 const RESOURCES: Path = ['spec', 'resources'];
+const IDENTITY: Path = ['spec', 'identityRef', 'name'];
 
 /** Returns the references of a ClusterResourceSet to ConfigMaps and Secrets. */
 export const listNamed = (set: Resource): readonly Reference[] => {
@@ -28,6 +29,10 @@ const listReferences = (resources: readonly Resource[]): readonly Reference[] =>
     name: secret,
   })),
   ...listKeyReferences(resources).map(({ secret, ...place }): Reference => ({ ...place, kind: 'Secret', name: secret })),
+  ...resources.flatMap(({ kind, document }): readonly Reference[] => {
+    const name = kind === 'OpenStackCluster' ? textAt(document, IDENTITY) : undefined;
+    return name === undefined ? [] : [{ document, path: IDENTITY, kind: 'Secret', name }];
+  }),
 ];
 
 /**

@@ -21,7 +21,8 @@ const FILES: readonly (readonly [Resource['kind'], Path])[] = [
  */
 export const findMissingPrograms = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const bringsOwn = resources.some(
-    ({ kind, document }) => kind === 'SSHMachineTemplate' || JSON.stringify(document).includes('"customImage"'),
+    ({ kind, document }) =>
+      kind === 'SSHMachineTemplate' || kind === 'OpenStackMachineTemplate' || JSON.stringify(document).includes('"customImage"'),
   );
   if (bringsOwn) return [];
   const owners = FILES.flatMap(([kind, path]) =>

@@ -8,6 +8,7 @@ import { parseDuration } from './durations.ts';
 import { findFixedControlPlanes } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
+import { findOpenStackWarnings } from './openstack-rules.ts';
 import { findMissingPrograms } from './remediation-rules.ts';
 import { isSet, notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
@@ -33,6 +34,7 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
   ...findUnselected(resources),
   ...findFixedControlPlanes(resources),
   ...findMissingPrograms(resources),
+  ...findOpenStackWarnings(resources),
   ...resources.flatMap((resource) =>
     [...findUnused(resource), ...findIgnoredMetadata(resource), ...findSecrets(resource)].map(({ path, wrong }) =>
       problemAt(resource.document, path, wrong),

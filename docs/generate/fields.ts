@@ -47,7 +47,7 @@ export function printFields(): string {
       ),
       ...(['MachineDeployment', 'DevMachineTemplate'] as const).map(kindSection),
       '`DockerMachineTemplate` has the fields below `backend.docker` directly below `spec.template.spec`.\n',
-      ...(['SSHCluster', 'SSHMachineTemplate'] as const).map(kindSection),
+      ...(['SSHCluster', 'SSHMachineTemplate', 'OpenStackCluster', 'OpenStackMachineTemplate'] as const).map(kindSection),
       ...(
         [
           'MachineHealthCheck',

@@ -49,7 +49,9 @@ function describeDropped({ featureGates = [], kubeadmFeatureGates = [], etcd = [
 
 /** Examples and pages that name Kubernetes releases, by their path below docs/. */
 const paths = [
-  ...['demo', 'every-option', 'ha', 'hosts', 'in-memory', 'node-options', 'upgrade', 'v1beta2'].map((name) => `../examples/${name}.yaml`),
+  ...['demo', 'every-option', 'ha', 'hosts', 'in-memory', 'node-options', 'openstack', 'upgrade', 'v1beta2'].map(
+    (name) => `../examples/${name}.yaml`,
+  ),
   'setup.md',
   'testing.md',
   'upgrade.md',

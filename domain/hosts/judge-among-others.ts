@@ -30,7 +30,8 @@ export function judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): r
       name: other.name,
       hostKey: withoutComment(other.hostKey) === withoutComment(host.hostKey),
       machineId: facts.machineId !== '' && (seen ?? other.facts)?.machineId === facts.machineId,
-      address: facts.nodeAddress !== undefined && (seen ?? other.facts)?.nodeAddress === facts.nodeAddress,
+      address:
+        networkOf(other) === networkOf(host) && facts.nodeAddress !== undefined && (seen ?? other.facts)?.nodeAddress === facts.nodeAddress,
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const twins = known.filter(({ hostKey, machineId, address }) => hostKey && machineId && address);
@@ -72,6 +73,11 @@ export function judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): r
         ]),
     ...judgeClock(looked, others),
   ];
+}
+
+/** Returns a key that hosts of one network share. A provisioner may give each cluster a network of its own, with the same addresses. */
+export function networkOf({ ordered }: Host): string | undefined {
+  return ordered?.cluster;
 }
 
 const renewMachineId = 'sudo sh -c "rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup", then restart it.';

@@ -18,7 +18,10 @@ export type ClusterAllocation = {
    * Hosts of the inventory that run the load balancer; undefined if it is Slipway's own container, or if the user
    * provides it.
    */
-  readonly loadBalancer?: DesiredEndpoint['loadBalancer'];
+  readonly loadBalancer?: NonNullable<DesiredEndpoint['loadBalancer']> & {
+    /** Address that these hosts hold, if a cloud forwards `loadBalancerAddress` to it; undefined: they hold `loadBalancerAddress`. */
+    readonly virtualAddress?: string;
+  };
   /**
    * Port at which the provider host reaches the API servers. It is on the loopback interface unless `apiServerHost` is
    * set (reach.ts).

@@ -24,7 +24,7 @@ export type MotoServer = {
  * Python package index the first time.
  */
 export async function startMotoServer(): Promise<MotoServer> {
-  const python = ensureMoto();
+  const python = join(installPythonPackages({ part: 'moto', version, requirement: 'moto[server,s3]' }), 'python');
   const [port] = await findFreePorts(1);
   const child = spawn(python, ['-m', 'moto.server', '-H', '127.0.0.1', '-p', String(port)], { stdio: 'ignore' });
   const endpoint = `http://127.0.0.1:${port}`;
@@ -75,21 +75,21 @@ export async function startMotoServer(): Promise<MotoServer> {
   };
 }
 
-/** Returns the path of a Python with moto. @throws if something is missing, with its name */
-function ensureMoto(): string {
-  const folder = partDir({ part: 'moto', version });
-  const python = join(folder, 'bin', 'python');
-  if (existsSync(join(folder, 'complete'))) return python;
+/** Installs a Python package into the cache unless it is there, and returns the folder of its programs. */
+export function installPythonPackages(wanted: { readonly part: string; readonly version: string; readonly requirement: string }): string {
+  const folder = partDir(wanted);
+  const programs = join(folder, 'bin');
+  if (existsSync(join(folder, 'complete'))) return programs;
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  run('python3', ['-m', 'venv', folder], 'Python 3 with its venv module is needed to run the S3 server of the tests');
+  run('python3', ['-m', 'venv', folder], `Python 3 with its venv module is needed to run ${wanted.part}`);
   run(
-    python,
-    ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', `moto[server,s3]==${version}`],
-    'the package index has no moto, or cannot be reached',
+    join(programs, 'python'),
+    ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', `${wanted.requirement}==${wanted.version}`],
+    `the package index has no ${wanted.part}, or cannot be reached`,
   );
   writeFileSync(join(folder, 'complete'), '');
-  return python;
+  return programs;
 }
 
 function run(command: string, args: readonly string[], why: string): void {

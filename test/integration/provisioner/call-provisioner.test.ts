@@ -85,3 +85,12 @@ test('the manual shows the provisioner that the tests run', async () => {
   );
   expect(page).toContain(program);
 });
+
+test('slipway-openstack runs without being on PATH, and refuses wrong parameters before it needs the client', async () => {
+  const pool = poolOf('', { command: 'slipway-openstack', args: [], env: [{ name: 'PATH', value: await temporaryDirectory() }] });
+  const tags = { 'slipway-installation': 'a', 'slipway-pool': 'cloud', 'slipway-cluster': 'b' };
+  const cluster = { name: 'prod', uid: 'b', apiServerPort: 6443, podCIDR: '10.244.0.0/16' };
+  const prepare = callProvisioner(pool, { kind: 'PrepareRequest', cluster, tags, parameters: { flavour: 'small' } }, signal);
+  await expect(prepare).rejects.toThrow('the parameters are not valid: Unrecognized key: "flavour". Nothing was changed.');
+  await expect(callProvisioner(pool, { ...list, tags }, signal)).rejects.toThrow('the program "openstack" is not on PATH');
+});

@@ -5,6 +5,7 @@ import { lead } from '../../../activities/provisioner/lead.ts';
 import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
 import { tendPools } from '../../../activities/provisioner/tend-pools.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
+import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { Provisioner } from '../../../api/host-pool.ts';
 import { viewPool } from '../../../cli/views/pool-view.ts';
 import { wholeCluster } from '../../unit/domain/rollout/support/rolling.ts';
@@ -32,12 +33,20 @@ const { identity: cluster, desired } = wholeCluster(1, 1);
 const patient = { timeout: 20_000, interval: 20 };
 
 /** Starts two workers on one store. Every machine answers SSH with a host key that Slipway has not made. */
-async function openCloud(change: Partial<Provisioner> = {}) {
+async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredCluster, 'endpoint'> = {}) {
   const [{ inventory, folder, run }, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
   await mkdir(`${cloud}/machines`);
   const env = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([name, value]) => ({ name, value }));
   const world = { isDeleted: false, skippedMs: 0 };
-  const record = { schemaVersion: 1, version: 1, revision: 1, identity: cluster, desired, machines: [], createdAt: 0 } as const;
+  const record = {
+    schemaVersion: 1,
+    version: 1,
+    revision: 1,
+    identity: cluster,
+    desired: { ...desired, ...own },
+    machines: [],
+    createdAt: 0,
+  } as const;
   const records = { isDeleted: async () => world.isDeleted, load: async () => record };
   const [store, stopped] = [await openFileStore(folder), new AbortController()];
   const { signal } = stopped;
@@ -60,7 +69,7 @@ async function openCloud(change: Partial<Provisioner> = {}) {
     claim: (count: number) => {
       const names = Array.from({ length: count }, (_, index) => `w-${index}`);
       const hosts = Object.fromEntries(names.map((name) => [name, { requirements: { pool: 'cloud' } }]));
-      return addresses.claimPlaces({ cluster, names, hosts }).catch(String);
+      return addresses.claimPlaces({ cluster, names, hosts, ...own }).catch(String);
     },
     write: (path: string, text = '') => writeFile(`${cloud}/${path}`, text),
     remove: (path: string) => rm(`${cloud}/${path}`),
@@ -141,4 +150,18 @@ test('another worker takes the lease of one that has stopped renewing it', async
     terms = await store.list('provisioning/');
   });
   expect(terms).toEqual(['provisioning/lease/8']);
+});
+
+test('machines for a load balancer are ordered with the others, and only made once the provisioner has prepared an endpoint', async () => {
+  const cloud = await openCloud({}, { endpoint: { port: 443, ordered: { pool: 'cloud', replicas: 2 } } });
+  await cloud.start();
+  expect(await cloud.claim(1)).toBe('HostsOrderedError: pool cloud is making 3 machines');
+  await expect.poll(() => cloud.claim(1), patient).toContain('answered without the endpoint that loadBalancer.pool');
+  expect(await cloud.machines()).toEqual([]);
+
+  await cloud.write('PrepareRequest', `answer '"PrepareAnswer", "endpoint": {"host": "127.0.0.2", "virtualAddress": "127.0.0.3"}'`);
+  cloud.world.skippedMs = 5_000;
+  await expect.poll(cloud.machines, patient).toHaveLength(3);
+  const [pool] = await cloud.inventory.pools.list();
+  expect(pool?.orders.map(({ spec }) => spec.role).toSorted()).toEqual(['load-balancer', 'load-balancer', 'worker']);
 });

@@ -29,7 +29,12 @@ const findWrong = (text: string): readonly string[] =>
 test('the published JSON schema of manifests equals the generated one, and each description is a string', () => {
   const printed: unknown = JSON.parse(printManifestSchema());
   expect(printed).toEqual(makeManifestSchema());
-  expect(JSON.stringify(printed)).not.toMatch(/"description":[^"]|__schema/);
+  expect(JSON.stringify(printed)).not.toContain('__schema');
+  // Leaves out the names of fields, because OpenStack's kinds have fields called "description".
+  const keywords = JSON.stringify(printed, (key, value: object) =>
+    key === 'properties' || key === 'definitions' ? Object.values(value) : value,
+  );
+  expect(keywords).not.toMatch(/"description":[^"]/);
 });
 
 describe('the JSON schema accepts valid manifests', () => {
@@ -107,7 +112,7 @@ const IN_BOTH: Readonly<Record<string, Mistake>> = {
     kind: 'Cluster',
     path: 'spec.infrastructureRef.kind',
     value: 'AWSCluster',
-    wrong: 'spec/infrastructureRef/kind enum {"allowedValues":["DockerCluster","DevCluster","SSHCluster"]}',
+    wrong: 'spec/infrastructureRef/kind enum {"allowedValues":["DockerCluster","DevCluster","SSHCluster","OpenStackCluster"]}',
   },
   'a reference to nothing': {
     kind: 'Cluster',

@@ -215,6 +215,11 @@ describe('a host compared with other hosts', () => {
     ]);
   });
 
+  test('accepts the address of a machine that a provisioner made for another cluster, which may have a network of its own', () => {
+    const ordered = { spec: '', cluster: 'other', machineId: 'i-1', since: 0, nodeLabels: {} };
+    expect(judge({}, { others: [other('b', { ordered, facts: { ...known, machineId: 'idb' } })] })).toEqual([]);
+  });
+
   test('does not compare a host with itself', () => {
     expect(judge({}, { others: [{ host: { ...host, facts: known } }] })).toEqual([]);
   });

@@ -1,0 +1,64 @@
+import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
+import { defaultRouterID } from '../../api/own-endpoint.ts';
+import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
+import { withSpec } from '../../domain/hosts/order.ts';
+import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { requireHosts } from '../provisioner/order-hosts.ts';
+import { claimLoadBalancer } from './claim-load-balancer.ts';
+import { NoHostError } from './errors.ts';
+import type { Inventory } from './inventory.ts';
+
+type Ordered = NonNullable<DesiredEndpoint['ordered']>;
+
+/**
+ * Claims machines of a provisioner for the cluster's load balancer. Orders those that are missing together with the hosts for
+ * `machines`, so that the cloud makes all at the same time.
+ * @throws HostsOrderedError, NotProvisionedError, NoHostError
+ */
+export async function orderLoadBalancer(
+  inventory: Inventory,
+  cluster: ClusterIdentity,
+  { pool, replicas, machines }: Ordered & { readonly machines: readonly HostRequest[] },
+): Promise<void> {
+  const pools = await inventory.pools.list();
+  if (!pools.some(({ name }) => name === pool)) {
+    throw new NoHostError(cluster.name, `its load balancer needs the pool ${pool}, and no pool of this name has a provisioner`);
+  }
+  for (;;) {
+    const lacking = replicas - (await listCarriers(inventory, cluster)).length;
+    if (lacking <= 0) return;
+    const requests = Array.from({ length: lacking }, (_, index): HostRequest => ({
+      machine: `load balancer ${index + 1}`,
+      role: 'load-balancer',
+      requirements: { pool },
+    }));
+    await requireHosts(inventory, cluster, [...requests, ...machines]);
+    const { chosen } = chooseHosts(
+      requests.map((request) => withSpec(request, cluster, pools)),
+      await inventory.list(),
+    );
+    await claimLoadBalancer(inventory, cluster, [...chosen.values()]);
+  }
+}
+
+/** Returns the address that the provisioner has prepared for the endpoint, and the load balancer on the claimed machines. */
+export async function findOrderedEndpoint(
+  inventory: Inventory,
+  cluster: ClusterIdentity,
+  { pool }: Ordered,
+): Promise<{ readonly host: string } & Required<Pick<ClusterAllocation, 'loadBalancer'>>> {
+  const endpoint = (await inventory.pools.findUse(pool, cluster.uid))?.prepared?.endpoint;
+  if (endpoint === undefined) throw new NoHostError(cluster.name, `the provisioner of pool ${pool} has prepared no endpoint`);
+  const { host, virtualAddress } = endpoint;
+  const hosts = await listCarriers(inventory, cluster);
+  return { host: host.toLowerCase(), loadBalancer: { hosts, virtualAddress, virtualRouterID: defaultRouterID(virtualAddress) } };
+}
+
+async function listCarriers(inventory: Inventory, cluster: ClusterIdentity): Promise<readonly string[]> {
+  const own = await inventory.listOf(cluster);
+  return own
+    .filter(({ claim }) => claim?.machine === undefined)
+    .map(({ host }) => host.name)
+    .toSorted();
+}

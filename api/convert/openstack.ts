@@ -1,0 +1,66 @@
+import { DEFAULT_HOST } from '../defaults.ts';
+import { defined } from '../defined.ts';
+import type { DesiredEndpoint } from '../desired-cluster.ts';
+import { withoutEmpty } from '../generate/without-empty.ts';
+import type { ProvisionedPool, Provisioner } from '../host-pool.ts';
+import { CLOUDS_SECRET, nameOpenStackPool, OPENSTACK_PROGRAM, OPENSTACK_VARIABLES } from '../openstack-parameters.ts';
+import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
+import { findManifest } from '../read/find-manifest.ts';
+import { decodeText, readSecretData } from '../read/provided-data.ts';
+import { ofKind, type Resource } from '../read/read-resources.ts';
+import type { OpenStackClusterManifest } from '../schema/openstack-cluster.ts';
+
+/** Returns the name of the pool from which the Machines of a manifest with an OpenStackCluster come. */
+export const findOpenStackPool = (resources: readonly Resource[]): string =>
+  nameOpenStackPool(findManifest(resources, 'Cluster').metadata.name);
+
+/**
+ * Returns `pools` with the pool of the manifest's OpenStackCluster. If `pools` has one of that name, its settings apply where the
+ * OpenStackCluster has none.
+ */
+export const withOpenStackPool = (
+  resources: readonly Resource[],
+  pools: readonly ProvisionedPool[],
+  withDefaults: (given: { readonly command: string; readonly idleTimeout: string }) => Provisioner,
+): readonly ProvisionedPool[] => {
+  const spec = ofKind(resources, 'OpenStackCluster')[0]?.manifest?.spec;
+  if (spec === undefined) return pools;
+  const { name, cloudName, region } = spec.identityRef;
+  const data = readSecretData(findManifest(resources, 'Secret', name));
+  const read = (key: string): string => decodeText(data.get(key) ?? new Uint8Array()) ?? '';
+  const template = findManifest(resources, 'KubeadmControlPlane').spec.machineTemplate.infrastructureRef.name;
+  const { flavor, image, rootVolume } = findManifest(resources, 'OpenStackMachineTemplate', template).spec.template.spec.parameters;
+  const env: Provisioner['env'] = [
+    { name: OPENSTACK_VARIABLES.clouds, value: read(CLOUDS_SECRET.clouds), isSecret: true },
+    { name: OPENSTACK_VARIABLES.authority, value: read(CLOUDS_SECRET.authority) },
+    { name: 'OS_CLOUD', value: cloudName },
+    { name: 'OS_REGION_NAME', value: region ?? '' },
+  ];
+  const poolName = findOpenStackPool(resources);
+  // As in Cluster API, a server goes with its Machine.
+  const usual = { name: poolName, ...DEFAULT_HOST, provisioner: withDefaults({ command: OPENSTACK_PROGRAM, idleTimeout: '0s' }) };
+  const pool: ProvisionedPool = pools.find((one) => one.name === poolName) ?? usual;
+  const provisioner = {
+    ...pool.provisioner,
+    env: [...pool.provisioner.env, ...env.filter(({ value }) => value.trim() !== '')],
+    parameters: { loadBalancer: withoutEmpty({ flavor, image, rootVolume }), ...pool.provisioner.parameters, ...spec.parameters },
+  };
+  return [...pools.filter((one) => one !== pool), { ...pool, provisioner }];
+};
+
+/** Returns the endpoint of an OpenStackCluster. Slipway runs a load balancer unless the manifest names an endpoint that the user serves. */
+export const convertOpenStackEndpoint = (
+  { host, port, hasLoadBalancer, parameters }: OpenStackClusterManifest['spec'],
+  cluster: { readonly pool: string; readonly apiServerPort: number },
+): DesiredEndpoint => {
+  const hasAddress = parameters.endpointFloatingIP !== undefined;
+  // Without a load balancer or floating IP of its own, Cluster API leaves the endpoint to the user, for example to kube-vip.
+  const isUsers = host !== undefined && !hasLoadBalancer && !hasAddress;
+  return {
+    port: port ?? cluster.apiServerPort,
+    ...defined({
+      host: host?.toLowerCase(),
+      ordered: isUsers ? undefined : { pool: cluster.pool, replicas: hasLoadBalancer ? ORDERED_LOAD_BALANCERS : 1 },
+    }),
+  };
+};

@@ -1,0 +1,89 @@
+import { z } from 'zod';
+
+/** Name of the provisioner for OpenStack, which comes with Slipway. */
+export const OPENSTACK_PROGRAM = 'slipway-openstack';
+
+/** Environment variables that give the program the content of a clouds.yaml and of a CA certificate instead of their files. */
+export const OPENSTACK_VARIABLES = { clouds: 'OS_CLOUDS_YAML', authority: 'OS_CACERT_PEM' } as const;
+
+/** Keys of the Secret that an OpenStackCluster names. */
+export const CLOUDS_SECRET = { clouds: 'clouds.yaml', authority: 'cacert' } as const;
+
+/** Returns the name of the pool that an OpenStackCluster stands for. */
+export const nameOpenStackPool = (cluster: string): string => `${cluster}-openstack`;
+
+export const DEFAULT_OPENSTACK_CIDR = '10.6.0.0/24';
+
+const word = z.string().min(1);
+const words = z.array(word);
+
+/** Names one resource of the cloud: by its name or ID, or by a filter that only this resource matches. */
+const selector = z.union([
+  word,
+  z.strictObject({ name: word, projectID: word, cidr: word, tags: words, tagsAny: words, notTags: words, notTagsAny: words }).partial(),
+]);
+
+const rule = z
+  .strictObject({
+    role: z.enum(['control-plane', 'worker']),
+    direction: z.enum(['ingress', 'egress']),
+    etherType: z.enum(['IPv4', 'IPv6']),
+    protocol: word,
+    portRangeMin: z.int(),
+    portRangeMax: z.int(),
+    remoteIPPrefix: word,
+    remoteGroupID: word,
+    description: word,
+  })
+  .partial();
+
+const rootVolume = z.strictObject({
+  sizeGiB: z.int().positive(),
+  type: word.optional(),
+  zone: word.optional(),
+  inMachineZone: z.boolean().optional(),
+});
+
+/** The parameters of slipway-openstack. docs/openstack.md explains each. */
+export const openStackParametersSchema = z
+  .strictObject({
+    network: selector,
+    subnet: selector,
+    cidr: z.cidrv4(),
+    dnsNameservers: z.array(z.ipv4()),
+    allocationPools: z.array(z.strictObject({ start: z.ipv4(), end: z.ipv4() })),
+    mtu: z.int().positive(),
+    router: selector,
+    externalNetwork: z.union([z.literal(false), selector]),
+    floatingIPs: z.boolean(),
+    allowedCIDRs: z.array(z.cidrv4()).min(1),
+    securityGroupRules: z.array(rule),
+    serverGroupPolicy: z.enum(['soft-anti-affinity', 'anti-affinity']),
+    endpointFixedIP: z.ipv4(),
+    endpointFloatingIP: z.ipv4(),
+    loadBalancer: z.strictObject({ flavor: word, image: selector, rootVolume }).partial(),
+    tags: words,
+
+    flavor: word,
+    image: selector,
+    rootVolume,
+    serverTags: words,
+    keyName: word,
+    securityGroups: z.array(selector),
+    serverGroup: word,
+    configDrive: z.boolean(),
+    metadata: z.record(word, z.string()),
+    schedulerHints: z.record(word, z.string()),
+    port: z.strictObject({ network: selector, subnet: selector, vnicType: word, allowedAddresses: words }).partial(),
+
+    // Slipway itself reads these.
+    cpu: z.unknown(),
+    memory: z.unknown(),
+    zone: z.unknown(),
+    labels: z.unknown(),
+  })
+  .partial();
+
+export type OpenStackParameters = Omit<z.output<typeof openStackParametersSchema>, 'cpu' | 'memory' | 'zone' | 'labels'>;
+export type OpenStackSelector = z.output<typeof selector>;
+export type OpenStackRule = z.output<typeof rule>;

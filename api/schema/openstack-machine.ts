@@ -1,0 +1,158 @@
+import { z } from 'zod';
+import { withoutEmpty } from '../generate/without-empty.ts';
+import { apiVersionOf } from '../kinds.ts';
+import type { OpenStackParameters, OpenStackSelector } from '../openstack-parameters.ts';
+import { checkObjectName } from '../validation/names.ts';
+import { providerID } from './docker.ts';
+import { integer, list, notSupported, object, only, text, type Body } from './fields.ts';
+import { objectMeta, status } from './metadata.ts';
+import {
+  atMostOne,
+  identityRef,
+  ignored,
+  listIgnored,
+  optionalWord,
+  resourceSelector,
+  selectorOf,
+  subnetSelector,
+  word,
+  words,
+} from './openstack-fields.ts';
+
+const PLAIN_PORT = ['Slipway makes an ordinary port for each machine', 'leave it out'] as const;
+const PORT_NAMES = 'Slipway finds a port by the name and description that it gives it';
+const SAME_TEMPLATE = 'all Machines of the template would have the same address';
+
+const securityGroups = list(resourceSelector, { max: 20 }).optional();
+const byName = selectorOf(object({ name: optionalWord }));
+
+const key = text((value) =>
+  /^[\w.: -]{1,255}$/.test(value)
+    ? undefined
+    : { message: 'is not a key that Nova accepts', expected: 'use letters, digits, "-", "_", "." and ":"' },
+);
+
+const port = object({
+  network: resourceSelector,
+  fixedIPs: atMostOne(
+    object({ subnet: subnetSelector, ipAddress: notSupported(SAME_TEMPLATE, 'leave it out') }),
+    'a machine has one address',
+  ),
+  securityGroups,
+  allowedAddressPairs: list(object({ ipAddress: word, macAddress: notSupported(SAME_TEMPLATE, 'leave it out') }), { max: 9 }).optional(),
+  vnicType: optionalWord,
+  tags: ignored("a port gets the OpenStackCluster's tags"),
+  description: ignored(PORT_NAMES),
+  nameSuffix: ignored(PORT_NAMES),
+  disablePortSecurity: ignored('the port keeps its security groups, because the machine may have a floating IP'),
+  enablePortSecurity: only([true], { message: 'the port keeps its security groups, because the machine may have a floating IP' }),
+  adminStateUp: only([true], { message: 'a machine needs its port' }),
+  macAddress: notSupported(SAME_TEMPLATE, 'leave it out'),
+  trunk: notSupported(...PLAIN_PORT),
+  hostID: notSupported(...PLAIN_PORT),
+  profile: notSupported(...PLAIN_PORT),
+  propagateUplinkStatus: notSupported(...PLAIN_PORT),
+  valueSpecs: notSupported(...PLAIN_PORT),
+});
+
+const hint = object({
+  name: key,
+  value: object({
+    type: z.enum(['Bool', 'String', 'Number']),
+    bool: z.boolean().optional(),
+    number: z.number().optional(),
+    string: optionalWord,
+  }),
+});
+
+const commonFields = {
+  image: selectorOf(object({ name: optionalWord, tags: words }), {
+    imageRef: notSupported('an Image of the OpenStack Resource Controller exists only in a management cluster', 'write id or filter'),
+  }).describe("An image that [suits a host](../hosts.md) and has cloud-init. Default: the pool's."),
+  rootVolume: object({
+    sizeGiB: integer({ min: 1, max: 1_000_000, expected: 'write the size in GiB' }),
+    type: optionalWord,
+    availabilityZone: object({ from: z.enum(['Name', 'Machine']).optional(), name: optionalWord }).optional(),
+  })
+    .optional()
+    .describe('Boots from a volume, which is deleted with the server.'),
+  sshKeyName: optionalWord.describe("A key pair for your own logins. Slipway's does not depend on it."),
+  ports: atMostOne(port, 'a machine has one port').describe("Default: a port in the cluster's subnet."),
+  securityGroups: securityGroups.describe("Existing groups that machines get beside the cluster's own."),
+  serverGroup: byName.describe("An existing server group. Default for control planes: the cluster's own, with `soft-anti-affinity`."),
+  tags: words.describe("Tags for the server, beside the OpenStackCluster's."),
+  serverMetadata: list(object({ key, value: z.string() }), { max: 100, key: (entry) => entry.key }).optional(),
+  configDrive: z.boolean().optional(),
+  schedulerHintAdditionalProperties: list(hint, { max: 20, key: ({ name }) => name }).optional(),
+  identityRef: identityRef.optional().describe("Must be the OpenStackCluster's."),
+  floatingIPPoolRef: ignored("each machine gets a floating IP from the cluster's external network"),
+  trunk: notSupported(...PLAIN_PORT),
+  additionalBlockDevices: notSupported('Slipway gives a machine one disk', 'use a larger flavor or rootVolume'),
+  providerID,
+};
+
+const specV1Beta1 = object({ ...commonFields, flavor: optionalWord, flavorID: optionalWord });
+const specV1Beta2 = object({ ...commonFields, flavor: byName.describe("Default: the pool's.") });
+
+type Spec = Omit<z.output<typeof specV1Beta2>, 'flavor'>;
+
+const toName = (selector: OpenStackSelector | undefined): string | undefined => (typeof selector === 'string' ? selector : selector?.name);
+
+const toVolume = ({ sizeGiB, type, availabilityZone }: NonNullable<Spec['rootVolume']>): OpenStackParameters['rootVolume'] => ({
+  sizeGiB,
+  ...withoutEmpty({ type, zone: availabilityZone?.name, inMachineZone: availabilityZone?.from === 'Machine' || undefined }),
+});
+
+const toParameters = (spec: Spec, flavor: string | undefined): OpenStackParameters => {
+  const [first] = spec.ports ?? [];
+  return withoutEmpty({
+    flavor,
+    image: spec.image,
+    rootVolume: spec.rootVolume && toVolume(spec.rootVolume),
+    keyName: spec.sshKeyName,
+    securityGroups: [...(spec.securityGroups ?? []), ...(first?.securityGroups ?? [])].filter((group) => group !== undefined),
+    serverGroup: toName(spec.serverGroup),
+    serverTags: spec.tags,
+    configDrive: spec.configDrive || undefined,
+    metadata: Object.fromEntries((spec.serverMetadata ?? []).map((entry) => [entry.key, entry.value])),
+    schedulerHints: Object.fromEntries(
+      (spec.schedulerHintAdditionalProperties ?? []).map(({ name, value }) => [
+        name,
+        String(value.string ?? value.number ?? value.bool ?? ''),
+      ]),
+    ),
+    port: withoutEmpty({
+      network: first?.network,
+      subnet: first?.fixedIPs?.[0]?.subnet,
+      vnicType: first?.vnicType,
+      allowedAddresses: first?.allowedAddressPairs?.map(({ ipAddress }) => ipAddress),
+    }),
+  });
+};
+
+/** Converts a spec to the parameters of slipway-openstack. */
+const convertSpec = (spec: Spec, flavor: string | undefined) => ({
+  parameters: toParameters(spec, flavor),
+  identityRef: spec.identityRef,
+  warnings: listIgnored(spec, ['spec', 'template', 'spec']),
+});
+
+const templateOf = <Schema extends z.ZodType>(version: 'v1beta1' | 'v1beta2', spec: Schema) =>
+  object({
+    apiVersion: z.literal(apiVersionOf('OpenStackMachineTemplate', version)),
+    kind: z.literal('OpenStackMachineTemplate'),
+    metadata: objectMeta(checkObjectName),
+    spec: object({ template: object({ spec }) }),
+    status,
+  });
+
+export const openStackMachineTemplateSchema = templateOf(
+  'v1beta1',
+  specV1Beta1.transform((spec) => convertSpec(spec, spec.flavorID || spec.flavor)),
+);
+export const openStackMachineTemplateV1Beta2 = templateOf(
+  'v1beta2',
+  specV1Beta2.transform((spec) => convertSpec(spec, toName(spec.flavor))),
+);
+
+export type OpenStackMachineTemplateManifest = Body<typeof openStackMachineTemplateSchema>;

@@ -1,0 +1,112 @@
+import { execFile } from 'node:child_process';
+import { z } from 'zod';
+import type { OpenStackSelector } from '../../api/openstack-parameters.ts';
+import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
+
+/** The cloud cannot serve the request now. This is an answer of the protocol, not a failure. */
+export class Refused extends Error {
+  readonly reason: ProvisionerRefusal['reason'];
+
+  constructor(reason: ProvisionerRefusal['reason'], message: string) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
+/** Returns the error for a message of OpenStack: Refused if it reports a quota or a lack of hypervisors or addresses. */
+export function toError(message: string): Error {
+  if (/quota exceeded|OverQuota|exceeds allowed .*quota|LimitExceeded/i.test(message)) return new Refused('QuotaExceeded', message);
+  if (/No valid host|No more IP addresses|Exhausted all hosts/i.test(message)) return new Refused('NoCapacity', message);
+  return new Error(message);
+}
+
+/** Flags without their dashes. `true` is a flag without a value, a list repeats the flag, and `false` and undefined leave it out. */
+export type Flags = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+export type Client = {
+  /** Runs a command that prints nothing, such as `port delete`. */
+  readonly run: (command: string, flags: Flags, ...names: readonly string[]) => Promise<void>;
+  /** Runs a command, and returns its JSON. */
+  readonly read: <T>(schema: z.ZodType<T>, command: string, flags: Flags, ...names: readonly string[]) => Promise<T>;
+};
+
+/** Compute API of OpenStack Pike. It is the first that takes tags for a new server. */
+const COMPUTE_API = '2.52';
+
+/** Runs OpenStack's command line client in this environment. */
+export function createClient(env: NodeJS.ProcessEnv): Client {
+  const call = (command: string, flags: Flags, names: readonly string[]): Promise<string> => {
+    const args = [`--os-compute-api-version=${COMPUTE_API}`, ...command.split(' '), ...toArguments(flags), ...names];
+    return new Promise((resolve, reject) => {
+      const child = execFile('openstack', args, { env, maxBuffer: 256 * 1024 * 1024 }, (error, stdout, stderr) => {
+        if (error === null) resolve(stdout);
+        else if (error.code === 'ENOENT') reject(new Error('the program "openstack" is not on PATH: install python-openstackclient'));
+        else reject(toError(`openstack ${command}: ${stderr.trim() || `ended with ${error.signal ?? error.code}`}`));
+      });
+      // The client would wait for a missing password.
+      child.stdin?.end();
+    });
+  };
+  return {
+    run: async (command, flags, ...names) => void (await call(command, flags, names)),
+    async read(schema, command, flags, ...names) {
+      const parsed = schema.safeParse(JSON.parse(await call(command, { ...flags, format: 'json' }, names)));
+      if (parsed.success) return parsed.data;
+      throw new Error(`openstack ${command} printed unexpected JSON; use version 6 or later: ${z.prettifyError(parsed.error)}`);
+    },
+  };
+}
+
+const toArguments = (flags: Flags): readonly string[] =>
+  Object.entries(flags).flatMap(([name, value]) => {
+    if (value === undefined || value === false) return [];
+    return value === true ? [`--${name}`] : [value].flat().map((one) => `--${name}=${one}`);
+  });
+
+/** Milliseconds between two looks at a resource that the cloud is still working on. */
+export const POLL_MS = 3_000;
+
+export const withID = z.object({ id: z.string() });
+const rows = z.array(z.object({ ID: z.string(), Name: z.string().nullable(), Subnet: z.string().optional() }));
+
+export type ResourceKind = 'network' | 'subnet' | 'router' | 'port' | 'security group' | 'server group' | 'image';
+
+/** Kinds whose `list` command has no flag --name. */
+const LISTED_WHOLE: ReadonlySet<ResourceKind> = new Set(['security group', 'server group']);
+
+/** Returns the IDs of the resources that match a filter. */
+export async function findAll(
+  client: Client,
+  kind: ResourceKind,
+  { name, cidr, projectID, tags, tagsAny, notTags, notTagsAny }: Exclude<OpenStackSelector, string>,
+  flags: Flags = {},
+): Promise<readonly string[]> {
+  const found = await client.read(rows, `${kind} list`, {
+    ...flags,
+    name: LISTED_WHOLE.has(kind) ? undefined : name,
+    project: projectID,
+    ...(kind === 'image' ? { tag: tags } : { tags: tags?.join(',') }),
+    'any-tags': tagsAny?.join(','),
+    'not-tags': notTags?.join(','),
+    'not-any-tags': notTagsAny?.join(','),
+  });
+  return found.filter((row) => (name ?? row.Name) === row.Name && (cidr ?? row.Subnet) === row.Subnet).map(({ ID }) => ID);
+}
+
+/** Returns a name or ID that the client accepts for the selected resource. @throws unless exactly one resource matches a filter */
+export async function select(client: Client, kind: ResourceKind, selector: OpenStackSelector, flags: Flags = {}): Promise<string> {
+  if (typeof selector === 'string') return selector;
+  const [id, ...others] = await findAll(client, kind, selector, flags);
+  if (id !== undefined && others.length === 0) return id;
+  throw new Error(`${id === undefined ? 'no' : 'more than one'} ${kind} matches ${JSON.stringify(selector)}; name one by its ID`);
+}
+
+/** Returns the ID of the resource with this name. Creates the resource if it does not exist. */
+export async function ensure(client: Client, kind: ResourceKind, name: string, flags: Flags): Promise<string> {
+  const [found] = await findAll(client, kind, { name });
+  return found ?? (await client.read(withID, `${kind} create`, flags, name)).id;
+}
+
+export async function remove(client: Client, kind: ResourceKind | 'floating ip', ids: readonly string[]): Promise<void> {
+  if (ids.length > 0) await client.run(`${kind} delete`, {}, ...ids);
+}

@@ -1,0 +1,45 @@
+import { mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readCloud } from '../../api/read/clouds-yaml.ts';
+import { OPENSTACK_VARIABLES } from '../../api/openstack-parameters.ts';
+
+/**
+ * Returns the client's environment. If a variable holds the content of a clouds.yaml, the client gets only that cloud, and none of
+ * the OS_ variables that the worker may have for another.
+ */
+export function prepareEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const { [OPENSTACK_VARIABLES.clouds]: clouds, [OPENSTACK_VARIABLES.authority]: authority, ...rest } = env;
+  const cacert = authority ? writeSecretFile(authority) : undefined;
+  if (!clouds) return cacert === undefined ? rest : { ...rest, OS_CACERT: cacert };
+  const { cloud, wrong } = readCloud(clouds, env['OS_CLOUD'] ?? '');
+  if (cloud === undefined) throw new Error(`${OPENSTACK_VARIABLES.clouds} ${wrong.message}; ${wrong.expected} (OS_CLOUD names the cloud)`);
+  const settings = {
+    // Cluster API recognises an application credential by its fields, whereas the client needs its type.
+    ...('application_credential_secret' in cloud.auth ? { auth_type: 'v3applicationcredential' } : {}),
+    ...cloud,
+    ...(cacert === undefined ? {} : { cacert }),
+    ...(env['OS_REGION_NAME'] ? { region_name: env['OS_REGION_NAME'] } : {}),
+  };
+  return {
+    ...Object.fromEntries(Object.entries(rest).filter(([name]) => !name.startsWith('OS_'))),
+    OS_CLOUD: 'slipway',
+    OS_CLIENT_CONFIG_FILE: writeSecretFile(JSON.stringify({ clouds: { slipway: settings } })),
+  };
+}
+
+/**
+ * Writes a file that exists until this process ends, and returns its path. On Linux the file is only an open descriptor, so that
+ * nothing stays on the disk if the process is killed.
+ */
+export function writeSecretFile(content: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'slipway-openstack-'));
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
+  const path = join(folder, 'secret');
+  const descriptor = openSync(path, 'w', 0o600);
+  const isLinux = process.platform === 'linux';
+  if (isLinux) removeFolder();
+  else process.once('exit', removeFolder);
+  writeFileSync(descriptor, content);
+  return isLinux ? `/proc/${process.pid}/fd/${descriptor}` : path;
+}

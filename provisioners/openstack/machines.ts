@@ -1,0 +1,124 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { z } from 'zod';
+import type { OpenStackParameters } from '../../api/openstack-parameters.ts';
+import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { findAll, POLL_MS, remove, select, toError, withID, type Client, type Flags } from './client.ts';
+import { sharedSchema } from './cluster.ts';
+import { writeSecretFile } from './credentials.ts';
+import { ensureFloatingIP, ensurePort, findFloatingIPs, ofOrder } from './ownership.ts';
+import { ensureRootVolume, removeVolumes } from './volumes.ts';
+
+type Request<Kind> = Extract<ProvisionerRequest, { kind: Kind }>;
+type Shared = z.output<typeof sharedSchema>;
+
+const servers = z.array(
+  z.object({ ID: z.string(), Status: z.string(), 'Created At': z.string(), Properties: z.record(z.string(), z.string()).nullable() }),
+);
+const serverState = z.object({ id: z.string(), status: z.string(), fault: z.object({ message: z.string() }).nullish() });
+
+/** Returns the servers whose metadata has all tags of the request. */
+async function findServers(client: Client, { tags }: Pick<ProvisionerRequest, 'tags'>): Promise<z.output<typeof servers>> {
+  const flags = { 'no-name-lookup': true, limit: -1, column: ['ID', 'Status', 'Created At', 'Properties'] };
+  const all = await client.read(servers, 'server list', flags);
+  return all.filter(({ Properties }) => Object.entries(tags).every(([name, value]) => Properties?.[name] === value));
+}
+
+export async function listMachines(client: Client, request: Request<'ListRequest'>): Promise<ProvisionerAnswer<'ListRequest'>['machines']> {
+  return (await findServers(client, request)).flatMap(({ ID, Properties, 'Created At': createdAt }) => {
+    const order = Properties?.['slipway-order'];
+    return order === undefined ? [] : [{ order, id: ID, createdAt }];
+  });
+}
+
+/** Makes the port, the floating IP and the server of an order, unless they exist, and waits until the server runs. */
+export async function createMachine(
+  client: Client,
+  request: Request<'CreateRequest'>,
+  given: OpenStackParameters,
+): Promise<{ readonly id: string; readonly address: string }> {
+  const parameters = request.role === 'load-balancer' ? { ...given, ...given.loadBalancer } : given;
+  const { flavor, image, rootVolume, tags } = parameters;
+  if (flavor === undefined || image === undefined) {
+    throw new Error(`the parameter ${flavor === undefined ? 'flavor' : 'image'} is missing; set it in the pool or the machine template`);
+  }
+  const shared = sharedSchema.parse(request.shared);
+  const owner = ofOrder(request);
+  const port = await ensurePort(client, owner, () => describePort(client, request, parameters, shared));
+  const network = shared.floatingNetwork;
+  const address = network === undefined ? port.address : await ensureFloatingIP(client, { owner, port: port.id, network, tags });
+
+  const found = await findServers(client, request);
+  const known = (found.find(({ Status }) => Status !== 'ERROR') ?? found[0])?.ID;
+  const group =
+    parameters.serverGroup === undefined ? shared.serverGroups[request.role] : await findServerGroup(client, parameters.serverGroup);
+  const create = async (): Promise<string> => {
+    const source = { image: await select(client, 'image', image) };
+    const volume =
+      rootVolume && (await ensureRootVolume(client, owner, { ...rootVolume, ...source, failureDomain: request.failureDomain }));
+    const flags = {
+      flavor,
+      ...(volume === undefined ? source : { volume }),
+      port: port.id,
+      'availability-zone': request.failureDomain,
+      'key-name': parameters.keyName,
+      'use-config-drive': parameters.configDrive,
+      'user-data': writeSecretFile(request.userData),
+      property: toPairs({ ...parameters.metadata, ...request.tags }),
+      hint: toPairs({ ...(group === undefined ? {} : { group }), ...parameters.schedulerHints }),
+      tag: [...new Set([...(tags ?? []), ...(parameters.serverTags ?? [])])],
+    };
+    return (await client.read(withID, 'server create', flags, request.order)).id;
+  };
+  const id = known ?? (await create());
+  await waitUntilBuilt(client, id);
+  return { id, address };
+}
+
+async function describePort(
+  client: Client,
+  { role }: Request<'CreateRequest'>,
+  parameters: OpenStackParameters,
+  shared: Shared,
+): Promise<Flags> {
+  const { network, subnet = network === undefined ? shared.subnet : undefined, vnicType, allowedAddresses = [] } = parameters.port ?? {};
+  const groups = await Promise.all((parameters.securityGroups ?? []).map((group) => select(client, 'security group', group)));
+  const virtual = role === 'load-balancer' && shared.virtualAddress !== undefined ? [shared.virtualAddress] : [];
+  return {
+    network: await select(client, 'network', network ?? shared.network),
+    'fixed-ip': subnet === undefined ? undefined : `subnet=${await select(client, 'subnet', subnet)}`,
+    'security-group': [...['all', role].flatMap((name) => shared.securityGroups[name] ?? []), ...groups],
+    // Neutron drops the packets of an address that is neither the port's own nor one of these.
+    'allowed-address': [...virtual, ...allowedAddresses].map((address) => `ip-address=${address}`),
+    'vnic-type': vnicType,
+    tag: parameters.tags,
+  };
+}
+
+/** Returns the ID of a server group, because a scheduler hint takes no name. */
+const findServerGroup = async (client: Client, group: string): Promise<string> =>
+  (await client.read(withID, 'server group show', {}, group)).id;
+
+const toPairs = (values: Readonly<Record<string, string>>): readonly string[] => Object.entries(values).map((pair) => pair.join('='));
+
+/** Waits until Nova has built a server. Removes a server that failed, so that the next request makes another. */
+async function waitUntilBuilt(client: Client, id: string): Promise<void> {
+  for (;;) {
+    const { status, fault } = await client.read(serverState, 'server show', {}, id);
+    if (status === 'ERROR') {
+      await client.run('server delete', { wait: true }, id);
+      throw toError(`Nova could not build the server: ${fault?.message ?? 'it gives no reason'}`);
+    }
+    if (status !== 'BUILD') return;
+    await delay(POLL_MS);
+  }
+}
+
+/** Removes the server, floating IP, port and root volume of an order. */
+export async function deleteMachine(client: Client, request: Request<'DeleteRequest'>): Promise<void> {
+  const owner = ofOrder(request);
+  const ids = (await findServers(client, request)).map(({ ID }) => ID);
+  if (ids.length > 0) await client.run('server delete', { wait: true }, ...ids);
+  await remove(client, 'floating ip', await findFloatingIPs(client, owner));
+  await remove(client, 'port', await findAll(client, 'port', { name: owner.name }));
+  await removeVolumes(client, owner);
+}

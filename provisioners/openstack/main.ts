@@ -1,0 +1,70 @@
+/** slipway-openstack: reads one request of the provisioner protocol, and serves it with OpenStack's command line client. */
+import { text } from 'node:stream/consumers';
+import { z } from 'zod';
+import { OPENSTACK_PROGRAM, openStackParametersSchema } from '../../api/openstack-parameters.ts';
+import { PROVISIONER_API_VERSION, provisionerRequestSchema, type ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { createClient, Refused } from './client.ts';
+import { cleanUp, prepare } from './cluster.ts';
+import { prepareEnvironment } from './credentials.ts';
+import { createMachine, deleteMachine, listMachines } from './machines.ts';
+
+const USAGE = `${OPENSTACK_PROGRAM} takes no arguments. It reads one JSON request of ${PROVISIONER_API_VERSION} from standard input.
+Name it as the provisioner of an SSHHostPool, or apply a manifest with an OpenStackCluster.`;
+
+async function serve(request: ProvisionerRequest): Promise<object> {
+  const client = createClient(prepareEnvironment(process.env));
+  // Only requests that make something check the parameters, so that a wrong one never keeps a machine from being removed.
+  const readParameters = () => check(openStackParametersSchema, request.parameters, 'the parameters are not valid');
+  switch (request.kind) {
+    case 'PrepareRequest':
+      return { kind: 'PrepareAnswer', ...(await prepare(client, request, readParameters())) };
+    case 'CreateRequest':
+      return { kind: 'CreateAnswer', ...(await createMachine(client, request, readParameters())) };
+    case 'ListRequest':
+      return { kind: 'ListAnswer', machines: await listMachines(client, request) };
+    case 'DeleteRequest':
+      await deleteMachine(client, request);
+      return { kind: 'DeleteAnswer' };
+    case 'CleanUpRequest':
+      await cleanUp(client, request);
+      return { kind: 'CleanUpAnswer' };
+  }
+}
+
+function check<T>(schema: z.ZodType<T>, value: unknown, problem: string): T {
+  const parsed = schema.safeParse(value);
+  if (parsed.success) return parsed.data;
+  const issues = parsed.error.issues.map(({ path, message }) => (path.length === 0 ? message : `${path.join('.')}: ${message}`));
+  throw new Error(`${problem}: ${issues.join('; ')}. Nothing was changed.`);
+}
+
+async function readRequest(): Promise<ProvisionerRequest> {
+  if (process.argv.length > 2 || process.stdin.isTTY) throw new Error(USAGE);
+  let value: unknown;
+  try {
+    value = JSON.parse(await text(process.stdin));
+  } catch {
+    // The parser's message would quote the request, which holds a private key.
+    throw new Error(`standard input is not JSON. ${USAGE}`);
+  }
+  const request = check(provisionerRequestSchema, value, 'the request is not valid');
+  // Without its tags, a request would select servers of others.
+  const needed = ['installation', 'pool', ...('order' in request ? ['order'] : []), ...('cluster' in request ? ['cluster'] : [])];
+  const missing = needed.find((name) => !request.tags[`slipway-${name}`]);
+  if (missing !== undefined) throw new Error(`the request lacks the tag slipway-${missing}. Nothing was changed.`);
+  return request;
+}
+
+const answer = (fields: object): void =>
+  void process.stdout.write(`${JSON.stringify({ apiVersion: PROVISIONER_API_VERSION, ...fields })}\n`);
+
+try {
+  answer(await serve(await readRequest()));
+} catch (error) {
+  if (error instanceof Refused) {
+    answer({ kind: 'Refusal', reason: error.reason, message: error.message });
+  } else {
+    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,15 @@
+#!/usr/bin/env node
+// @ts-check
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+/** The installed command. In a package it runs the built files; in a checkout the sources, which need Node 24. */
+const sources = new URL('openstack/main.ts', import.meta.url);
+if (!existsSync(sources)) {
+  await import(new URL('../dist/provisioners/openstack/main.js', import.meta.url).href);
+} else if (Number.parseInt(process.versions.node, 10) >= 24) {
+  await import(sources.href);
+} else {
+  const { runWithNode24 } = await import('../packaging/node-24.mjs');
+  await runWithNode24(fileURLToPath(sources));
+}

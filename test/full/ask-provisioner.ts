@@ -1,0 +1,65 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import {
+  PROVISIONER_API_VERSION,
+  provisionerAnswerSchemas,
+  provisionerRefusalSchema,
+  provisionerRequestSchema,
+  type ProvisionerAnswer,
+  type ProvisionerRequest,
+} from '../../api/provisioner-protocol.ts';
+
+type Kind = ProvisionerRequest['kind'];
+type Fields = Readonly<Record<string, unknown>> & { readonly order?: string; readonly pool?: string };
+
+export const TEST_CLUSTER = { name: 'prod', uid: '7d1c0b6e-52f4-4c39-9d53-0f6f4f1b2a10', apiServerPort: 6443, podCIDR: '192.168.0.0/16' };
+export const USER_DATA = '#cloud-config\n{"ssh_keys":{"ed25519_private":"a key\\nof \'two\' $lines"}}\n';
+
+/** Calls a provisioner as Slipway does, and checks its answers against the protocol. */
+export function askProvisioner(program: { readonly command: string; readonly env: NodeJS.ProcessEnv; readonly parameters: object }) {
+  const start = (kind: Kind, { pool = 'cloud', ...fields }: Fields = {}) => {
+    const tags = {
+      'slipway-installation': 'test',
+      'slipway-pool': pool,
+      ...(kind === 'ListRequest' || kind === 'DeleteRequest' ? {} : { 'slipway-cluster': TEST_CLUSTER.uid }),
+      ...(fields.order === undefined ? {} : { 'slipway-order': fields.order }),
+    };
+    const usual = { cluster: TEST_CLUSTER, shared: {}, role: 'worker', userData: USER_DATA };
+    const parameters = { ...program.parameters, ...Object(fields['parameters']) };
+    const request = provisionerRequestSchema.parse({
+      apiVersion: PROVISIONER_API_VERSION,
+      kind,
+      pool,
+      tags,
+      ...usual,
+      ...fields,
+      parameters,
+    });
+    const child = spawn(program.command, { env: program.env, detached: true });
+    child.stdin.end(JSON.stringify(request));
+    const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    return {
+      /** Kills the program and the client that it runs. */
+      async kill(): Promise<void> {
+        if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+        await ended;
+      },
+      async answer(): Promise<unknown> {
+        const [stdout, stderr] = await ended;
+        if (child.exitCode !== 0) throw new Error(stderr);
+        return JSON.parse(stdout) as unknown;
+      },
+    };
+  };
+  const schemas: { readonly [K in Kind]: { readonly parse: (value: unknown) => ProvisionerAnswer<K> } } = provisionerAnswerSchemas;
+  return {
+    start,
+    ask: async <K extends Kind>(kind: K, fields?: Fields): Promise<ProvisionerAnswer<K>> => {
+      const answer = await start(kind, fields).answer();
+      if (provisionerRefusalSchema.safeParse(answer).success) throw new Error(`refused: ${JSON.stringify(answer)}`);
+      return schemas[kind].parse(answer);
+    },
+    refusal: async (kind: Kind, fields?: Fields) => provisionerRefusalSchema.parse(await start(kind, fields).answer()),
+  };
+}

@@ -1,0 +1,89 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { docker, readInside } from '../../e2e/harness/docker.ts';
+import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { until } from '../../e2e/harness/until.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { scratchOfFile } from '../../scratch.ts';
+import { startCloud, type Cloud } from './cloud.ts';
+import { GUEST_NETWORK, runGuests } from './guests.ts';
+import { listEverything, listResources } from './inspect.ts';
+
+const folder = scratchOfFile();
+let cloud: Cloud;
+let guests: Awaited<ReturnType<typeof runGuests>>;
+beforeAll(async () => {
+  cloud = await startCloud(folder, GUEST_NETWORK.floating);
+  // The worker inherits this PATH, and finds the client there.
+  process.env['PATH'] = cloud.env['PATH'];
+  guests = await runGuests(cloud);
+});
+afterAll(async () => {
+  try {
+    await guests?.stop();
+  } finally {
+    await cloud?.stop();
+  }
+});
+const installed = useInstallation('openstack');
+
+/** Returns examples/openstack.yaml for the test's cloud, with one control plane and one worker. */
+async function writeManifest(cluster: string): Promise<string> {
+  const example = (await readFile(new URL('../../../examples/openstack.yaml', import.meta.url), 'utf8'))
+    .replace('cloudName: openstack', 'cloudName: test')
+    .replaceAll(/(name|clusterName): openstack/g, `$1: ${cluster}`)
+    .replaceAll(/replicas: \d/g, 'replicas: 1')
+    .replace('10.6.0.0/24', GUEST_NETWORK.subnet)
+    .replace('zone-a, zone-b, zone-c', 'south')
+    .replace('m1.medium', 'small')
+    .replace('m1.large', 'large')
+    .replaceAll('debian-12', 'debian');
+  const documents = [...parseAllDocuments(example)];
+  documents[0]?.setIn(['stringData', 'clouds.yaml'], cloud.cloudsYaml);
+  const path = join(folder, 'cluster.yaml');
+  await writeFile(path, documents.join(''));
+  return path;
+}
+
+test("a manifest of Cluster API's OpenStack kinds becomes a cluster behind a floating IP, and leaves nothing in the cloud", async () => {
+  const installation = installed();
+  const cluster = installation.clusterName('os');
+  await installation.succeed(['apply', '-f', await writeManifest(cluster), '--yes']);
+  note('the cluster is made');
+  const kubectl = await kubectlFor(installation, cluster);
+  expect((await getNodes(kubectl)).map(isReady)).toEqual([true, true]);
+  const servers = await listResources(cloud, 'servers');
+  expect(servers.map(({ flavor }) => flavor.original_name).toSorted()).toEqual(['large', 'small', 'small', 'small']);
+  expect(await kubectl('get', 'nodes', '--selector', 'topology.kubernetes.io/zone=south', '-o', 'name')).toContain('control-plane');
+
+  const ports = (await listResources(cloud, 'ports')).filter((port) => port.allowed_address_pairs.length > 0);
+  const virtualAddress = ports[0]?.allowed_address_pairs[0]?.ip_address;
+  const endpoint = (await listResources(cloud, 'floatingips')).find(({ fixed_ip_address }) => fixed_ip_address === virtualAddress);
+  expect(await kubectl('config', 'view')).toContain(`https://${endpoint?.floating_ip_address}:6443`);
+
+  const worker = servers.find(({ flavor }) => flavor.original_name === 'large')?.name ?? '';
+  const before = await listEverything(cloud);
+  await installation.succeed(['scale', `md/${cluster}-md-0`, '--replicas', '0', '--yes']);
+  const listGone = async () => {
+    const now = await listEverything(cloud);
+    return before.filter((name) => !now.includes(name));
+  };
+  await expect
+    .poll(listGone, { interval: 3_000 })
+    .toEqual([expect.stringMatching(/^floatingips\//), expect.stringContaining(`ports/${worker}`), `servers/${worker}`]);
+  note("the worker's server is gone");
+
+  const balancers = servers.filter(({ id }) => ports.some(({ device_id }) => device_id === id)).map(({ name }) => name);
+  const holds = await Promise.all(
+    balancers.map(async (name) => (await readInside(name, `ip -4 -o address show to ${virtualAddress}`)) !== ''),
+  );
+  expect(holds.toSorted((a, b) => Number(a) - Number(b))).toEqual([false, true]);
+  await docker.getContainer(balancers[holds.indexOf(true)] ?? '').kill();
+  await until('the other server to hold the address', async () => ((await kubectl('get', '--raw', '/readyz')) === 'ok' ? true : undefined));
+
+  await installation.succeed(['delete', 'cluster', cluster, '--yes']);
+  expect(await listEverything(cloud)).toEqual([]);
+});

@@ -1,0 +1,226 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { parseAllDocuments, stringify } from 'yaml';
+import { openStackParametersSchema } from '../../../api/openstack-parameters.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { adviceOf, problemsOf } from './support/parse-good.ts';
+
+const example = readFileSync(new URL('../../../examples/openstack.yaml', import.meta.url), 'utf8');
+const identityRef = { name: 'openstack-credentials', cloudName: 'openstack' };
+
+type Changes = {
+  readonly version?: string;
+  readonly cluster?: object;
+  readonly machine?: object;
+  readonly secret?: object;
+  readonly kubelet?: object;
+  readonly pool?: object;
+};
+
+/** Returns the example with other specs of its OpenStack kinds. */
+function manifest({ version = 'v1beta2', cluster, machine, secret, kubelet, pool }: Changes): string {
+  const documents = [...parseAllDocuments(example)].map((document) => {
+    const kind = String(document.get('kind'));
+    if (kind.startsWith('OpenStack')) document.set('apiVersion', `infrastructure.cluster.x-k8s.io/${version}`);
+    if (kind === 'OpenStackCluster') document.set('spec', { identityRef, ...cluster });
+    if (kind === 'OpenStackMachineTemplate' && machine) document.setIn(['spec', 'template', 'spec'], machine);
+    if (kind === 'Secret' && secret) document.set('stringData', secret);
+    if (kind === 'KubeadmConfigTemplate' && kubelet) {
+      document.setIn(['spec', 'template', 'spec'], { joinConfiguration: { nodeRegistration: kubelet } });
+    }
+    return stringify(document.toJS());
+  });
+  const own = { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'openstack-openstack' }, spec: pool };
+  return [...documents, ...(pool ? [stringify(own)] : [])].join('---\n');
+}
+
+function read(text: string) {
+  const result = parseManifest(text);
+  if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));
+  const [pool] = result.pools ?? [];
+  const machine = result.cluster.controlPlane.infrastructure.ssh?.parameters;
+  // The program must accept whatever a manifest is converted to.
+  openStackParametersSchema.parse({ ...pool?.provisioner.parameters, ...machine });
+  return { ...result, pool, machine, warned: result.warnings.map(({ path }) => path) };
+}
+
+test('the example becomes a cluster of hosts from a pool of its own, and only the pool has the credential', () => {
+  const { cluster, pool } = read(example);
+  expect(cluster.machineDeployments[0]?.infrastructure.ssh).toEqual({
+    pool: pool?.name,
+    parameters: { flavor: 'm1.large', image: 'debian-12' },
+  });
+  expect(cluster.endpoint).toEqual({ port: 6443, ordered: { pool: 'openstack-openstack', replicas: 2 } });
+  expect(cluster.failureDomains).toEqual(['zone-a', 'zone-b', 'zone-c'].map((name) => ({ name, controlPlane: true })));
+  expect(pool?.provisioner).toMatchObject({
+    command: 'slipway-openstack',
+    idleTimeoutMs: 0,
+    env: [
+      { name: 'OS_CLOUDS_YAML', value: expect.stringContaining('FILL-IN'), isSecret: true },
+      { name: 'OS_CLOUD', value: 'openstack' },
+    ],
+    parameters: { cidr: '10.6.0.0/24', loadBalancer: { flavor: 'm1.medium', image: 'debian-12' } },
+  });
+  expect(JSON.stringify(cluster)).not.toContain('FILL-IN');
+});
+
+test('both versions give the same parameters', () => {
+  const rule = { name: 'metrics', direction: 'ingress', protocol: 'tcp', portRangeMin: 9100, remoteIPPrefix: '10.9.0.0/16' };
+  const cluster = {
+    network: { filter: { tags: ['k8s'] } },
+    subnets: [{ id: 'a1' }],
+    externalNetwork: { filter: { name: 'public' } },
+    tags: ['a'],
+  };
+  const machine = {
+    image: { id: 'b2' },
+    sshKeyName: 'mine',
+    serverGroup: { filter: { name: 'spread' } },
+    securityGroups: [{ id: 'c3' }],
+    serverMetadata: [{ key: 'owner', value: 'ops' }],
+    rootVolume: { sizeGiB: 50, type: 'ssd' },
+    ports: [{ allowedAddressPairs: [{ ipAddress: '10.6.0.9' }] }],
+    schedulerHintAdditionalProperties: [{ name: 'near', value: { type: 'Bool', bool: true } }],
+  };
+  const older = read(
+    manifest({
+      version: 'v1beta1',
+      cluster: {
+        ...cluster,
+        apiServerFixedIP: '10.6.0.9',
+        apiServerPort: 443,
+        disableAPIServerFloatingIP: true,
+        managedSecurityGroups: { allNodesSecurityGroupRules: [rule] },
+      },
+      machine: { ...machine, flavor: 'small' },
+    }),
+  );
+  const newer = read(
+    manifest({
+      cluster: {
+        ...cluster,
+        apiServer: { fixedIP: '10.6.0.9', port: 443, enableFloatingIP: false },
+        managedSecurityGroups: { clusterNodesSecurityGroupRules: [rule] },
+      },
+      machine: { ...machine, flavor: { filter: { name: 'small' } } },
+    }),
+  );
+  expect(older).toEqual(newer);
+  expect(newer.cluster.endpoint).toMatchObject({ port: 443, ordered: { replicas: 1 } });
+  expect({ ...newer.pool?.provisioner.parameters, ...newer.machine }).toEqual({
+    network: { tags: ['k8s'] },
+    subnet: 'a1',
+    externalNetwork: 'public',
+    floatingIPs: false,
+    endpointFixedIP: '10.6.0.9',
+    securityGroupRules: [
+      { description: 'metrics', direction: 'ingress', protocol: 'tcp', portRangeMin: 9100, remoteIPPrefix: '10.9.0.0/16' },
+    ],
+    tags: ['a'],
+    loadBalancer: { flavor: 'small', image: 'b2', rootVolume: machine.rootVolume },
+    flavor: 'small',
+    image: 'b2',
+    rootVolume: machine.rootVolume,
+    keyName: 'mine',
+    serverGroup: 'spread',
+    securityGroups: ['c3'],
+    metadata: { owner: 'ops' },
+    port: { allowedAddresses: ['10.6.0.9'] },
+    schedulerHints: { near: 'true' },
+  });
+});
+
+test("an SSHHostPool of the pool's name gives the limits, and flavor and image where the template has none", () => {
+  const provisioner = {
+    command: 'slipway-openstack',
+    maxMachines: 9,
+    parameters: { flavor: 'small', image: 'ubuntu', cidr: '10.1.0.0/24' },
+  };
+  const { pools, machine } = read(
+    manifest({
+      cluster: { managedSubnets: [{ cidr: '10.2.0.0/24' }] },
+      machine: { flavor: { id: '42' } },
+      pool: { user: 'ops', provisioner },
+    }),
+  );
+  expect(pools).toMatchObject([{ user: 'ops', provisioner: { maxMachines: 9, parameters: { image: 'ubuntu', cidr: '10.2.0.0/24' } } }]);
+  expect(machine).toEqual({ flavor: '42' });
+});
+
+test('an endpoint that the manifest names gets a load balancer only if the manifest asks for one', () => {
+  const controlPlaneEndpoint = { host: 'API.example.com', port: 8443 };
+  expect(read(manifest({ cluster: { controlPlaneEndpoint } })).cluster.endpoint).toEqual({ host: 'api.example.com', port: 8443 });
+  const withAddress = read(manifest({ cluster: { controlPlaneEndpoint, apiServer: { floatingIP: '192.0.2.7' } } }));
+  expect(withAddress.cluster.endpoint).toMatchObject({ host: 'api.example.com', ordered: { replicas: 1 } });
+});
+
+test('each field that changes nothing gets a warning, and changes nothing', () => {
+  const machine = { flavor: { id: '1' }, image: { id: '2' } };
+  const plain = read(manifest({ machine }));
+  const full = read(
+    manifest({
+      cluster: {
+        bastion: { enabled: true },
+        apiServer: { managedLoadBalancer: { provider: 'ovn' } },
+        managedNetwork: { enablePortSecurity: false },
+        managedSecurityGroups: { clusterNodesSecurityGroupRules: [{ name: 'BGP', direction: 'ingress', remoteManagedGroups: ['worker'] }] },
+      },
+      machine: { ...machine, floatingIPPoolRef: { name: 'ips' } },
+      kubelet: {
+        name: '{{ local_hostname }}',
+        kubeletExtraArgs: [
+          { name: 'cloud-provider', value: 'external' },
+          { name: 'provider-id', value: "openstack:///'{{ instance_id }}'" },
+        ],
+      },
+    }),
+  );
+  expect([full.cluster, full.pool]).toEqual([plain.cluster, plain.pool]);
+  expect(plain.warned).toEqual([]);
+  expect([...new Set(full.warned)]).toEqual([
+    'spec.bastion',
+    'spec.apiServer.managedLoadBalancer.provider',
+    'spec.managedNetwork.enablePortSecurity',
+    'spec.managedSecurityGroups.clusterNodesSecurityGroupRules[0].remoteManagedGroups',
+    'spec.template.spec.floatingIPPoolRef',
+    'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs[0]',
+    'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs[1]',
+  ]);
+});
+
+describe('a manifest is refused', () => {
+  const machine = { flavor: { id: '1' }, image: { id: '2' } };
+  test.for<readonly [string, Changes, RegExp]>([
+    ['without an image', { machine: { flavor: { id: '1' } } }, /image: is missing; .*"openstack-openstack"/],
+    ['with a second port', { machine: { ...machine, ports: [{}, {}] } }, /ports: has 2 entries/],
+    ['with a flavor that looks like a flag', { machine: { ...machine, flavor: { id: '--help' } } }, /does not begin with "-"/],
+    [
+      'with a template of another cloud',
+      { machine: { ...machine, identityRef: { ...identityRef, cloudName: 'b' } } },
+      /identityRef: differs/,
+    ],
+    ['without its Secret', { cluster: { identityRef: { ...identityRef, name: 'other' } } }, /identityRef.name: there is no Secret/],
+    ['without clouds.yaml', { secret: { other: 'x' } }, /clouds.yaml.*: is missing/],
+    [
+      'with a cloud that clouds.yaml lacks',
+      { cluster: { identityRef: { ...identityRef, cloudName: 'b' } } },
+      /has no cloud "b"; .*"openstack"/,
+    ],
+    ["with a subnet inside the Pods' network", { cluster: { managedSubnets: [{ cidr: '192.168.7.0/24' }] } }, /inside the network of Pods/],
+    ['with a pool of its name that has no provisioner', { pool: { hosts: [] } }, /provisioner: is missing/],
+  ])('%s', ([, changes, advice]) => {
+    expect(adviceOf(manifest(changes)).join('\n')).toMatch(advice);
+  });
+
+  test('with a broken clouds.yaml, which no message quotes', () => {
+    const problems = problemsOf(manifest({ secret: { 'clouds.yaml': 'clouds: {password: "hunter2' } }));
+    expect(problems).toEqual([expect.stringContaining('is not a clouds.yaml')]);
+    expect(problems.join('')).not.toContain('hunter2');
+  });
+
+  test('with templates of another infrastructure', () => {
+    const mixed = example.replaceAll('OpenStackMachineTemplate', 'SSHMachineTemplate').replaceAll(/^ +(flavor|image):.*\n/gm, '');
+    expect(adviceOf(mixed).join('\n')).toContain('use an OpenStackCluster together with OpenStackMachineTemplates');
+  });
+});
