@@ -24,11 +24,17 @@ export async function createClusters(
   client: Client,
   { names, parallel, workers = 3, send = (request) => request() }: Wanted,
 ): Promise<void> {
-  const next = names.values();
-  const creators = Array.from({ length: Math.min(parallel, names.length) }, async () => {
-    for (const name of next) await create(client, describe(name, workers), send);
-  });
-  await Promise.all([watchProvisioned(client), ...creators]);
+  await Promise.all([inLanes(names, parallel, (name) => create(client, describe(name, workers), send)), watchProvisioned(client)]);
+}
+
+/** Calls `work` for each item, with at most `lanes` calls at a time. */
+export async function inLanes(items: readonly string[], lanes: number, work: (item: string) => Promise<unknown>): Promise<void> {
+  const next = items.values();
+  await Promise.all(
+    Array.from({ length: lanes }, async () => {
+      for (const item of next) await work(item);
+    }),
+  );
 }
 
 function describe(name: string, workers: number): DesiredCluster {

@@ -19,7 +19,7 @@ import type { ClusterState } from '../domain/state/cluster-state.ts';
 import { until, untilTrue } from '../test/e2e/harness/until.ts';
 import { openStore } from '../workers/open-store.ts';
 import { clusterQuery, clusterWorkflowId, commandUpdate } from '../workflows/contracts/messages.ts';
-import { createClusters, type Send } from './create-clusters.ts';
+import { createClusters, inLanes, type Send } from './create-clusters.ts';
 import { startFaultyInstallation } from './faulty-installation.ts';
 import { readProcessCost } from './process-cost.ts';
 import { print, readFlags, say } from './run-bench.ts';
@@ -160,15 +160,6 @@ async function check(name: string): Promise<readonly string[]> {
 
 function identify(machines: readonly { readonly name: string; readonly uid: string }[]): readonly string[] {
   return machines.map(({ name, uid }) => `${name} ${uid}`).toSorted();
-}
-
-async function inLanes(items: readonly string[], lanes: number, work: (item: string) => Promise<unknown>): Promise<void> {
-  const next = items.values();
-  await Promise.all(
-    Array.from({ length: lanes }, async () => {
-      for (const item of next) await work(item);
-    }),
-  );
 }
 
 async function measureRest(): Promise<void> {
