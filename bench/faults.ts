@@ -167,7 +167,7 @@ async function measureRest(): Promise<void> {
     const backends = z.array(z.object({ pid: z.number() })).parse(await installation.postgres.query('select pid from pg_stat_activity'));
     const own = Object.entries(installation.processes).map(([name, { pid }]) => ({ name, pid: pid() }));
     const all = [...own, ...backends.map(({ pid }) => ({ name: 'PostgreSQL', pid }))];
-    // The connection that has listed the processes of PostgreSQL is gone.
+    // Ignores processes that have ended, such as the PostgreSQL backend that answered the query of pg_stat_activity.
     const costs = await Promise.all(all.map(async (each) => ({ ...each, ...(await readProcessCost(each.pid).catch(() => undefined)) })));
     return new Map(costs.map((cost) => [cost.pid, cost]));
   };

@@ -106,7 +106,7 @@ export function createCredentials(dependencies: {
         // The user is named like that of a bootstrap token, "system:bootstrap:<token ID>", so that audit logs look as usual.
         identity: { user: 'system:bootstrap:slipway', groups: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'] },
         lifetime: { ttlMs: ttlMinutes * MINUTE_MS },
-        // The discovery kubeconfig uses kubeadm's default cluster name, because it exists on one Machine for a few minutes only.
+        // Only `kubeadm join` reads this kubeconfig, so it keeps kubeadm's default cluster name.
         kubeconfig: { clusterName: 'kubernetes', server, userName: 'system:bootstrap:slipway' },
       }),
   };

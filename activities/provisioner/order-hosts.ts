@@ -9,7 +9,7 @@ import { setQuarantine } from '../hosts/quarantine.ts';
 import { HostsOrderedError, NotProvisionedError } from './errors.ts';
 
 /**
- * Returns if the inventory has a free host for each request. Otherwise orders what is missing, and throws. Repeating the call orders
+ * Resolves when the inventory has a free host for each request. Otherwise orders what is missing, and throws. Repeating the call orders
  * nothing more, because it counts the open orders.
  * @throws HostsOrderedError, NotProvisionedError, NoHostError
  */

@@ -74,7 +74,7 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
     },
     /** Returns the pool with its provisioner's command and secrets. */
     load: async (name: string): Promise<ProvisionedPool | undefined> => (await get<SavedPool>(poolKey(name)))?.pool,
-    /** Returns true if the store had no such pool, or a different one. */
+    /** Stores a pool, unless `dryRun` is set. Returns true if the pool is new or differs from the stored one. */
     async save(pool: ProvisionedPool, { dryRun = false } = {}): Promise<boolean> {
       if (isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)))?.pool, pool)) return false;
       if (!dryRun) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);

@@ -75,7 +75,8 @@ export interface WorkloadCluster {
   forgetConditions(access: ApiAccess, node: string, types: readonly string[], signal: AbortSignal): Promise<void>;
   /**
    * Approves the pending requests of these Machines for a kubelet's serving certificate, as domain/node/serving-request.ts decides.
-   * @returns names of the Machines whose newest request has its certificate. Kubernetes deletes such a request after an hour.
+   * @returns names of the Machines whose newest CertificateSigningRequest is signed. Kubernetes deletes a signed request after an
+   * hour, so a Machine with an older certificate is not listed.
    */
   approveServingRequests(access: ApiAccess, machines: readonly ServingMachine[], signal: AbortSignal): Promise<readonly string[]>;
   /** Makes the API server store each Secret again with the key that it writes with now. */

@@ -59,7 +59,7 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
   { path: ['unhealthyInRange'], field: 'spec.remediation.triggerIf.unhealthyInRange', effect: 'record' },
 ];
 
-/** Fields of a ClusterResourceSet. After a change the objects of all sets are applied again. */
+/** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
 export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
 
 /** Fields that are read only when a Machine is removed, so changing them needs no other work. */

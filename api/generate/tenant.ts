@@ -178,7 +178,7 @@ const poolHelp = (name: string): string => `# Give the MachineDeployment of the 
 #   spec.template.spec.taints: [{key: ${POOL_KEY}, value: ${name}, effect: NoSchedule, propagation: Always}]
 `;
 
-/** Returns a tenant as a ClusterResourceSet with its ConfigMap. The RoleBindings come last, so that no admin has access before the limits. */
+/** Returns a tenant's ClusterResourceSet and ConfigMap. RoleBindings come last, so that quotas and policies exist before admins get access. */
 export const generateTenant = (request: TenantRequest): string => {
   const { name, cluster, targetNamespace, namespaces, hasPool } = request;
   const objects = [

@@ -74,7 +74,7 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
 
 /**
  * Sends a change of the backup schedule to the cluster workflow, which stores it.
- * @returns the request that the caller must still send to the Temporal Schedule; "show" if only its state is left to fetch
+ * @returns the request that the caller sends to the Temporal Schedule next. It is "show" if the workflow has made the change
  */
 async function keepWithCluster(session: TemporalSession, cluster: string, change: ScheduleChange): Promise<ScheduleQuestion> {
   if (change.kind === 'show' || change.kind === 'trigger') return change;

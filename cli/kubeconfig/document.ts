@@ -160,7 +160,7 @@ function textOf(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-/** Returns whether a kubeconfig lacks a list such as `clusters`. kubectl treats `clusters:`, `clusters: null` and a missing field alike. */
+/** True if a YAML node is missing, empty or null. kubectl reads all three as an empty list, for example of `clusters`. */
 function isNothing(node: unknown): boolean {
   return node === undefined || (isScalar(node) && ['', 'null', '~'].includes(String(node.value)));
 }

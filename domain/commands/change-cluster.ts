@@ -152,7 +152,7 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 
 /** Stores a new specification. Removes approvals and skipped phases that applied only to the old one. */
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
-  // Until steps apply the new specification, the cluster has the configuration and add-ons of the old one, so their hashes are kept.
+  // Keeps the hashes of the configuration and add-ons that the cluster has now. The planner compares them with the new specification.
   const before = publishedBefore(state);
   // A rotation that is taken back half-way must run again, although the manifest then names the key that was published last.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);

@@ -219,8 +219,8 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const waiting = remediationsUnderWay(state).filter(
     (each) => isOwn(each.owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
-  // Each new Machine that has become Ready ends only one remediation. Several may be waiting for it, because a failed replacement starts
-  // another remediation.
+  // Counts each Ready new Machine as the replacement of only one remediation. Several remediations may wait for a replacement at
+  // once, because a replacement that fails gets a remediation of its own.
   const decidedAt = tried.at(-1)?.at ?? now;
   const served = (state.remediations ?? []).filter(
     (each) => isOwn(each.owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,

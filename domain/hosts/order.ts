@@ -17,8 +17,8 @@ export type OrderSpec = {
 };
 
 /**
- * ordered: the provisioner has nothing of it
- * sent:    the provisioner may have made something
+ * ordered: the order is stored, and no machine exists for it
+ * sent:    Slipway has begun the CreateRequest, so a machine may exist
  * made:    the machine has an address
  * ready:   the machine is a host of the inventory
  * undoing: the attempt failed; what it left is removed, and the order starts again

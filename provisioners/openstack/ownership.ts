@@ -37,7 +37,7 @@ export async function findFloatingIPs(client: Client, { description }: Owner): P
 
 /**
  * Returns the floating IP of a port. Allocates one if the port has none.
- * @param wanted.address an address that the project has already, or that the cloud lets it choose
+ * @param wanted.address the floating IP to use: one that the OpenStack project owns, or may allocate by its address
  */
 export async function ensureFloatingIP(
   client: Client,
