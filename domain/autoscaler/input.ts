@@ -62,6 +62,8 @@ export type NodeGroup = GroupAnnotations & {
   readonly unregistered: readonly { readonly machine: string; readonly since: number }[];
   /** If Machines are hosts: number of hosts for this group that are free or can be ordered. */
   readonly spareHosts?: number;
+  /** The pool whose provisioner makes the group's hosts, if there is one. */
+  readonly pool?: { readonly name: string; readonly maxMachines: number };
   /** Number of Machines that wait for a provisioner, whoever asked for them. They have no name yet, so `unregistered` lacks them. */
   readonly ordered?: number;
   /** The latest failure to create a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */

@@ -35,6 +35,8 @@ export type Skip =
   | { readonly code: 'NoTemplate' }
   /** The inventory has too few free hosts for the pending Pods. `spare`: number of free hosts. */
   | { readonly code: 'NoHost'; readonly spare: number }
+  /** The provisioner of the group's pool may not make enough machines for the pending Pods. */
+  | { readonly code: 'MaxMachines'; readonly pool: string; readonly max: number }
   | ({ readonly code: 'Limit' } & LimitHit)
   /** This node group could take the pending Pod, but the autoscaler chose to grow another one. */
   | { readonly code: 'NotChosen'; readonly chosen: string };

@@ -107,11 +107,10 @@ function roomOf({ maxSize, target, spareHosts = Number.POSITIVE_INFINITY }: Node
   return Math.min(maxSize - target, spareHosts);
 }
 
-/** Returns why a group cannot grow further: no free host, or its maximum size. */
-function fullOf({ maxSize, target, spareHosts }: NodeGroup): Skip {
-  return spareHosts !== undefined && spareHosts < maxSize - target
-    ? { code: 'NoHost', spare: spareHosts }
-    : { code: 'MaxSize', max: maxSize };
+/** Returns why a group cannot grow further: its maximum size, no free host, or the maxMachines of its pool. */
+function fullOf({ maxSize, target, spareHosts, pool }: NodeGroup): Skip {
+  if (spareHosts === undefined || spareHosts >= maxSize - target) return { code: 'MaxSize', max: maxSize };
+  return pool === undefined ? { code: 'NoHost', spare: spareHosts } : { code: 'MaxMachines', pool: pool.name, max: pool.maxMachines };
 }
 
 /**

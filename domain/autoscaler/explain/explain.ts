@@ -37,6 +37,8 @@ export function explainRefusal(refusal: Refusal | Skip, now: number): string {
       return refusal.spare === 0
         ? 'no host of the inventory is free for it'
         : `the inventory has free hosts for only ${refusal.spare} more`;
+    case 'MaxMachines':
+      return `pool ${refusal.pool} may have at most ${refusal.max} machines (maxMachines)`;
     case 'BackedOff':
       return `the node group failed to deliver a Node, and is retried ${describeTimeLeft(refusal.until, now)}: ${refusal.message}`;
     case 'RollingOut':

@@ -65,7 +65,7 @@ function standingOf(
   const unplaced = Math.max(0, deployment.replicas - machines.length);
   // Number of hosts left for a scale-up, after the Machines that still wait for a host.
   const spareHosts = request && Math.max(0, countRoom(request, state.identity, { hosts, pools }) - unplaced);
-  const spec = request && findSpec(request, state.identity, pools)?.spec;
+  const { pool, spec } = (request && findSpec(request, state.identity, pools)) ?? {};
   const free = request === undefined ? 0 : countHostsFor(withSpec(request, state.identity, pools), hosts);
   const failure = lastFailure(state, owner, Math.max(0, unplaced - free));
   return {
@@ -81,6 +81,7 @@ function standingOf(
     },
     unregistered: machines.filter(({ phase }) => phase !== 'Running').map(({ name, createdAt }) => ({ machine: name, since: createdAt })),
     ...(spec !== undefined && operationOfOwner(state, owner)?.phase === 'Running' && { ordered: unplaced }),
+    ...(pool && { pool: { name: pool.name, maxMachines: pool.maxMachines } }),
     ...defined({ spareHosts, failure, capacity: spec && capacityOf(spec) }),
   };
 }

@@ -71,6 +71,7 @@ describe("the autoscaler's node groups of a cluster", () => {
       capacity: { cpu: 8000, memory: 4 * 2 ** 30 },
       manifest: { labels: { disk: 'ssd', 'topology.kubernetes.io/zone': 'north' } },
       spareHosts: 3,
+      pool: { name: 'cloud', maxMachines: 4 },
     });
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { readAutoscalerFields } from '../../../../api/convert/autoscaler.ts';
 import { cores } from '../../../../api/quantity.ts';
 import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
+import { explainRefusal } from '../../../../domain/autoscaler/explain/explain.ts';
 import type { AutoscalerInput, NodeFacts } from '../../../../domain/autoscaler/input.ts';
 import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now, pods, size, unreadyNode } from './support/inputs.ts';
@@ -124,6 +125,13 @@ describe('how many Nodes the autoscaler adds', () => {
   ])('with %i spare hosts in the inventory, the remaining Pods wait because there is no host', (spare, waiting) => {
     const facts = input({ classes: [app('web')], pods: pods(0, -1, 5), nodeGroups: [group('md', { spareHosts: spare })] });
     expect(decideAutoscaling(facts).waiting).toEqual([{ podClass: 0, pods: waiting, groups: { md: { code: 'NoHost', spare } } }]);
+  });
+
+  test("Pods that wait because a provisioner's pool is full name its maxMachines", () => {
+    const nodeGroups = [group('md', { spareHosts: 0, pool: { name: 'cloud', maxMachines: 4 } })];
+    const { waiting } = decideAutoscaling(input({ classes: [app('web')], pods: pods(0, -1, 5), nodeGroups }));
+    const reasons = waiting.flatMap(({ groups }) => Object.values(groups).map((reason) => explainRefusal(reason, now)));
+    expect(reasons).toEqual(['pool cloud may have at most 4 machines (maxMachines)']);
   });
 
   test('with one Node left below the limit, the group grows that can place Pods of a zone spread', () => {
