@@ -1,4 +1,5 @@
 import { removeDetector } from '../kubeadm/detector-folder.ts';
+import { auditLogFolder } from '../kubeadm/paths.ts';
 import { restoreContainerd, restoreImagesTimer } from './containerd-scripts.ts';
 import { dismissClusterScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
@@ -23,7 +24,15 @@ const links = ['cni0', 'flannel.1', 'kube-ipvs0', 'kube-bridge', 'vxlan.calico',
  */
 const chains = '(KUBE-|FLANNEL-|cali-|CILIUM_|WEAVE|ANTREA-|$cni)';
 /** Folders that cleaning a host deletes. Not all of /var/lib/etcd, because Debian's own etcd keeps its data in /var/lib/etcd/default. */
-const folders = ['/etc/kubernetes', '/var/lib/etcd/member', '/var/lib/etcd.restored', '/var/lib/kubelet', '/run/flannel', '/run/cni'];
+const folders = [
+  '/etc/kubernetes',
+  '/var/lib/etcd/member',
+  '/var/lib/etcd.restored',
+  '/var/lib/kubelet',
+  '/run/flannel',
+  '/run/cni',
+  auditLogFolder,
+];
 
 /** Last line that the script for cleaning a host prints if nothing of the Machine is left. */
 export const cleanMark = 'slipway: clean';
@@ -46,6 +55,8 @@ network=$(sed -n 's/^FLANNEL_NETWORK=//p' /run/flannel/subnet.env 2>/dev/null)
 for unit in ${units.join(' ')}; do systemctl disable --no-reload "$unit"; systemctl stop "$unit"; done >/dev/null 2>&1
 rm -f /etc/systemd/system/slipway-boot-commands.service
 systemctl daemon-reload
+# kube-network-policies deletes its nftables table on SIGTERM. That works also on a host without nft.
+! pkill -TERM -x netpol || sleep 1
 if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || [ -d /etc/kubernetes/manifests ]; then
   # etcd's member list has one writer, and that is the cluster's workflow.
   timeout 90 kubeadm reset --force --skip-phases=remove-etcd-member 2>&1 | tail -n 3
@@ -55,7 +66,7 @@ ${unmount}
 ${nameOwnersNetworks()}
 ${forgetNetwork}
 rm -rf --one-file-system ${folders.join(' ')} 2>/dev/null
-rmdir /var/lib/etcd 2>/dev/null
+rmdir /var/lib/etcd /var/log/kubernetes 2>/dev/null
 ${removeDetector}
 ${removeLeases()}
 ${removeNetworks()}
@@ -105,7 +116,8 @@ for command in iptables ip6tables; do
   done
 done
 nft delete table ip kube-proxy 2>/dev/null
-nft delete table ip6 kube-proxy 2>/dev/null`;
+nft delete table ip6 kube-proxy 2>/dev/null
+nft delete table inet kube-network-policies 2>/dev/null`;
 
 const verify = `left=0
 say_left() { echo "left: $1"; left=1; }

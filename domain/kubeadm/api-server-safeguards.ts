@@ -1,5 +1,5 @@
 import type { DesiredControlPlane, ExtraArgs, HostPathMount } from '../../api/desired-cluster.ts';
-import { encryptionConfigPath } from './paths.ts';
+import { auditLogFolder, encryptionConfigPath } from './paths.ts';
 import { renderDocuments } from './render-documents.ts';
 
 const policies: HostPathMount = {
@@ -11,8 +11,8 @@ const policies: HostPathMount = {
 };
 const logs: HostPathMount = {
   name: 'slipway-audit-log',
-  hostPath: '/var/log/kubernetes/audit',
-  mountPath: '/var/log/kubernetes/audit',
+  hostPath: auditLogFolder,
+  mountPath: auditLogFolder,
   pathType: 'DirectoryOrCreate',
 };
 const auditPolicyPath = `${policies.mountPath}/audit-policy.yaml`;

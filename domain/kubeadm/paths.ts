@@ -38,3 +38,4 @@ export const stagedInstallPath = `${stagedFolder}/install.sh`;
 export const kubeletBootstrapPath = '/etc/kubernetes/bootstrap-kubelet.conf';
 /** The API server's keys for Secrets. kubeadm mounts this folder into its Pod, and `kubeadm reset` empties it. */
 export const encryptionConfigPath = '/etc/kubernetes/pki/encryption.yaml';
+export const auditLogFolder = '/var/log/kubernetes/audit';

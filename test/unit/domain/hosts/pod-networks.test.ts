@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
+import { cleanScript } from '../../../../domain/hosts/clean-script.ts';
 import {
   forEachNetwork,
   nameOwnersNetworks,
@@ -59,4 +60,10 @@ test('cleaning a host deletes the IP leases of Pods, and keeps those of other co
   lease();
   clean();
   expect(readdirSync(folder)).toEqual([]);
+});
+
+test('cleaning a host deletes the audit log, and the nftables table of kube-network-policies with or without nft', () => {
+  const script = cleanScript({ user: 'root' });
+  expect(script).toMatch(/^rm -rf .* \/var\/log\/kubernetes\/audit /m);
+  expect(script).toMatch(/pkill -TERM -x netpol[^]*kubeadm reset[^]*nft delete table inet kube-network-policies/);
 });
