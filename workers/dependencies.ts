@@ -330,10 +330,13 @@ function composeAlerts({ client, records }: { readonly client: Client; readonly 
   });
 }
 
-type AutoscalerDependencies = Omit<Parameters<typeof createAutoscaler>[0], 'carryOut' | 'warn'>;
+type AutoscalerDependencies = Omit<Parameters<typeof createAutoscaler>[0], 'carryOut' | 'warn'> & {
+  readonly client: Client;
+  readonly host: string;
+};
 
 /** Creates the autoscaler of this host's clusters, which carries out its decisions by workflows. */
-function composeAutoscaler({ client, ...deps }: AutoscalerDependencies & { readonly client: Client }): Autoscaler {
+function composeAutoscaler({ client, ...deps }: AutoscalerDependencies): Autoscaler {
   return createAutoscaler({
     ...deps,
     async carryOut(cluster, decided) {

@@ -26,11 +26,8 @@ import type { PoolState } from '../../domain/hosts/order.ts';
 const patienceMs = 60_000;
 const pollMs = 100;
 
-/**
- * Maps Node.js names of processor architectures to those in Nodes' labels. All Machines have the worker's architecture,
- * because they get programs that were built for it.
- */
-const architectures: Readonly<Record<string, string>> = { x64: 'amd64' };
+/** Processor architecture of all Machines, as in Nodes' labels. It is the worker's, because they get programs that were built for it. */
+const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 type Followed = {
   readonly objects: ClusterObjects;
@@ -67,7 +64,6 @@ export type Autoscaler = {
  * them out.
  */
 export function createAutoscaler(deps: {
-  readonly host: string;
   readonly connect: (access: ApiAccess) => Promise<KubeConfig>;
   readonly findCluster: (name: string) => Promise<ClusterState | undefined>;
   readonly records: Pick<ClusterRecords, 'load'>;
@@ -81,12 +77,11 @@ export function createAutoscaler(deps: {
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 }): Autoscaler {
   const followed = new Map<string, Followed>();
-  const underWay = new Set<Promise<void>>();
-  const track = (work: Promise<void>): void => {
+  const underWay = new Set<Promise<unknown>>();
+  const track = (work: Promise<unknown>): void => {
     const tracked = work.finally(() => underWay.delete(tracked));
     underWay.add(tracked);
   };
-  const seed = (): string => Math.trunc(deps.now() / 1000).toString(36);
 
   const follow = ({ identity: cluster, allocation }: Pick<ClusterState, 'identity' | 'allocation'>): Followed | undefined => {
     const before = followed.get(cluster.uid);
@@ -104,7 +99,7 @@ export function createAutoscaler(deps: {
     });
     const next: Followed = { objects, stopped, memory: NO_MEMORY, isScaled: false };
     followed.set(cluster.uid, next);
-    track(objects.ended());
+    track(objects.ended);
     return next;
   };
 
@@ -117,15 +112,9 @@ export function createAutoscaler(deps: {
     const isOnHosts = state.desired.machineDeployments.some(({ infrastructure }) => infrastructure.ssh !== undefined);
     const pools = isOnHosts ? await deps.listPools() : [];
     const hosts = isOnHosts ? await deps.listHosts() : [];
-    return inputOf(state, {
-      objects,
-      hosts,
-      pools,
-      memory,
-      now: deps.now(),
-      seed: seed(),
-      architecture: architectures[process.arch] ?? process.arch,
-    });
+    const now = deps.now();
+    const seed = Math.trunc(now / 1000).toString(36);
+    return inputOf(state, { objects, hosts, pools, memory, now, seed, architecture });
   };
 
   /**
@@ -145,7 +134,7 @@ export function createAutoscaler(deps: {
   const decide = async (cluster: ClusterIdentity, own: Followed): Promise<number> => {
     const { uid } = cluster;
     const state = await findState(cluster, own);
-    if (state === undefined || state.identity.uid !== uid || own.objects.missing.length > 0) return pollMs * 10;
+    if (state === undefined || state.identity.uid !== uid || !own.objects.isComplete) return pollMs * 10;
     const input = await take(state, own);
     const decision = decideAutoscaling(input);
     const changes = requestChanges(decision, input.nodeGroups);
@@ -188,7 +177,7 @@ export function createAutoscaler(deps: {
       const own = state !== undefined && hasScheduler(state.desired) ? follow(state) : undefined;
       if (state === undefined || own === undefined) throw new NotScaledError(cluster);
       const limited = AbortSignal.any([signal, AbortSignal.timeout(patienceMs)]);
-      while (own.objects.missing.length > 0) await delay(pollMs, undefined, { signal: limited });
+      while (!own.objects.isComplete) await delay(pollMs, undefined, { signal: limited });
       return {
         input: await take(state, own),
         warnings: groupsOfCluster(state).warnings,

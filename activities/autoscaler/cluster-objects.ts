@@ -12,37 +12,14 @@ import {
   type KubernetesStorageClass,
   type KubernetesVolume,
 } from '../../domain/autoscaler/read/read-claims.ts';
-import { readNode, type KubernetesNode } from '../../domain/autoscaler/read/read-node.ts';
+import { readNode } from '../../domain/autoscaler/read/read-node.ts';
 import { followObjects, type ObjectKeeper } from '../kubernetes/follow-objects.ts';
 
 /** Keeps the objects of one kind by their UIDs, reduced to the needed fields. */
-class KeptObjects<Told, Kept> implements ObjectKeeper<Told> {
-  readonly #objects = new Map<string, Kept>();
-  readonly #keep: (object: Told) => Kept;
-
-  constructor(keep: (object: Told) => Kept) {
-    this.#keep = keep;
-  }
-
-  add(object: Told, uid: string): void {
-    this.set(object, uid);
-  }
-
-  set(object: Told, uid: string): void {
-    this.#objects.set(uid, this.#keep(object));
-  }
-
-  delete(uid: string): void {
-    this.#objects.delete(uid);
-  }
-
-  uids(): Iterable<string> {
-    return this.#objects.keys();
-  }
-
-  all(): readonly Kept[] {
-    return [...this.#objects.values()];
-  }
+function keepObjects<Told, Kept>(keep: (object: Told) => Kept): ObjectKeeper<Told> & { readonly all: () => readonly Kept[] } {
+  const objects = new Map<string, Kept>();
+  const set = (object: Told, uid: string): void => void objects.set(uid, keep(object));
+  return { add: set, set, delete: (uid) => void objects.delete(uid), uids: () => objects.keys(), all: () => [...objects.values()] };
 }
 
 type Named = { readonly metadata: { readonly name: string; readonly namespace: string } };
@@ -76,29 +53,31 @@ const controllerPaths = {
  */
 export class ClusterObjects implements ObjectsSeen {
   readonly #pods = new PodTable();
-  readonly #nodes = new KeptObjects((node: KubernetesNode) => readNode(node, {}));
-  readonly #volumeLimits = new KeptObjects(readVolumeLimits);
-  readonly #budgets = new KeptObjects(readBudget);
-  readonly #daemonSets = new KeptObjects(readDaemonSet);
-  readonly #namespaces = new KeptObjects(({ metadata: { name, labels = {} } }: Namespace) => [name, labels] as const);
-  readonly #claims = new KeptObjects(({ metadata: { namespace, name, deletionTimestamp }, spec }: KubernetesClaim): KubernetesClaim => ({
+  readonly #nodes = keepObjects(readNode);
+  readonly #volumeLimits = keepObjects(readVolumeLimits);
+  readonly #budgets = keepObjects(readBudget);
+  readonly #daemonSets = keepObjects(readDaemonSet);
+  readonly #namespaces = keepObjects(({ metadata: { name, labels = {} } }: Namespace) => [name, labels] as const);
+  readonly #claims = keepObjects(({ metadata: { namespace, name, deletionTimestamp }, spec }: KubernetesClaim): KubernetesClaim => ({
     metadata: { namespace, name, ...defined({ deletionTimestamp }) },
     ...defined({ spec }),
   }));
-  readonly #volumes = new KeptObjects(({ metadata: { name, labels }, spec }: KubernetesVolume): KubernetesVolume => ({
+  readonly #volumes = keepObjects(({ metadata: { name, labels }, spec }: KubernetesVolume): KubernetesVolume => ({
     metadata: { name, ...defined({ labels }) },
     ...defined({ spec }),
   }));
-  readonly #storageClasses = new KeptObjects((storageClass: KubernetesStorageClass) => storageClass);
+  readonly #storageClasses = keepObjects((storageClass: KubernetesStorageClass) => storageClass);
   /** Replica counts of each kind of controller. */
   readonly #controllers = Object.entries(controllerPaths).map(([kind, path]) => ({
     path,
-    replicas: new KeptObjects((controller: Controller) => readController(kind, controller)),
+    replicas: keepObjects((controller: Controller) => readController(kind, controller)),
   }));
+  /** API paths of the kinds whose cached objects are incomplete or outdated. */
   readonly #missing = new Set<string>();
   /** API paths of the kinds whose Kubernetes watch has failed and that have not been listed again since. */
   readonly #lost = new Set<string>();
-  readonly #ended: Promise<unknown>;
+  /** Resolves when all watches have ended after the signal was aborted. */
+  readonly ended: Promise<unknown>;
 
   constructor({
     connect,
@@ -128,7 +107,7 @@ export class ClusterObjects implements ObjectsSeen {
         },
       });
     };
-    this.#ended = Promise.all([
+    this.ended = Promise.all([
       follow('/api/v1/pods', this.#pods),
       follow('/api/v1/nodes', this.#nodes),
       follow('/apis/storage.k8s.io/v1/csinodes', this.#volumeLimits),
@@ -142,9 +121,9 @@ export class ClusterObjects implements ObjectsSeen {
     ]);
   }
 
-  /** API paths of the kinds whose cached objects are incomplete or outdated. The autoscaler decides nothing until this is empty. */
-  get missing(): readonly string[] {
-    return [...this.#missing];
+  /** False while the cached objects of any kind are incomplete or outdated. The autoscaler decides nothing then. */
+  get isComplete(): boolean {
+    return this.#missing.size === 0;
   }
 
   see(known: (node: string) => Pick<NodeFacts, 'group' | 'deleting'>): SeenObjects {
@@ -162,20 +141,13 @@ export class ClusterObjects implements ObjectsSeen {
       controllers: Object.fromEntries(this.#controllers.flatMap(({ replicas }) => replicas.all())),
     };
   }
-
-  /** Resolves when all watches have ended after the signal was aborted. */
-  async ended(): Promise<void> {
-    await this.#ended;
-  }
 }
 
 function readVolumeLimits({ metadata: { name }, spec: { drivers } }: NodeDrivers): readonly [node: string, limits: Resources] {
-  return [
-    name,
-    Object.fromEntries(
-      (drivers ?? []).flatMap((driver) => (driver.allocatable?.count === undefined ? [] : [[driver.name, driver.allocatable.count]])),
-    ),
-  ];
+  const limits = (drivers ?? []).flatMap(({ name: driver, allocatable }) =>
+    allocatable?.count === undefined ? [] : [[driver, allocatable.count]],
+  );
+  return [name, Object.fromEntries(limits)];
 }
 
 function readBudget({ metadata: { namespace, name }, spec, status }: Budget): PodDisruptionBudget {

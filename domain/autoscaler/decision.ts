@@ -1,5 +1,5 @@
 import type { AutoscalerMemory } from './memory.ts';
-import type { LimitHit, NoScaleUp, Refusal, Skip, Stay } from './refusal.ts';
+import type { NoScaleUp, Refusal, Skip, Stay } from './refusal.ts';
 import type { Expander } from '../../api/autoscaler.ts';
 
 /** A scale-up option: how one node group, together with similar ones, could place the waiting Pods. */
@@ -19,8 +19,6 @@ export type ScaleUp = {
   readonly options: readonly ScaleUpOption[];
   /** Group name of the chosen option; undefined if groups grow because they are below their minimum size. */
   readonly chosen?: string;
-  /** If similar groups are balanced: why each other group is not similar to the chosen one, for example `label disk`. */
-  readonly unlike?: Readonly<Record<string, string>>;
 };
 
 export type ScaleDown = { readonly nodes: readonly { readonly node: string; readonly group: string; readonly pods: number }[] };
@@ -63,7 +61,6 @@ export type AutoscalerDecision = {
   readonly giveUp: readonly GiveUp[];
   readonly waiting: readonly Waiting[];
   readonly staying: readonly Staying[];
-  readonly limits: readonly LimitHit[];
   readonly differences: readonly TemplateDifference[];
   readonly memory: AutoscalerMemory;
 };

@@ -27,8 +27,6 @@ export type NodeFacts = {
   readonly createdAt: number;
   /** When the Node became Ready, in epoch milliseconds; undefined if it is not. */
   readonly readySince?: number;
-  /** When the Node stopped being Ready, in epoch milliseconds. */
-  readonly unreadySince?: number;
   readonly cordoned?: true;
   /** True if the Machine of this Node is being removed. */
   readonly deleting?: true;

@@ -93,3 +93,8 @@ export type UnreadableAnnotation = 'safe-to-evict' | 'daemonset-pod' | 'pod-scal
 export function isOfDaemonSet({ owner, daemonSetPod }: Pick<PodClass, 'owner' | 'daemonSetPod'>): boolean {
   return owner?.kind === 'DaemonSet' || daemonSetPod === true;
 }
+
+/** Returns whether a Pod needs another Node when its own is removed. Static Pods and Pods of DaemonSets end with their Node. */
+export function isMovable(podClass: PodClass | undefined): boolean {
+  return podClass !== undefined && podClass.mirror !== true && !isOfDaemonSet(podClass);
+}

@@ -41,20 +41,21 @@ export type Skip =
   /** This node group could take the pending Pod, but the autoscaler chose to grow another one. */
   | { readonly code: 'NotChosen'; readonly chosen: string };
 
+/** Why the autoscaler neither adds nor removes any Node. */
+export type Stop =
+  | { readonly code: 'Held'; readonly message: string }
+  | { readonly code: 'NodesUnready'; readonly unready: number; readonly nodes: number };
+
 /** Why no Node is added for a Pod, independent of the groups. */
 export type NoScaleUp =
-  | { readonly code: 'Held'; readonly message: string }
-  | { readonly code: 'NodesUnready'; readonly unready: number; readonly nodes: number }
+  | Stop
   | { readonly code: 'Expendable'; readonly priority: number; readonly cutoff: number }
   | { readonly code: 'TooYoung'; readonly until: number }
-  | { readonly code: 'DaemonSet' }
-  | { readonly code: 'FitsNow' }
-  | { readonly code: 'FitsUpcoming' };
+  | { readonly code: 'DaemonSet' | 'FitsNow' | 'FitsUpcoming' };
 
 /** Why a Node is not removed. */
 export type Stay =
-  | { readonly code: 'Held'; readonly message: string }
-  | { readonly code: 'NodesUnready'; readonly unready: number; readonly nodes: number }
+  | Stop
   | { readonly code: 'NoGroup' | 'RollingOut' | 'ScaleDownDisabled' | 'ScaleDownOff' | 'Deleting' | 'NotStarted' }
   | { readonly code: 'Busy'; readonly message: string }
   /** `value`: text of the annotation scale-down-disabled. */

@@ -1,5 +1,4 @@
-import type { AutoscalerInput, NodeFacts } from '../../domain/autoscaler/input.ts';
-import { NO_MEMORY } from '../../domain/autoscaler/memory.ts';
+import { defined } from '../../api/defined.ts';
 import { placePods } from '../../domain/autoscaler/place/place-pods.ts';
 import { placedPods } from '../../domain/autoscaler/place/placed-pods.ts';
 import { PodTable } from '../../domain/autoscaler/read/pod-table.ts';
@@ -7,9 +6,9 @@ import { readClaims } from '../../domain/autoscaler/read/read-claims.ts';
 import { readNode } from '../../domain/autoscaler/read/read-node.ts';
 import { refusePlace } from '../../domain/autoscaler/place/refuse-place.ts';
 import type { Refusal } from '../../domain/autoscaler/refusal.ts';
-import { DEFAULT_SETTINGS } from '../../domain/autoscaler/settings.ts';
 import { Snapshot } from '../../domain/autoscaler/place/snapshot.ts';
 import type { Question } from './questions.ts';
+import { input as exampleInput } from '../unit/domain/autoscaler/support/inputs.ts';
 
 /** The autoscaler's answer for one Pod: why it does not fit on each Node, and whether it fits anywhere. */
 type OurAnswer = { readonly refusals: ReadonlyMap<string, Refusal | undefined>; readonly isPlaced: boolean };
@@ -22,25 +21,15 @@ export function answerOurselves({ pod, pods, nodes, namespaces, claims, volumes,
       Object.fromEntries(spec.drivers.map(({ name, allocatable }) => [name, allocatable.count])),
     ]),
   );
-  const facts = nodes.map((node): NodeFacts => {
-    const volumeLimits = limits.get(node.metadata.name);
-    return readNode(node, volumeLimits === undefined ? {} : { volumeLimits });
-  });
+  const facts = nodes.map((node) => ({ ...readNode(node), ...defined({ volumeLimits: limits.get(node.metadata.name) }) }));
   const table = new PodTable();
   for (const each of [pod, ...pods]) table.set(each);
-  const input: AutoscalerInput = {
+  const input = exampleInput({
     ...table.rowsFor(facts),
-    now: Date.parse('2026-12-20T12:00:00Z'),
-    seed: '',
-    settings: DEFAULT_SETTINGS,
-    nodeGroups: [],
     nodes: facts,
-    budgets: [],
-    daemonSets: [],
     claims: readClaims(claims, volumes, storageClasses),
     namespaces: Object.fromEntries(namespaces.map(({ metadata }) => [metadata.name, metadata.labels])),
-    memory: NO_MEMORY,
-  };
+  });
   const placed = placedPods(input);
   const snapshot = new Snapshot(input, placed);
   const index = placed.onNone[0]?.[1] ?? -1;

@@ -4,7 +4,7 @@ import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '
 import type { KubernetesNode } from '../../domain/autoscaler/read/read-node.ts';
 import { anyPlacement } from './any-placement.ts';
 import { often, seldom, sometimes } from './chance.ts';
-import { anyBound, anyKinds, anyMadeByHand, makeStorage, type Mount, volumesOf } from './storage.ts';
+import { anyBound, anyKinds, anyMadeByHand, driver, makeStorage, volumesOf, type Mount } from './storage.ts';
 
 /** A test case: on which Nodes does a Pod fit? Its objects have the API server's format, which scheduler/main.go reads as well. */
 export type Question = {
@@ -109,16 +109,8 @@ export const anyQuestion: fc.Arbitrary<Question> = fc
   .map(({ pod, nodes, running, kinds, madeByHand }) => {
     const own = kinds.map((kind): Mount => ({ namespace: pod.metadata.namespace, pod: 'asked', kind }));
     // Volumes of other Pods only matter to a Pod that has volumes itself.
-    const others = running.map(
-      (
-        {
-          pod: {
-            metadata: { namespace },
-          },
-          kind,
-        },
-        index,
-      ): readonly Mount[] => (kind === null || kinds.length === 0 ? [] : [{ namespace, pod: `p-${index}`, kind }]),
+    const others = running.map(({ pod: other, kind }, index): readonly Mount[] =>
+      kind === null || kinds.length === 0 ? [] : [{ namespace: other.metadata.namespace, pod: `p-${index}`, kind }],
     );
     return {
       pod: {
@@ -138,45 +130,27 @@ export const anyQuestion: fc.Arbitrary<Question> = fc
           conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: createdAt }],
         },
       })),
-      pods: running.map(
-        (
-          {
-            pod: {
-              metadata: { namespace, labels },
-              spec,
-            },
-            on,
-            isLeaving,
-            kind,
-          },
-          index,
-        ) => ({
-          // The scheduler counts the volume of a Pod that is being deleted as used, while the autoscaler expects it to be free.
-          metadata: {
-            namespace,
-            labels,
-            name: `p-${index}`,
-            uid: `p-${index}`,
-            creationTimestamp: createdAt,
-            ...(isLeaving && kind !== 'for-one-pod' && { deletionTimestamp: createdAt }),
-          },
-          spec: { ...spec, ...volumesOf(others[index] ?? []), nodeName: `n-${on % nodes.length}` },
-          status: { phase: 'Running' },
-        }),
-      ),
+      pods: running.map(({ pod: other, on, isLeaving, kind }, index) => ({
+        // The scheduler counts the volume of a Pod that is being deleted as used, while the autoscaler expects it to be free.
+        metadata: {
+          ...other.metadata,
+          name: `p-${index}`,
+          uid: `p-${index}`,
+          creationTimestamp: createdAt,
+          ...(isLeaving && kind !== 'for-one-pod' && { deletionTimestamp: createdAt }),
+        },
+        spec: { ...other.spec, ...volumesOf(others[index] ?? []), nodeName: `n-${on % nodes.length}` },
+        status: { phase: 'Running' },
+      })),
       namespaces: ['default', 'shop'].map((name) => ({
         metadata: { name, labels: { 'kubernetes.io/metadata.name': name, ...(name === 'shop' && { team: 'sales' }) } },
       })),
-      csiNodes: nodes.flatMap(({ mostVolumes }, index) =>
-        mostVolumes === undefined
+      csiNodes: nodes.flatMap(({ mostVolumes: count }, index) => {
+        const name = `n-${index}`;
+        return count === undefined
           ? []
-          : [
-              {
-                metadata: { name: `n-${index}` },
-                spec: { drivers: [{ name: 'disk.example.com', nodeID: `n-${index}`, allocatable: { count: mostVolumes } }] },
-              },
-            ],
-      ),
+          : [{ metadata: { name }, spec: { drivers: [{ name: driver, nodeID: name, allocatable: { count } }] } }];
+      }),
       ...makeStorage([...own, ...others.flat()], madeByHand),
     };
   });

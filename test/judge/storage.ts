@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
 
-const driver = 'disk.example.com';
+export const driver = 'disk.example.com';
 const zone = 'topology.kubernetes.io/zone';
 const on = (...hostnames: readonly string[]) => ({
   nodeAffinity: {
@@ -86,14 +86,9 @@ export function makeStorage(mounts: readonly Mount[], madeByHand: readonly Kuber
     volumes: [
       ...all.flatMap(([name, { kind }]): readonly KubernetesVolume[] => {
         const made = bound[kind];
-        return made === undefined
-          ? []
-          : [
-              {
-                metadata: { name, labels: made.labels ?? {} },
-                spec: { ...made.spec, claimRef: {}, csi: Object.assign({ driver }, { volumeHandle: name }) },
-              },
-            ];
+        if (made === undefined) return [];
+        const csi = { driver, volumeHandle: name };
+        return [{ metadata: { name, labels: made.labels ?? {} }, spec: { ...made.spec, claimRef: {}, csi } }];
       }),
       ...byHand.map((spec, index) => ({
         metadata: { name: `by-hand-${index}` },

@@ -9,6 +9,7 @@ import { findOutage } from '../place/node-standing.ts';
 import { placedPods } from '../place/placed-pods.ts';
 import { findPending } from './pending-pods.ts';
 import { Snapshot } from '../place/snapshot.ts';
+import { compareNames } from '../../scale/failure-domains.ts';
 
 /**
  * Decides which node groups grow for waiting Pods and which unneeded Nodes are removed, and gives the reasons for
@@ -23,16 +24,14 @@ export function decideAutoscaling(input: AutoscalerInput): AutoscalerDecision {
   const differences = findDifferences(views);
   if (stop !== undefined) {
     const stopped = pending.map(({ index, pods }) => ({ podClass: index, pods, reason: stop, groups: {} }));
-    const staying = input.nodes.map(({ name }) => ({ node: name, reason: stop })).sort((a, b) => (a.node < b.node ? -1 : 1));
+    const staying = input.nodes.toSorted(compareNames).map(({ name }) => ({ node: name, reason: stop }));
     // Resets the timers of unneeded Nodes, because the autoscaler does not check Nodes while scaling is stopped.
     const memory = { ...input.memory, unneededSince: {}, unremovable: {} };
-    return { giveUp, waiting: [...waiting, ...stopped], staying, limits: [], differences, memory };
+    return { giveUp, waiting: [...waiting, ...stopped], staying, differences, memory };
   }
-  const snapshot = new Snapshot(
-    input,
-    placed,
-    [...new Set(views.flatMap(({ template }) => template?.daemonSets ?? []))].filter((podClass) => !input.classes.includes(podClass)),
-  );
+  const daemonSets = new Set(views.flatMap(({ template }) => template?.daemonSets ?? []));
+  const withoutPods = [...daemonSets].filter((podClass) => !input.classes.includes(podClass));
+  const snapshot = new Snapshot(input, placed, withoutPods);
   const growth = decideScaleUp(input, snapshot, views, pending);
   const scaleUp = growth.scaleUp ?? liftToMinimum(input, views);
   const { scaleDown, staying, unneededSince, unremovable } = decideScaleDown(input, snapshot, {
@@ -49,15 +48,7 @@ export function decideAutoscaling(input: AutoscalerInput): AutoscalerDecision {
       ...Object.fromEntries((scaleDown?.nodes ?? []).map(({ group }) => [group, input.now])),
     },
   };
-  return {
-    giveUp,
-    waiting: [...waiting, ...growth.waiting],
-    staying,
-    limits: growth.limits,
-    differences,
-    memory,
-    ...defined({ scaleUp, scaleDown }),
-  };
+  return { giveUp, waiting: [...waiting, ...growth.waiting], staying, differences, memory, ...defined({ scaleUp, scaleDown }) };
 }
 
 function liftToMinimum({ settings }: AutoscalerInput, views: readonly GroupView[]): ScaleUp | undefined {

@@ -4,17 +4,16 @@ import type { AutoscalerInput, NodeFacts, PodRow } from '../input.ts';
 import type { AutoscalerMemory } from '../memory.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 import { setOpen, type Snapshot } from '../place/snapshot.ts';
-import { isOfDaemonSet } from '../pod-class.ts';
+import { isMovable, isOfDaemonSet } from '../pod-class.ts';
 import type { Stay } from '../refusal.ts';
-import { Budgets, askDrainRules } from './drain-rules.ts';
+import { Budgets, findDrainRule, isLongTerminating } from './drain-rules.ts';
 import { NodeEmptier, type Leaver } from './empty-node.ts';
 import type { GroupView } from './group-views.ts';
 import { standingOf } from '../place/node-standing.ts';
 import { selectLeavers, type Unneeded } from './select-leavers.ts';
+import { compareNames } from '../../scale/failure-domains.ts';
 
 type Utilization = { readonly resource: string; readonly share: number };
-
-const longTerminating = 30_000;
 
 type Shrinking = { readonly scaleDown?: ScaleDown; readonly staying: readonly Staying[] } & Pick<
   AutoscalerMemory,
@@ -71,7 +70,7 @@ export function decideScaleDown(
   const going = keepPlaceable(new NodeEmptier(input, snapshot), leaving);
   for (const { node } of leaving.slice(going.length)) stays.set(node.name, { code: 'NextTurn', atOnce: going.length });
   const since = new Map(unneeded.map(({ node, since: at }) => [node.name, at]));
-  const staying = input.nodes.flatMap(({ name }): readonly Staying[] => {
+  const staying = input.nodes.toSorted(compareNames).flatMap(({ name }): readonly Staying[] => {
     const reason = stays.get(name) ?? held.get(name);
     if (reason === undefined) return [];
     const at = unremovable[name]?.at;
@@ -82,12 +81,7 @@ export function decideScaleDown(
     group: view.group.name,
     pods: [...moving.values()].reduce((sum, pods) => sum + pods, 0),
   }));
-  return {
-    staying: staying.sort((a, b) => (a.node < b.node ? -1 : 1)),
-    unneededSince: Object.fromEntries(since),
-    unremovable,
-    ...(nodes.length > 0 && { scaleDown: { nodes } }),
-  };
+  return { staying, unneededSince: Object.fromEntries(since), unremovable, ...(nodes.length > 0 && { scaleDown: { nodes } }) };
 }
 
 /**
@@ -116,8 +110,7 @@ function movingOf({ classes, settings }: AutoscalerInput, pods: readonly PodRow[
   const moving = new Map<number, number>();
   for (const [, index, , , deletionAt] of pods) {
     const podClass = classes[index];
-    if (podClass === undefined || deletionAt !== undefined || podClass.mirror === true || isOfDaemonSet(podClass)) continue;
-    if ((podClass.priority ?? 0) < settings.expendablePodsPriorityCutoff) continue;
+    if (deletionAt !== undefined || !isMovable(podClass) || (podClass?.priority ?? 0) < settings.expendablePodsPriorityCutoff) continue;
     moving.set(index, (moving.get(index) ?? 0) + 1);
   }
   return moving;
@@ -126,10 +119,6 @@ function movingOf({ classes, settings }: AutoscalerInput, pods: readonly PodRow[
 /** Sorts empty Nodes first, then those that have been unneeded for longest. */
 function byPrecedence(a: Omit<Unneeded, 'isSlow'>, b: Omit<Unneeded, 'isSlow'>): number {
   return Number(a.moving.size > 0) - Number(b.moving.size > 0) || a.since - b.since || compareNames(a.node, b.node);
-}
-
-function compareNames(a: NodeFacts, b: NodeFacts): number {
-  return a.name < b.name ? -1 : 1;
 }
 
 /** Returns why a Node cannot be removed, as far as that does not depend on other Nodes; undefined if nothing was found. */
@@ -148,8 +137,7 @@ function findEarlyStay(
   const { scaleDownDisabled } = node;
   if (scaleDownDisabled === true) return { code: 'ScaleDownDisabled' };
   if (scaleDownDisabled !== undefined) return { code: 'ScaleDownUnreadable', value: scaleDownDisabled };
-  const standing = standingOf(node, input);
-  if (standing === 'starting') return { code: 'NotStarted' };
+  if (standingOf(node, input) === 'starting') return { code: 'NotStarted' };
   if (group.target <= group.minSize) return { code: 'MinSize', min: group.minSize };
   const remembered = memory.unremovable[node.name];
   if (remembered !== undefined && remembered.until > now) return remembered.stay;
@@ -158,9 +146,9 @@ function findEarlyStay(
   const threshold = resource.endsWith('/gpu') ? options.scaleDownGpuUtilizationThreshold : options.scaleDownUtilizationThreshold;
   if (share > threshold) return { code: 'Utilized', resource, utilization: share, threshold };
   for (const row of pods) {
-    if ((input.classes[row[1]]?.priority ?? 0) < settings.expendablePodsPriorityCutoff) continue;
-    const answer = askDrainRules(row, input, budgets);
-    if (answer.action === 'block') return { code: 'Pod', pod: `${input.classes[row[1]]?.namespace ?? ''}/${row[0]}`, rule: answer.rule };
+    const { namespace = '', priority = 0 } = input.classes[row[1]] ?? {};
+    const rule = priority < settings.expendablePodsPriorityCutoff ? undefined : findDrainRule(row, input, budgets);
+    if (rule !== undefined) return { code: 'Pod', pod: `${namespace}/${row[0]}`, rule };
   }
   return undefined;
 }
@@ -175,7 +163,7 @@ function utilizationOf({ allocatable }: NodeFacts, pods: readonly PodRow[], { cl
     let [used, ignored] = [0, 0];
     for (const row of pods) {
       const podClass = classes[row[1]];
-      if (podClass === undefined || (row[4] !== undefined && row[4] + longTerminating < now)) continue;
+      if (podClass === undefined || isLongTerminating(row, now)) continue;
       const requested = podClass.requests[resource] ?? 0;
       const isIgnored =
         (settings.ignoreDaemonsetsUtilization && isOfDaemonSet(podClass)) ||

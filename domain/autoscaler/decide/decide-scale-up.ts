@@ -8,10 +8,10 @@ import type { PendingClass } from './pending-pods.ts';
 import { placePods } from '../place/place-pods.ts';
 import type { LimitHit, Refusal, Skip } from '../refusal.ts';
 import { refusePlace } from '../place/refuse-place.ts';
-import { balance, findUnlikeness } from './similar-groups.ts';
+import { areSimilar, balance } from './similar-groups.ts';
 import type { Snapshot } from '../place/snapshot.ts';
 
-type Growth = { readonly scaleUp?: ScaleUp; readonly waiting: readonly Waiting[]; readonly limits: readonly LimitHit[] };
+type Growth = { readonly scaleUp?: ScaleUp; readonly waiting: readonly Waiting[] };
 
 /** A node group that a scale-up considers. `room` is set if the group may grow; otherwise `skip` says why it may not. */
 type Choosable = {
@@ -57,18 +57,7 @@ export function decideScaleUp(
   if (chosen !== undefined) packPods(snapshot, chosen.groups, left);
   const refused = refuseAll(snapshot, choosable, chosen, open);
   snapshot.undo(mark);
-  const limits = refused.flatMap(({ groups }) =>
-    Object.values(groups).flatMap((reason): readonly LimitHit[] => {
-      if (reason.code !== 'Limit') return [];
-      const { code: _code, ...hit } = reason;
-      return [hit];
-    }),
-  );
-  return {
-    waiting: [...waiting, ...refused],
-    limits: [...new Map(limits.map((hit) => [hit.limit, hit])).values()],
-    ...(scaleUp && { scaleUp }),
-  };
+  return { waiting: [...waiting, ...refused], ...(scaleUp && { scaleUp }) };
 }
 
 /** Places waiting Pods on existing Nodes and on Nodes that are being created. Returns the Pods that need further Nodes. */
@@ -129,12 +118,8 @@ function findOptions(
   const covered = new Set<string>();
   return rooms.flatMap((room) => {
     if (covered.has(room.name)) return [];
-    const similar =
-      isSpread || settings.balanceSimilarNodeGroups
-        ? rooms.filter(
-            (other) => other !== room && findUnlikeness(room.template, other.template, settings.balancingIgnoreLabel) === undefined,
-          )
-        : [];
+    const growsTogether = (other: Room) => other !== room && areSimilar(room.template, other.template, settings.balancingIgnoreLabel);
+    const similar = isSpread || settings.balanceSimilarNodeGroups ? rooms.filter(growsTogether) : [];
     const groups = [room, ...similar];
     const { nodes: most } = roomInCluster(input, totals, room.template);
     const all = { shared: groups, estimate: estimateNodes(snapshot, groups, left) };
@@ -211,17 +196,7 @@ function toScaleUp(
   const groups = [...nodes].flatMap(([group, count]) =>
     count === 0 ? [] : [{ group, from: sizes.get(group)?.target ?? 0, to: (sizes.get(group)?.target ?? 0) + count }],
   );
-  const own = views.find(({ group }) => group.name === choice.chosen)?.template;
-  const unlike = views.flatMap(({ group, template }): readonly (readonly [string, string])[] => {
-    const field = own && template && findUnlikeness(own, template, settings.balancingIgnoreLabel);
-    return field === undefined ? [] : [[group.name, field]];
-  });
-  return {
-    groups,
-    options: described,
-    chosen: choice.chosen,
-    ...(settings.balanceSimilarNodeGroups && { unlike: Object.fromEntries(unlike) }),
-  };
+  return { groups, options: described, chosen: choice.chosen };
 }
 
 /**

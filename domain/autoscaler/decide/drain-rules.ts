@@ -3,57 +3,48 @@ import type { AutoscalerInput, PodRow } from '../input.ts';
 import { isOfDaemonSet, type PodClass } from '../pod-class.ts';
 import type { DrainRule } from '../refusal.ts';
 
-/**
- * What the removal of a Node means for one of its Pods. `move`: the Pod needs another Node. `stays`: it ends with its Node. `block`: it
- * prevents the removal.
- */
-type DrainAnswer = { readonly action: 'move' | 'stays' } | { readonly action: 'block'; readonly rule: DrainRule };
-
 const controllers: readonly string[] = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'Job'];
-/** Milliseconds after its deletion time from which a Pod that still exists is ignored. */
-const longTerminating = 30_000;
+/** Milliseconds for which a new Pod of kube-system prevents the removal of its Node. */
 const systemPodsStay = 60 * 60_000;
 
-const move = { action: 'move' } as const;
-const stays = { action: 'stays' } as const;
+/** True for a Pod that still exists 30 seconds after its deletion time. The autoscaler ignores it. */
+export function isLongTerminating(row: PodRow, now: number): boolean {
+  return row[4] !== undefined && row[4] + 30_000 < now;
+}
 
-/** Decides what happens to a Pod when its Node is removed. The first rule that applies decides. */
-export function askDrainRules([, index, , createdAt, deletionAt]: PodRow, input: AutoscalerInput, budgets: Budgets): DrainAnswer {
+/** Returns why a Pod prevents the removal of its Node; undefined if it does not. The first rule that applies decides. */
+export function findDrainRule(row: PodRow, input: AutoscalerInput, budgets: Budgets): DrainRule | undefined {
+  const [, index, , createdAt] = row;
   const { now, settings } = input;
   const podClass = input.classes[index];
-  if (podClass === undefined || podClass.mirror === true) return stays;
-  if (deletionAt !== undefined && deletionAt + longTerminating < now) return stays;
+  if (podClass === undefined || podClass.mirror === true || isLongTerminating(row, now)) return undefined;
   const { owner, namespace, safeToEvict, localVolumes = [], unreadable } = podClass;
-  const replicas = owner && input.controllers?.[`${namespace}/${owner.kind}/${owner.name}`];
   // A Pod's controller that is missing from `input.controllers` counts as deleted only if it is of a built-in kind, because custom
   // controllers are never listed.
   if (owner !== undefined && owner.group === undefined && controllers.includes(owner.kind) && input.controllers !== undefined) {
-    if (replicas === undefined) return block({ code: 'ControllerGone' });
-    if (replicas < settings.minReplicaCount) return block({ code: 'TooFewReplicas', replicas, min: settings.minReplicaCount });
+    const replicas = input.controllers[`${namespace}/${owner.kind}/${owner.name}`];
+    if (replicas === undefined) return { code: 'ControllerGone' };
+    if (replicas < settings.minReplicaCount) return { code: 'TooFewReplicas', replicas, min: settings.minReplicaCount };
   }
-  if (isOfDaemonSet(podClass)) return stays;
-  const several = budgets.of(index);
-  if (several.length > 1) return block({ code: 'SeveralBudgets', budgets: several.map((place) => input.budgets[place]?.name ?? '') });
-  if (safeToEvict === 'true') return move;
-  if (safeToEvict === 'false') return block({ code: 'NotSafeToEvict' });
-  if (safeToEvict === 'on-completion') return block({ code: 'OnCompletion' });
-  if (unreadable?.['safe-to-evict'] !== undefined) return block({ code: 'UnreadableAnnotation', value: unreadable['safe-to-evict'] });
-  if (owner === undefined) return block({ code: 'NoController' });
+  if (isOfDaemonSet(podClass)) return undefined;
+  const selecting = budgets.of(index);
+  if (selecting.length > 1) return { code: 'SeveralBudgets', budgets: selecting.map((place) => input.budgets[place]?.name ?? '') };
+  if (safeToEvict === 'true') return undefined;
+  if (safeToEvict === 'false') return { code: 'NotSafeToEvict' };
+  if (safeToEvict === 'on-completion') return { code: 'OnCompletion' };
+  if (unreadable?.['safe-to-evict'] !== undefined) return { code: 'UnreadableAnnotation', value: unreadable['safe-to-evict'] };
+  if (owner === undefined) return { code: 'NoController' };
   if (settings.skipNodesWithCustomControllerPods && !controllers.includes(owner.kind)) {
-    return block({ code: 'CustomController', kind: owner.kind });
+    return { code: 'CustomController', kind: owner.kind };
   }
-  if (settings.skipNodesWithSystemPods && namespace === 'kube-system' && budgets.of(index).length === 0) {
+  if (settings.skipNodesWithSystemPods && namespace === 'kube-system' && selecting.length === 0) {
     const until = createdAt + systemPodsStay;
-    return until > now ? block({ code: 'SystemPod', until }) : move;
+    return until > now ? { code: 'SystemPod', until } : undefined;
   }
   const [volume] = localVolumes;
-  if (settings.skipNodesWithLocalStorage && volume !== undefined) return block({ code: 'LocalStorage', volume });
+  if (settings.skipNodesWithLocalStorage && volume !== undefined) return { code: 'LocalStorage', volume };
   const usedUp = budgets.findUsedUp([index]);
-  return usedUp === undefined ? move : block({ code: 'Budget', budget: usedUp.budget });
-}
-
-function block(rule: DrainRule): DrainAnswer {
-  return { action: 'block', rule };
+  return usedUp && { code: 'Budget', budget: usedUp.budget };
 }
 
 /** Counts how many evictions the PodDisruptionBudgets still allow while several Nodes are examined. */

@@ -1,6 +1,6 @@
 import type { AutoscalerInput } from '../input.ts';
 import { inOrder } from './pending-pods.ts';
-import { isOfDaemonSet } from '../pod-class.ts';
+import { isMovable } from '../pod-class.ts';
 import { placePods } from '../place/place-pods.ts';
 import { setOpen, type Pool, type Slot, type Snapshot } from '../place/snapshot.ts';
 
@@ -29,25 +29,23 @@ export class NodeEmptier {
   empty(leavers: readonly Leaver[]): number | undefined {
     const snapshot = this.#snapshot;
     const mark = snapshot.mark();
+    const { classes } = this.#input;
     const moving = new Map<number, { index: number; pods: number; first: string }>();
     for (const { slot, names } of leavers) {
       for (const [index, pods] of slot.pods) {
-        if (!this.#moves(index)) continue;
+        if (!isMovable(classes[index])) continue;
         if (this.#stuck.has(index)) return index;
         const known = moving.get(index);
         const name = names.get(index) ?? '';
-        moving.set(index, {
-          index,
-          pods: (known?.pods ?? 0) + pods,
-          first: known !== undefined && known.first < name ? known.first : name,
-        });
+        const first = known !== undefined && known.first < name ? known.first : name;
+        moving.set(index, { index, pods: (known?.pods ?? 0) + pods, first });
       }
     }
     for (const { slot, pool } of leavers) {
       setOpen(slot, false);
-      for (const [index, pods] of slot.pods) if (this.#moves(index)) snapshot.place(pool, slot, index, -pods);
+      for (const [index, pods] of slot.pods) if (isMovable(classes[index])) snapshot.place(pool, slot, index, -pods);
     }
-    const stranded = inOrder([...moving.values()], this.#input.classes).find(
+    const stranded = inOrder([...moving.values()], classes).find(
       ({ index, pods }) => placePods(snapshot, snapshot.pools, index, pods) < pods,
     );
     if (stranded === undefined) return undefined;
@@ -68,11 +66,5 @@ export class NodeEmptier {
     const mark = snapshot.mark();
     if (placePods(snapshot, snapshot.pools, index, 1) === 0) this.#stuck.add(index);
     snapshot.undo(mark);
-  }
-
-  /** Returns whether Pods of a class move when their Node is removed. Static Pods and Pods of DaemonSets do not. */
-  #moves(index: number): boolean {
-    const podClass = this.#input.classes[index];
-    return podClass !== undefined && podClass.mirror !== true && !isOfDaemonSet(podClass);
   }
 }

@@ -1,6 +1,7 @@
 import type { KnownTemplate } from '../place/node-template.ts';
 import { placePods } from '../place/place-pods.ts';
 import type { Pool, Slot, Snapshot } from '../place/snapshot.ts';
+import type { Shape } from '../place/shape.ts';
 
 /** Number of waiting Pods of one class. */
 export type Pending = { readonly index: number; readonly pods: number };
@@ -64,19 +65,10 @@ export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: r
     }
     return counts;
   };
-  const boundClasses = groups.length < 2 ? new Set<number>() : findBound(snapshot, news, placed.keys());
-  const bound = boundClasses.size === 0 ? [] : used.filter(({ pods }) => [...boundClasses].some((index) => pods.has(index)));
+  const isBound = (shape: Shape | undefined) => shape !== undefined && !news.every((slot) => snapshot.fits(shape, slot));
+  const boundClasses = groups.length < 2 ? [] : [...placed.keys()].filter((index) => isBound(snapshot.shapes[index]));
+  const bound = used.filter(({ pods }) => boundClasses.some((index) => pods.has(index)));
   return { nodes: count(used), placed, bound: count(bound) };
-}
-
-/** Returns the classes of pending Pods that fit on a new Node of only some node groups, or of none. */
-function findBound(snapshot: Snapshot, news: readonly Slot[], classes: Iterable<number>): ReadonlySet<number> {
-  return new Set(
-    [...classes].filter((index) => {
-      const shape = snapshot.shapes[index];
-      return shape !== undefined && !news.every((slot) => snapshot.fits(shape, slot));
-    }),
-  );
 }
 
 function sizeOn(snapshot: Snapshot, template: KnownTemplate | undefined, index: number): number {

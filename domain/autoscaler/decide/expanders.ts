@@ -101,16 +101,18 @@ function priceOf(
   return (unfitness(capacity, clusterNodes, nodes) * (nodes * price + small)) / (unitPrice * worth(requests) + small);
 }
 
+/** Size of the Nodes that the expander `price` prefers, by the size of the cluster. */
+const preferredCores = [
+  { upToNodes: 2, cores: 1 },
+  { upToNodes: 6, cores: 2 },
+  { upToNodes: 20, cores: 4 },
+  { upToNodes: 60, cores: 8 },
+  { upToNodes: 200, cores: 16 },
+];
+
 function unfitness(capacity: Resources, clusterNodes: number, nodes: number): number {
   if (Object.keys(capacity).some((resource) => resource.endsWith('/gpu') && (capacity[resource] ?? 0) > 0)) return 1000;
-  const [, preferred = 32] =
-    [
-      [2, 1],
-      [6, 2],
-      [20, 4],
-      [60, 8],
-      [200, 16],
-    ].find(([upTo = 0]) => clusterNodes <= upTo) ?? [];
+  const preferred = preferredCores.find(({ upToNodes }) => clusterNodes <= upToNodes)?.cores ?? 32;
   const cores = (capacity['cpu'] ?? 0) / 1000;
   const ratio = Math.max(cores / preferred, preferred / cores);
   return 1 + (ratio - 1) * (1 - Math.tanh((nodes - 1) / 15));

@@ -24,17 +24,16 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
   const toBeMade = requestedAt === undefined ? 0 : Math.max(0, group.target - own.length - group.unregistered.length);
 
   const before = memory.backOffs[group.name];
+  const { failure } = group;
   const isNews =
-    group.failure !== undefined &&
-    group.failure.at > (before?.failedAt ?? Number.NEGATIVE_INFINITY) &&
-    now - group.failure.at < settings.nodeGroupBackoffResetTimeout;
+    failure !== undefined &&
+    failure.at > (before?.failedAt ?? Number.NEGATIVE_INFINITY) &&
+    now - failure.at < settings.nodeGroupBackoffResetTimeout;
   const failed =
-    isNews && group.failure?.undelivered === undefined
-      ? group.unregistered.filter(({ machine }) => group.failure?.machine === undefined || group.failure.machine === machine)
-      : [];
+    isNews && failure.undelivered === undefined ? group.unregistered.filter(({ machine }) => (failure.machine ?? machine) === machine) : [];
   const late = group.unregistered.filter(({ since }) => isLate(since));
   const lost = [...new Set([...failed, ...late])];
-  const undelivered = Math.min(toBeMade, isNews ? (group.failure?.undelivered ?? 0) : 0);
+  const undelivered = Math.min(toBeMade, isNews ? (failure.undelivered ?? 0) : 0);
   const missing = lost.length + (requestedAt !== undefined && isLate(requestedAt) ? toBeMade : undelivered);
   if (missing === 0 && !isNews) {
     const backOff =
@@ -46,10 +45,7 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
       ...(backOff && { backOff }),
     };
   }
-  const message =
-    isNews && group.failure !== undefined
-      ? group.failure.message
-      : `${missing} of its Machines did not become Nodes within ${maxNodeProvisionTime / 60_000} min`;
+  const message = isNews ? failure.message : `${missing} of its Machines did not become Nodes within ${maxNodeProvisionTime / 60_000} min`;
   const to = Math.max(group.minSize, group.target - missing);
   const machines = lost.slice(0, Math.max(0, group.target - to)).map(({ machine }) => machine);
   return {

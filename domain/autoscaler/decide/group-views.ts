@@ -5,6 +5,7 @@ import type { NodeTemplate } from '../memory.ts';
 import { exampleOf, rememberNode, templateOf, type KnownTemplate } from '../place/node-template.ts';
 import { findMissingDevice } from '../place/node-standing.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
+import { compareNames } from '../../scale/failure-domains.ts';
 
 /** A node group with its Node template and its scale-up progress, computed once for each decision. */
 export type GroupView = {
@@ -17,8 +18,7 @@ export type GroupView = {
 
 /** Returns each node group with its Node template and its scale-up progress, sorted by name. */
 export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): readonly GroupView[] {
-  const groups = input.nodeGroups.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  return groups.map((group) => {
+  return input.nodeGroups.toSorted(compareNames).map((group) => {
     const node = exampleOf(group, input);
     const example = node && { node, pods: (onNodes[input.nodes.indexOf(node)] ?? []).flatMap((row) => input.classes[row[1]] ?? []) };
     const before = input.memory.templates[group.name];

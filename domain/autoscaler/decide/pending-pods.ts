@@ -1,7 +1,7 @@
 import type { Waiting } from '../decision.ts';
 import type { AutoscalerInput, PodRow } from '../input.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
-import { isOfDaemonSet } from '../pod-class.ts';
+import { isMovable, isOfDaemonSet } from '../pod-class.ts';
 import type { NoScaleUp } from '../refusal.ts';
 
 /** Pods of one class without a Node. `oldest`: when the first was created; `first`: the first name in alphabetical order. */
@@ -42,12 +42,7 @@ export function findPending({ classes, nodes, now, settings }: AutoscalerInput, 
   }
   const until = settledAt(found, classes);
   if (until > now) {
-    const young = found.map(({ index, pods: count }): Waiting => ({
-      podClass: index,
-      pods: count,
-      reason: { code: 'TooYoung', until },
-      groups: {},
-    }));
+    const young = found.map(({ index, pods }): Waiting => ({ podClass: index, pods, reason: { code: 'TooYoung', until }, groups: {} }));
     return { pending: [], waiting: [...waiting, ...young] };
   }
   return { pending: inOrder(found, classes), waiting };
@@ -58,28 +53,17 @@ export function inOrder<Each extends Pick<PendingClass, 'index' | 'first'>>(
   found: readonly Each[],
   classes: AutoscalerInput['classes'],
 ): readonly Each[] {
-  const keys = new Map(
-    found.map(({ index }) => [
-      index,
-      {
-        priority: classes[index]?.priority ?? 0,
-        cpu: classes[index]?.requests['cpu'] ?? 0,
-        memory: classes[index]?.requests['memory'] ?? 0,
-      },
-    ]),
-  );
-  return found.toSorted((one, other) => {
-    const [a, b] = [keys.get(one.index), keys.get(other.index)];
-    if (a === undefined || b === undefined) return 0;
-    return b.priority - a.priority || b.cpu - a.cpu || b.memory - a.memory || (one.first < other.first ? -1 : 1);
+  const keyed = found.map((each) => {
+    const { priority = 0, requests } = classes[each.index] ?? {};
+    return { each, priority, cpu: requests?.['cpu'] ?? 0, memory: requests?.['memory'] ?? 0 };
   });
+  keyed.sort((a, b) => b.priority - a.priority || b.cpu - a.cpu || b.memory - a.memory || (a.each.first < b.each.first ? -1 : 1));
+  return keyed.map(({ each }) => each);
 }
 
 /** Returns whether a Pod on a Node that is being removed will be created again and need a new place. */
 function isMoving([, index, , , deletionAt]: PodRow, classes: AutoscalerInput['classes']): boolean {
-  const podClass = classes[index];
-  if (podClass?.owner === undefined || deletionAt !== undefined) return false;
-  return podClass.mirror !== true && !isOfDaemonSet(podClass);
+  return deletionAt === undefined && classes[index]?.owner !== undefined && isMovable(classes[index]);
 }
 
 function firstOf(rows: readonly PodRow[], namespace: string): { readonly oldest: number; readonly first: string } {

@@ -8,27 +8,22 @@ export function requestChanges(decision: AutoscalerDecision, nodeGroups: readonl
   const leaving = Map.groupBy(scaleDown?.nodes ?? [], ({ group }) => group);
   return [
     ...(scaleUp?.groups ?? []).map((change) => ({ ...change, reason: whyMore(scaleUp, change.group) })),
-    ...giveUp.map(({ group, from, to, machines, message }) => ({
-      group,
-      from,
-      to,
-      machines,
+    ...giveUp.map(({ message, ...change }) => ({
+      ...change,
       reason: `no longer waiting for Machines that did not become Nodes: ${message}`,
     })),
     ...[...leaving].flatMap(([group, nodes]): readonly GroupChange[] => {
       const from = nodeGroups.find(({ name }) => name === group)?.target;
       if (from === undefined) return [];
-      return [
-        {
-          group,
-          from,
-          to: from - nodes.length,
-          machines: nodes.map(({ node }) => node),
-          reason: `not needed: ${nodes.map(({ node, pods }) => `${node} (${pods === 0 ? 'empty' : pods === 1 ? 'its Pod runs elsewhere' : `its ${pods} Pods run elsewhere`})`).join(', ')}`,
-        },
-      ];
+      const reason = `not needed: ${nodes.map(({ node, pods }) => `${node} (${describeMoving(pods)})`).join(', ')}`;
+      return [{ group, from, to: from - nodes.length, machines: nodes.map(({ node }) => node), reason }];
     }),
   ];
+}
+
+function describeMoving(pods: number): string {
+  if (pods === 0) return 'empty';
+  return pods === 1 ? 'its Pod runs elsewhere' : `its ${pods} Pods run elsewhere`;
 }
 
 function whyMore(scaleUp: ScaleUp | undefined, group: string): string {

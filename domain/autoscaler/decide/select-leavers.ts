@@ -5,7 +5,7 @@ import type { AutoscalerInput, NodeFacts, PodRow } from '../input.ts';
 import { sizeOf, totalsOf } from './limits.ts';
 import { standingOf } from '../place/node-standing.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
-import { isOfDaemonSet } from '../pod-class.ts';
+import { isMovable } from '../pod-class.ts';
 import type { Stay } from '../refusal.ts';
 
 /** A Node whose Pods fit on other Nodes. */
@@ -62,10 +62,7 @@ export function selectLeavers(
 
 /** Returns the number of Nodes being removed that still have Pods to move. */
 function countDrained({ nodes, classes }: AutoscalerInput, { onNodes }: PlacedPods): number {
-  const isMoving = ([, index]: PodRow): boolean => {
-    const podClass = classes[index];
-    return podClass !== undefined && podClass.mirror !== true && !isOfDaemonSet(podClass);
-  };
+  const isMoving = ([, index]: PodRow): boolean => isMovable(classes[index]);
   return nodes.filter(({ deleting }, index) => deleting === true && onNodes[index]?.some(isMoving) === true).length;
 }
 

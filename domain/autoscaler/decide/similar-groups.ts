@@ -1,5 +1,5 @@
 import type { KnownTemplate } from '../place/node-template.ts';
-import type { Labels, Resources } from '../pod-class.ts';
+import type { Resources } from '../pod-class.ts';
 
 /** Labels that only say where a Node is. They are ignored when groups are compared. */
 const placeLabels: readonly string[] = [
@@ -10,24 +10,19 @@ const placeLabels: readonly string[] = [
   'failure-domain.beta.kubernetes.io/region',
 ];
 
-/**
- * Returns the first difference between the Nodes of two groups, for example `label disk`; undefined if the groups are
- * similar.
- */
-export function findUnlikeness(a: KnownTemplate, b: KnownTemplate, ignoredLabels: readonly string[]): string | undefined {
-  const resource = findUnequal(a.capacity, b.capacity, (name) => (name === 'memory' ? 0.015 : 0));
-  if (resource !== undefined) return `capacity ${resource}`;
-  const allocatable = findUnequal(a.allocatable, b.allocatable, () => 0.05);
-  if (allocatable !== undefined) return `allocatable ${allocatable}`;
-  const free = findUnequal(freeOf(a), freeOf(b), () => 0.05);
-  if (free !== undefined) return `free ${free}`;
-  const label = findOtherLabel(a.labels, b.labels, [...placeLabels, ...ignoredLabels]);
-  return label === undefined ? undefined : `label ${label}`;
+/** Returns whether the Nodes of two groups have the same labels and nearly the same resources. */
+export function areSimilar(a: KnownTemplate, b: KnownTemplate, ignoredLabels: readonly string[]): boolean {
+  const ignored = [...placeLabels, ...ignoredLabels];
+  return (
+    areClose(a.capacity, b.capacity, (name) => (name === 'memory' ? 0.015 : 0)) &&
+    areClose(a.allocatable, b.allocatable, () => 0.05) &&
+    areClose(freeOf(a), freeOf(b), () => 0.05) &&
+    Object.keys({ ...a.labels, ...b.labels }).every((key) => ignored.includes(key) || a.labels[key] === b.labels[key])
+  );
 }
 
-function findUnequal(a: Resources, b: Resources, tolerance: (resource: string) => number): string | undefined {
-  const names = [...new Set([...Object.keys(a), ...Object.keys(b)])].sort();
-  return names.find((name) => {
+function areClose(a: Resources, b: Resources, tolerance: (resource: string) => number): boolean {
+  return !Object.keys({ ...a, ...b }).some((name) => {
     const [one = 0, other = 0] = [a[name], b[name]];
     return Math.abs(one - other) > Math.max(one, other) * tolerance(name);
   });
@@ -38,11 +33,6 @@ function freeOf({ allocatable, overhead, daemonSets }: KnownTemplate): Resources
   return Object.fromEntries(
     Object.entries(allocatable).map(([name, amount]) => [name, amount - taken.reduce((sum, each) => sum + (each[name] ?? 0), 0)]),
   );
-}
-
-function findOtherLabel(a: Labels, b: Labels, ignored: readonly string[]): string | undefined {
-  const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])].filter((key) => !ignored.includes(key)).sort();
-  return keys.find((key) => a[key] !== b[key]);
 }
 
 type Sized = { readonly name: string; readonly size: number; readonly max: number };

@@ -58,9 +58,8 @@ export function explainRefusal(refusal: Refusal | Skip, now: number): string {
 export function explainNoScaleUp(reason: NoScaleUp, now: number): string {
   switch (reason.code) {
     case 'Held':
-      return reason.message;
     case 'NodesUnready':
-      return `${reason.unready} of ${reason.nodes} Nodes are not ready: nothing is scaled`;
+      return explainStay(reason, now);
     case 'Expendable':
       return `its priority ${reason.priority} is below ${reason.cutoff}: no Node is added for it`;
     case 'TooYoung':

@@ -57,24 +57,16 @@ const mostNames = 100;
 
 export function viewDecision(input: AutoscalerInput, decision: AutoscalerDecision, warnings: readonly string[]): AutoscalerView {
   const { scaleUp, scaleDown, waiting, staying, differences, memory } = decision;
-  const leaving = new Map((scaleDown?.nodes ?? []).map(({ node }) => [node, 'it is unneeded, and is removed now']));
+  const leaving = (scaleDown?.nodes ?? []).map(({ node, group }) => ({ name: node, reason: 'it is unneeded, and is removed now', group }));
   const groupOf = new Map(input.nodes.map(({ name, group }) => [name, group]));
   return {
     at: input.now,
     ...(input.held !== undefined && { held: input.held }),
     warnings: [...warnings, ...findUnreadable(input)],
     groups: input.nodeGroups.map(({ name, minSize, maxSize, target }) => {
-      const backOff = memory.backOffs[name];
+      const { until = 0, failedAt = 0, message = '' } = memory.backOffs[name] ?? {};
       const ready = input.nodes.filter((node) => node.group === name && node.readySince !== undefined).length;
-      return {
-        name,
-        min: minSize,
-        max: maxSize,
-        target,
-        ready,
-        ...(backOff !== undefined &&
-          backOff.until > input.now && { backedOff: { until: backOff.until, failedAt: backOff.failedAt, message: backOff.message } }),
-      };
+      return { name, min: minSize, max: maxSize, target, ready, ...(until > input.now && { backedOff: { until, failedAt, message } }) };
     }),
     waiting: waiting.map(({ podClass, pods, reason, groups }) => {
       const namespace = input.classes[podClass]?.namespace ?? '';
@@ -82,30 +74,22 @@ export function viewDecision(input: AutoscalerInput, decision: AutoscalerDecisio
         .filter(([, index, node]) => index === podClass && node === -1)
         .slice(0, mostNames)
         .map(([name]) => name);
-      const growing =
-        scaleUp === undefined
-          ? 'no group can take it'
-          : `${scaleUp.groups.map(({ group, to }) => `${group} grows to ${to}`).join(', ')} for it`;
+      const growing = scaleUp?.groups.map(({ group, to }) => `${group} grows to ${to}`).join(', ');
+      const outcome = growing === undefined || Object.keys(groups).length > 0 ? 'no group can take it' : `${growing} for it`;
       return {
         pod: `${namespace}/${names[0] ?? ''}`,
         names,
         pods,
-        reason:
-          reason === undefined
-            ? Object.keys(groups).length === 0
-              ? growing
-              : 'no group can take it'
-            : explainNoScaleUp(reason, input.now),
+        reason: reason === undefined ? outcome : explainNoScaleUp(reason, input.now),
         groups: Object.fromEntries(Object.entries(groups).map(([group, refusal]) => [group, explainRefusal(refusal, input.now)])),
       };
     }),
     nodes: [
-      ...[...leaving].map(([name, reason]) => ({ name, reason, ...groupField(groupOf.get(name)) })),
+      ...leaving,
       ...staying.map(({ node, reason, unneededSince, lookedAt }) => ({
         name: node,
         reason: explainStay(reason, input.now),
-        ...groupField(groupOf.get(node)),
-        ...defined({ lookedAt, unneededSince }),
+        ...defined({ group: groupOf.get(node), lookedAt, unneededSince }),
       })),
     ],
     changes: requestChanges(decision, input.nodeGroups),
@@ -131,8 +115,4 @@ function findUnreadable({ classes, pods }: AutoscalerInput): readonly string[] {
         : `Pod ${namespace}/${name}: annotation cluster-autoscaler.kubernetes.io/${annotation}: ${JSON.stringify(unreadable[annotation])} cannot be read; write ${expected}`,
     );
   });
-}
-
-function groupField(group: string | undefined): Pick<NodeStatus, 'group'> {
-  return group === undefined ? {} : { group };
 }

@@ -1,6 +1,6 @@
 import { once } from '../../state/once.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
-import type { NoScaleUp } from '../refusal.ts';
+import type { Stop } from '../refusal.ts';
 
 /**
  * Returns a device, such as a GPU, that this Node lacks although its group's annotations or other current or earlier Nodes have it. The
@@ -8,7 +8,7 @@ import type { NoScaleUp } from '../refusal.ts';
  */
 export function findMissingDevice(
   { group: name, allocatable }: NodeFacts,
-  { nodes, nodeGroups, memory }: Pick<AutoscalerInput, 'nodes' | 'nodeGroups' | 'memory'>,
+  { nodes, nodeGroups, memory }: AutoscalerInput,
 ): string | undefined {
   if (name === undefined) return undefined;
   const expected = {
@@ -38,10 +38,7 @@ const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
 /** Readiness of a Node. `starting`: it has registered, but still counts as a Node that is being created. */
 export type Standing = 'ready' | 'starting' | 'unready';
 
-export function standingOf(
-  node: NodeFacts,
-  input: Pick<AutoscalerInput, 'now' | 'settings' | 'nodes' | 'nodeGroups' | 'memory'>,
-): Standing {
+export function standingOf(node: NodeFacts, input: AutoscalerInput): Standing {
   const { now, settings, nodeGroups } = input;
   const isStarting = node.taints.some(
     ({ key }) => /^(?:startup|ignore)-taint\.cluster-autoscaler\.kubernetes\.io\//.test(key) || settings.startupTaint.includes(key),
@@ -57,7 +54,7 @@ export function standingOf(
  * Returns an outage if so many Nodes are unready that the network between them has probably failed, not the Nodes; else
  * undefined.
  */
-export function findOutage(input: AutoscalerInput): Extract<NoScaleUp, { readonly code: 'NodesUnready' }> | undefined {
+export function findOutage(input: AutoscalerInput): Stop | undefined {
   const { settings, nodes } = input;
   const unready = nodes.filter((node) => standingOf(node, input) === 'unready').length;
   const isOutage = unready > settings.okTotalUnreadyCount && unready > (nodes.length * settings.maxTotalUnreadyPercentage) / 100;

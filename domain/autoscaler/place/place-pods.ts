@@ -13,10 +13,8 @@ type NewNodes = { left: number };
 export function placePods(snapshot: Snapshot, pools: readonly Pool[], index: number, pods: number): number {
   const shape = snapshot.shapes[index];
   if (shape === undefined) return 0;
-  if (shape.rules.length === 0 && shape.nodeRules.length === 0) {
-    return placeAnywhere(snapshot, pools, { shape, index }, pods);
-  }
-  return placeByRules(snapshot, pools, { shape, index }, pods);
+  const place = shape.rules.length === 0 && shape.nodeRules.length === 0 ? placeAnywhere : placeByRules;
+  return place(snapshot, pools, { shape, index }, pods);
 }
 
 /**
@@ -168,7 +166,7 @@ function isForOneNode({ nodeRules }: Shape): boolean {
 }
 
 /** Returns how many more Pods of a class fit on each Node of a slot (set of identical Nodes). */
-export function roomOnNode(snapshot: Snapshot, shape: Shape, slot: Slot, index: number, floor: number): number {
+function roomOnNode(snapshot: Snapshot, shape: Shape, slot: Slot, index: number, floor: number): number {
   let room = Number.POSITIVE_INFINITY;
   for (let place = 0; place < shape.resources.length; place += 1) {
     const fits = Math.floor((slot.free[shape.resources[place] ?? 0] ?? 0) / (shape.amounts[place] ?? 1));
@@ -195,7 +193,7 @@ export function roomByNodeRule(rule: DomainRule, slot: Slot, floor: number): num
 }
 
 /** Returns how many more Pods of a class their affinity and spread rules allow in these topology domains, such as a zone. */
-export function roomInDomain({ rules }: Shape, domains: readonly number[]): number {
+function roomInDomain({ rules }: Shape, domains: readonly number[]): number {
   let room = Number.POSITIVE_INFINITY;
   for (const rule of rules) room = Math.min(room, roomByRule(rule, domains[rule.counter.key] ?? -1));
   return room;

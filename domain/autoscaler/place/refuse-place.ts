@@ -38,11 +38,6 @@ function refuseRule(rule: DomainRule, domain: number, where: { readonly topology
   const { counter, maxSkew, minDomains } = rule;
   if (domain < 0) return { code: 'TopologySpread', ...where, maxSkew };
   const pods = counter.in(domain);
-  return {
-    code: 'TopologySpread',
-    ...where,
-    pods,
-    lowest: counter.domainsWith(domain) < minDomains ? 0 : Math.min(pods, counter.lowestBut(domain)),
-    maxSkew,
-  };
+  const lowest = counter.domainsWith(domain) < minDomains ? 0 : Math.min(pods, counter.lowestBut(domain));
+  return { code: 'TopologySpread', ...where, pods, lowest, maxSkew };
 }

@@ -13,6 +13,7 @@ import { refuseTaints } from './predicates/taints.ts';
 import { refuseVolumes } from './predicates/volumes.ts';
 import type { Refusal } from '../refusal.ts';
 import type { Shape } from './shape.ts';
+import { compareNames } from '../../scale/failure-domains.ts';
 
 /**
  * One or more Nodes in exactly the same state, which the scheduling simulation handles together. Each existing Node is a slot of its own.
@@ -88,11 +89,11 @@ export class Snapshot {
     this.#spreads = new Set(
       this.shapes.flatMap(({ rules }) => rules.filter(({ kind }) => kind === 'spread').map(({ counter }) => counter)),
     );
-    this.slots = input.nodes.map((node) => this.makeSlot(node, node, 1));
+    this.slots = input.nodes.map((node) => this.#makeSlot(node, node, 1));
     // Sorted by name, so that decisions do not depend on the order in which the API lists Nodes.
-    for (const index of [...input.nodes.keys()].sort((a, b) => compare(input.nodes[a]?.name, input.nodes[b]?.name))) {
-      const [slot, node] = [this.slots[index], input.nodes[index]];
-      if (slot === undefined || node === undefined) continue;
+    for (const [index, node] of [...input.nodes.entries()].sort(([, a], [, b]) => compareNames(a, b))) {
+      const slot = this.slots[index];
+      if (slot === undefined) continue;
       slot.isOpen = node.cordoned !== true && node.deleting !== true && standingOf(node, input) === 'ready';
       this.#pools.set(slot, this.addSlot(this.pools, slot));
     }
@@ -108,7 +109,7 @@ export class Snapshot {
     for (const [slot, pool] of this.#pools) for (const [index, pods] of slot.pods) this.#take(pool, slot, index, pods, 1);
   }
 
-  makeSlot(like: NodeLike, { allocatable, volumeLimits = {} }: Pick<NodeTemplate, 'allocatable' | 'volumeLimits'>, count: number): Slot {
+  #makeSlot(like: NodeLike, { allocatable, volumeLimits = {} }: Pick<NodeTemplate, 'allocatable' | 'volumeLimits'>, count: number): Slot {
     // A Node can attach any number of volumes of a CSI driver without a limit. It has 0 of any other resource that it does not list.
     const free = this.resources.map((name) => (name.startsWith('volumes of ') ? Number.POSITIVE_INFINITY : 0));
     for (const name in allocatable) free[this.#numberOf(name)] = allocatable[name] ?? 0;
@@ -140,7 +141,7 @@ export class Snapshot {
 
   /** Returns a slot that stands for identical new Nodes of a group's template, with the Pods that DaemonSets create on each. */
   makeNew(template: KnownTemplate, count: number): Slot {
-    const slot = this.makeSlot({ labels: template.labels, taints: template.taints }, template, count);
+    const slot = this.#makeSlot({ labels: template.labels, taints: template.taints }, template, count);
     for (const name in template.overhead) {
       const number = this.#numberOf(name);
       slot.free[number] = (slot.free[number] ?? 0) - (template.overhead[name] ?? 0);
@@ -294,8 +295,4 @@ function isLeaving(row: PodRow, { nodes }: AutoscalerInput): boolean {
 export function setOpen(slot: Slot, isOpen: boolean): void {
   slot.isOpen = isOpen;
   slot.chunk?.touch();
-}
-
-export function compare(a = '', b = ''): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,8 +1,8 @@
 import { defined } from '../../../api/defined.ts';
 import type { LabelSelector } from '../../../api/label-selector.ts';
 import { parseDuration } from '../../../api/validation/durations.ts';
-import type { KubernetesAffinityTerm, KubernetesContainer, KubernetesPod } from './kubernetes-pod.ts';
-import type { HostPort, Labels, PodAffinityTerm, PodClass, SpreadConstraint } from '../pod-class.ts';
+import type { KubernetesAffinityTerm, KubernetesNodeSelector, KubernetesPod, KubernetesVolume } from './kubernetes-pod.ts';
+import type { HostPort, Labels, NodeSelectorTerm, PodAffinityTerm, PodClass, SpreadConstraint } from '../pod-class.ts';
 import { podRequests } from './pod-requests.ts';
 
 const domain = 'cluster-autoscaler.kubernetes.io';
@@ -20,7 +20,6 @@ export function classifyPod(pod: KubernetesPod): PodClass {
   const { metadata, spec } = pod;
   const { labels = {}, annotations = {}, namespace } = metadata;
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
-  const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const [safeToEvict, unreadEviction] = readWord(annotations[POD_ANNOTATIONS.safeToEvict], ['true', 'false', 'on-completion']);
   const [daemonSetPod, unreadDaemonSet] = readWord(annotations[POD_ANNOTATIONS.daemonSetPod], ['true', 'false']);
   const delay = annotations[POD_ANNOTATIONS.scaleUpDelay];
@@ -41,9 +40,7 @@ export function classifyPod(pod: KubernetesPod): PodClass {
       daemonSetPod: daemonSetPod === 'true' ? (true as const) : undefined,
       priority: spec.priority,
       nodeSelector: some(spec.nodeSelector),
-      nodeAffinity: terms?.map(({ matchExpressions, matchFields }) =>
-        defined({ expressions: some(matchExpressions), fields: some(matchFields) }),
-      ),
+      nodeAffinity: readNodeSelector(spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
       // tolerationSeconds is left out, because it does not affect where the Pod fits.
       tolerations: some(spec.tolerations?.map(({ key, operator, value, effect }) => defined({ key, operator, value, effect }))),
       affinity: toTerms(spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
@@ -59,6 +56,10 @@ export function classifyPod(pod: KubernetesPod): PodClass {
       unreadable: some(unreadable),
     }),
   };
+}
+
+export function readNodeSelector(selector: KubernetesNodeSelector | undefined): readonly NodeSelectorTerm[] | undefined {
+  return selector?.nodeSelectorTerms.map((term) => defined({ expressions: some(term.matchExpressions), fields: some(term.matchFields) }));
 }
 
 /** API groups of Kubernetes' own controllers, by kind. */
@@ -141,11 +142,7 @@ function spreadOf({ metadata, spec }: KubernetesPod): readonly SpreadConstraint[
  * hostNetwork every container port is a port of the Node.
  */
 function hostPortsOf({ containers, initContainers = [], hostNetwork = false }: KubernetesPod['spec']): readonly HostPort[] {
-  const staying: readonly KubernetesContainer[] = [
-    ...containers,
-    ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always'),
-  ];
-  return staying
+  return [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')]
     .flatMap(({ ports = [] }) => ports)
     .flatMap(({ hostPort, containerPort, hostIP, protocol = 'TCP' }) => {
       const port = hostPort ?? (hostNetwork ? containerPort : undefined) ?? 0;
@@ -161,7 +158,7 @@ function claimsOf({ metadata, spec }: KubernetesPod): readonly string[] {
 
 function localVolumesOf({ metadata, spec }: KubernetesPod): readonly string[] {
   const safe = (metadata.annotations?.[POD_ANNOTATIONS.localVolumes] ?? '').split(',').map((name) => name.trim());
-  const isLocal = ({ hostPath, emptyDir }: (typeof spec.volumes & object)[number]) =>
+  const isLocal = ({ hostPath, emptyDir }: KubernetesVolume) =>
     hostPath !== undefined || (emptyDir !== undefined && emptyDir.medium !== 'Memory');
   return (spec.volumes ?? []).filter((volume) => isLocal(volume) && !safe.includes(volume.name)).map(({ name }) => name);
 }

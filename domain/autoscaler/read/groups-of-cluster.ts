@@ -19,7 +19,13 @@ import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import { kubeletSettings, type HostSize } from '../../kubeadm/kubelet-drop-in.ts';
 import { countRoom, findSpec, nodeLabelsOf, withSpec, type OrderSpec, type PoolState } from '../../hosts/order.ts';
 
-type Installation = { readonly hosts: readonly HostEntry[]; readonly pools: readonly PoolState[]; readonly architecture?: string };
+export type Installation = {
+  /** Hosts of the inventory, if Machines are hosts. */
+  readonly hosts?: readonly HostEntry[];
+  readonly pools?: readonly PoolState[];
+  /** Architecture of all Machines, as in the labels of Nodes. */
+  readonly architecture?: string;
+};
 
 type ClusterGroups = {
   readonly nodeGroups: readonly NodeGroup[];
@@ -27,12 +33,8 @@ type ClusterGroups = {
   readonly warnings: readonly string[];
 };
 
-/**
- * Returns the MachineDeployments that are node groups, with their current state.
- * @param installation `hosts`: the inventory, if Machines are hosts; `architecture`: that of all Machines, as in the
- * labels of Nodes
- */
-export function groupsOfCluster(state: ClusterState, { hosts = [], pools = [], architecture }: Partial<Installation> = {}): ClusterGroups {
+/** Returns the MachineDeployments that are node groups, with their current state. */
+export function groupsOfCluster(state: ClusterState, installation: Installation = {}): ClusterGroups {
   const read = state.desired.machineDeployments.map((deployment) => ({
     deployment,
     ...readNodeGroup(deployment.metadata?.annotations ?? {}),
@@ -40,7 +42,7 @@ export function groupsOfCluster(state: ClusterState, { hosts = [], pools = [], a
   return {
     nodeGroups: read.flatMap(({ deployment, group }) => {
       if (group === undefined) return [];
-      const whole = { ...standingOf(state, deployment, { hosts, pools, ...defined({ architecture }) }), ...group };
+      const whole = { ...standingOf(state, deployment, installation), ...group };
       return [{ ...whole, reserved: reservedBy(deployment, sizeOf(whole)) }];
     }),
     warnings: read.flatMap(({ deployment, group, problems, notes }) => [
@@ -56,7 +58,7 @@ export function groupsOfCluster(state: ClusterState, { hosts = [], pools = [], a
 function standingOf(
   state: ClusterState,
   deployment: DesiredMachineDeployment,
-  { hosts, pools, architecture }: Installation,
+  { hosts = [], pools = [], architecture }: Installation,
 ): Omit<NodeGroup, keyof GroupAnnotations> & Pick<NodeGroup, 'capacity'> {
   const owner = { role: 'worker', name: deployment.name } as const;
   const machines = state.machines.filter((machine) => machine.owner === owner.name && machine.role === owner.role && isStaying(machine));

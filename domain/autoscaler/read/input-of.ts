@@ -1,12 +1,9 @@
-import { defined } from '../../../api/defined.ts';
 import { whyNotScaled } from '../../commands/autoscale.ts';
-import type { HostEntry } from '../../hosts/host.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isStaying } from '../../state/machine.ts';
-import { groupsOfCluster } from './groups-of-cluster.ts';
+import { groupsOfCluster, type Installation } from './groups-of-cluster.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import { settingsOf } from './settings-of.ts';
-import type { PoolState } from '../../hosts/order.ts';
 
 /** The parts of the autoscaler's input that come from the cluster's Kubernetes API. */
 export type SeenObjects = Pick<
@@ -15,9 +12,8 @@ export type SeenObjects = Pick<
 >;
 
 export type ObjectsSeen = {
-  /** @param known returns what Slipway knows of a Node from its Machine */ readonly see: (
-    known: (node: string) => Pick<NodeFacts, 'group' | 'deleting'>,
-  ) => SeenObjects;
+  /** @param known returns what Slipway knows of a Node from its Machine */
+  readonly see: (known: (node: string) => Pick<NodeFacts, 'group' | 'deleting'>) => SeenObjects;
 };
 
 /** Combines Slipway's own state of a cluster with the objects of its Kubernetes API. */
@@ -25,23 +21,20 @@ export function inputOf(
   state: ClusterState,
   {
     objects,
-    hosts,
-    pools,
-    architecture,
-    ...rest
-  }: Pick<AutoscalerInput, 'memory' | 'now' | 'seed'> & {
-    readonly objects: ObjectsSeen;
-    /** Hosts of the inventory, if Machines are hosts. */ readonly hosts?: readonly HostEntry[];
-    readonly pools?: readonly PoolState[];
-    /** Architecture of all Machines, as in the labels of Nodes. */ readonly architecture?: string;
-  },
+    memory,
+    now,
+    seed,
+    ...installation
+  }: Pick<AutoscalerInput, 'memory' | 'now' | 'seed'> & Installation & { readonly objects: ObjectsSeen },
 ): AutoscalerInput {
-  const { nodeGroups } = groupsOfCluster(state, defined({ hosts, pools, architecture }));
+  const { nodeGroups } = groupsOfCluster(state, installation);
   const groups = new Set(nodeGroups.map(({ name }) => name));
   const machines = new Map(state.machines.filter(({ role }) => role === 'worker').map((machine) => [machine.name, machine]));
   const held = whyNotScaled(state);
   return {
-    ...rest,
+    memory,
+    now,
+    seed,
     settings: settingsOf(state.desired),
     ...(held !== undefined && { held }),
     nodeGroups,

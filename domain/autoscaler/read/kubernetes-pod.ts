@@ -1,7 +1,7 @@
 import type { LabelSelector } from '../../../api/label-selector.ts';
 import type { NodeSelectorRequirement, Toleration } from '../pod-class.ts';
+import type { Quantities } from './quantity.ts';
 
-type Quantities = Readonly<Record<string, string | number>>;
 type Requirements = { readonly requests?: Quantities; readonly limits?: Quantities };
 
 export type KubernetesContainer = {
@@ -30,6 +30,13 @@ export type KubernetesVolume = {
   readonly emptyDir?: { readonly medium?: string };
   readonly persistentVolumeClaim?: { readonly claimName: string };
   readonly ephemeral?: object;
+};
+
+export type KubernetesNodeSelector = {
+  readonly nodeSelectorTerms: readonly {
+    readonly matchExpressions?: readonly NodeSelectorRequirement[];
+    readonly matchFields?: readonly NodeSelectorRequirement[];
+  }[];
 };
 
 type RequiredTerms = { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly KubernetesAffinityTerm[] };
@@ -65,14 +72,7 @@ export type KubernetesPod = {
     readonly resourceClaims?: readonly object[];
     readonly volumes?: readonly KubernetesVolume[];
     readonly affinity?: {
-      readonly nodeAffinity?: {
-        readonly requiredDuringSchedulingIgnoredDuringExecution?: {
-          readonly nodeSelectorTerms: readonly {
-            readonly matchExpressions?: readonly NodeSelectorRequirement[];
-            readonly matchFields?: readonly NodeSelectorRequirement[];
-          }[];
-        };
-      };
+      readonly nodeAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: KubernetesNodeSelector };
       readonly podAffinity?: RequiredTerms;
       readonly podAntiAffinity?: RequiredTerms;
     };

@@ -1,10 +1,11 @@
 import { defined } from '../../../api/defined.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
 import type { VolumeClaim } from '../input.ts';
-import type { NodeSelectorRequirement, NodeSelectorTerm } from '../pod-class.ts';
+import type { NodeSelectorTerm } from '../pod-class.ts';
 import { ZONE_LABELS } from '../place/predicates/volumes.ts';
-
-type Quantities = Readonly<Record<string, string | number>>;
+import type { Quantities } from './quantity.ts';
+import { readNodeSelector } from './classify-pod.ts';
+import type { KubernetesNodeSelector } from './kubernetes-pod.ts';
 
 /** The fields of claims, volumes and StorageClasses, in the API's JSON, on which the placement of Pods depends. */
 export type KubernetesClaim = {
@@ -24,14 +25,7 @@ export type KubernetesVolume = {
     readonly accessModes?: readonly string[];
     readonly capacity?: Quantities;
     readonly claimRef?: object;
-    readonly nodeAffinity?: {
-      readonly required?: {
-        readonly nodeSelectorTerms: readonly {
-          readonly matchExpressions?: readonly NodeSelectorRequirement[];
-          readonly matchFields?: readonly NodeSelectorRequirement[];
-        }[];
-      };
-    };
+    readonly nodeAffinity?: { readonly required?: KubernetesNodeSelector };
   };
 };
 export type KubernetesStorageClass = {
@@ -62,14 +56,10 @@ export function readClaims(
       const { metadata, spec = {} } = claim;
       const volume = volumesByName.get(spec.volumeName ?? '');
       const storageClass = classesByName.get(spec.storageClassName ?? '');
-      const isFor = spec.accessModes?.includes('ReadWriteOncePod') === true && { forOnePod: true as const };
-      return [
-        `${metadata.namespace}/${metadata.name}`,
-        {
-          ...(volume === undefined ? readUnbound(claim, storageClass, free.get(spec.storageClassName) ?? []) : readBound(claim, volume)),
-          ...isFor,
-        },
-      ];
+      const forOnePod = spec.accessModes?.includes('ReadWriteOncePod') === true && { forOnePod: true as const };
+      const read =
+        volume === undefined ? readUnbound(claim, storageClass, free.get(spec.storageClassName) ?? []) : readBound(claim, volume);
+      return [`${metadata.namespace}/${metadata.name}`, { ...read, ...forOnePod }];
     }),
   );
 }
@@ -83,7 +73,7 @@ function readBound(
   const zones = ZONE_LABELS.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key].split('__')] as const]));
   return {
     state: 'Bound',
-    ...defined({ driver: spec.csi?.driver, nodeAffinity: termsOf(spec) }),
+    ...defined({ driver: spec.csi?.driver, nodeAffinity: readNodeSelector(spec.nodeAffinity?.required) }),
     ...(zones.length > 0 && { zones: Object.fromEntries(zones) }),
   };
 }
@@ -98,13 +88,8 @@ function readUnbound(
   free: readonly KubernetesVolume[],
 ): VolumeClaim {
   // If an unbound claim names a volume, that volume was lost.
-  if (
-    storageClass?.volumeBindingMode !== 'WaitForFirstConsumer' ||
-    spec.volumeName !== undefined ||
-    metadata.deletionTimestamp !== undefined
-  ) {
-    return { state: 'Unbound' };
-  }
+  const isUnusable = spec.volumeName !== undefined || metadata.deletionTimestamp !== undefined;
+  if (isUnusable || storageClass?.volumeBindingMode !== 'WaitForFirstConsumer') return { state: 'Unbound' };
   if (storageClass.provisioner === byHand) return readFree(free.filter((volume) => suits(volume, spec)));
   const terms = (storageClass.allowedTopologies ?? []).map(({ matchLabelExpressions = [] }): NodeSelectorTerm => ({
     expressions: matchLabelExpressions.map(({ key, values }) => ({ key, operator: 'In', values })),
@@ -119,19 +104,13 @@ function readUnbound(
 /** Reads a claim that can only get an existing volume, so that its Pod must run where such a volume is. */
 function readFree(volumes: readonly KubernetesVolume[]): VolumeClaim {
   if (volumes.length === 0) return { state: 'Unbound' };
-  const terms = volumes.map(({ spec = {} }) => termsOf(spec));
+  const terms = volumes.map(({ spec = {} }) => readNodeSelector(spec.nodeAffinity?.required));
   return { state: 'WaitForFirstConsumer', ...(!terms.includes(undefined) && { nodeAffinity: terms.flatMap((each) => each ?? []) }) };
 }
 
 function suits({ spec = {} }: KubernetesVolume, { accessModes = [], resources }: NonNullable<KubernetesClaim['spec']>): boolean {
   const [offered, wanted] = [spec.capacity, resources?.requests].map((quantities) => parseQuantity(quantities?.['storage'] ?? 0) ?? 0);
   return (offered ?? 0) >= (wanted ?? 0) && accessModes.every((mode) => spec.accessModes?.includes(mode));
-}
-
-function termsOf({ nodeAffinity }: NonNullable<KubernetesVolume['spec']>): readonly NodeSelectorTerm[] | undefined {
-  return nodeAffinity?.required?.nodeSelectorTerms.map(({ matchExpressions, matchFields }) =>
-    defined({ expressions: matchExpressions, fields: matchFields }),
-  );
 }
 
 function byName<T extends { readonly metadata: { readonly name: string } }>(objects: readonly T[]): ReadonlyMap<string, T> {

@@ -1,9 +1,7 @@
 import { defined } from '../../../api/defined.ts';
 import type { Taint } from '../../../api/taint.ts';
 import type { NodeFacts } from '../input.ts';
-import { parseResources } from './quantity.ts';
-
-type Quantities = Readonly<Record<string, string | number>>;
+import { parseResources, type Quantities } from './quantity.ts';
 
 /** The fields of a Node, in the API's JSON, that the autoscaler uses. */
 export type KubernetesNode = {
@@ -21,17 +19,10 @@ export type KubernetesNode = {
   };
 };
 
-/**
- * Converts a Node of the Kubernetes API to the facts that the autoscaler uses.
- * @param known facts from other sources: the group of its Machine, and the volume limits of its CSINode
- */
-export function readNode(
-  { metadata, spec = {}, status = {} }: KubernetesNode,
-  known: Pick<NodeFacts, 'group' | 'deleting' | 'volumeLimits'>,
-): NodeFacts {
+/** Converts a Node of the Kubernetes API to the facts that the autoscaler uses. */
+export function readNode({ metadata, spec = {}, status = {} }: KubernetesNode): NodeFacts {
   const disabled = metadata.annotations?.['cluster-autoscaler.kubernetes.io/scale-down-disabled'];
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
-  const since = Date.parse(ready?.lastTransitionTime ?? metadata.creationTimestamp);
   return {
     name: metadata.name,
     labels: metadata.labels ?? {},
@@ -39,9 +30,8 @@ export function readNode(
     allocatable: parseResources(status.allocatable),
     capacity: parseResources(status.capacity),
     createdAt: Date.parse(metadata.creationTimestamp),
-    ...(ready?.status === 'True' ? { readySince: since } : { unreadySince: since }),
+    ...(ready?.status === 'True' && { readySince: Date.parse(ready.lastTransitionTime ?? metadata.creationTimestamp) }),
     ...(spec.unschedulable === true && { cordoned: true }),
     ...(disabled !== undefined && disabled !== 'false' && { scaleDownDisabled: disabled === 'true' || disabled }),
-    ...known,
   };
 }

@@ -1,7 +1,6 @@
 import type { WorkloadManifest } from '../../../api/schema/workloads.ts';
 import type { ExtraPods } from './add-pods.ts';
 import { classifyPod } from './classify-pod.ts';
-import type { KubernetesContainer } from './kubernetes-pod.ts';
 
 /** Returns the Pods that a workload would create, as the scheduler would see them. */
 export function podsOf(workload: WorkloadManifest): ExtraPods {
@@ -12,8 +11,7 @@ export function podsOf(workload: WorkloadManifest): ExtraPods {
   // The simulated Pod's owner gets the workload's name. A real ReplicaSet has another name, but the autoscaler only needs an owner to
   // exist.
   const ownerReferences = kind === 'Pod' ? [] : [{ kind: makers[kind] ?? kind, name, uid: '', controller: true }];
-  const { containers, initContainers = [] } = template.spec;
-  const spec = { ...template.spec, containers: containers.map(withLimits), initContainers: initContainers.map(withLimits) };
+  const { spec } = template;
   return {
     name,
     podClass: classifyPod({ metadata: { name, namespace, uid: '', creationTimestamp: '', labels, annotations, ownerReferences }, spec }),
@@ -35,10 +33,4 @@ function countOf(workload: WorkloadManifest): number {
   if (workload.kind !== 'Job' && workload.kind !== 'CronJob') return workload.spec.replicas ?? 1;
   const { parallelism = 1, completions = parallelism } = workload.kind === 'Job' ? workload.spec : workload.spec.jobTemplate.spec;
   return Math.min(parallelism, completions);
-}
-
-/** Uses limits as requests where these are missing, as the API server does. */
-function withLimits(container: KubernetesContainer): KubernetesContainer {
-  const { requests, limits } = container.resources ?? {};
-  return limits === undefined ? container : { ...container, resources: { limits, requests: { ...limits, ...requests } } };
 }

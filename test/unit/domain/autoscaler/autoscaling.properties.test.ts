@@ -11,42 +11,38 @@ import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now } from './support/inputs.ts';
 
 const zoneKey = 'topology.kubernetes.io/zone';
+const hostname = 'kubernetes.io/hostname';
 const zones = ['a', 'b', 'c'];
+const runs = { numRuns: howMany(60) };
 
-const anyClass = fc
-  .record({
-    app: fc.constantFrom('web', 'db', 'job'),
-    cpu: fc.constantFrom(100, 500, 1000, 3000),
-    memory: fc.constantFrom(0.25, 1, 6),
-    rule: fc.constantFrom(
-      'none',
-      'none',
-      'apart',
-      'apart by zone',
-      'together',
-      'spread',
-      'spread over Nodes',
-      'on three Nodes',
-      'zone a',
-      'port',
-    ),
-    priority: fc.constantFrom(0, 0, 100),
-  })
-  .map(({ app: name, cpu, memory, rule, priority }): PodClass => {
-    const own = { matchLabels: { app: name } };
-    const term = (topologyKey: string) => [{ topologyKey, pods: { labels: own, namespaces: ['default'] } }];
-    const rules: Readonly<Record<string, Partial<PodClass>>> = {
-      apart: { antiAffinity: term('kubernetes.io/hostname') },
-      'apart by zone': { antiAffinity: term(zoneKey) },
-      together: { affinity: term(zoneKey) },
-      spread: { spread: [{ topologyKey: zoneKey, maxSkew: 1, labels: own }] },
-      'spread over Nodes': { spread: [{ topologyKey: 'kubernetes.io/hostname', maxSkew: 1, labels: own }] },
-      'on three Nodes': { spread: [{ topologyKey: 'kubernetes.io/hostname', maxSkew: 1, minDomains: 3, labels: own }] },
-      'zone a': { nodeSelector: { [zoneKey]: 'a' } },
-      port: { hostPorts: [{ protocol: 'TCP', port: 80 }] },
-    };
-    return app(name, { priority, requests: { cpu, memory: memory * GiB }, ...rules[rule] });
-  });
+/** Returns the placement rules that Pods of an application may have. */
+function rulesOf(name: string): readonly Partial<PodClass>[] {
+  const labels = { matchLabels: { app: name } };
+  const term = (topologyKey: string) => [{ topologyKey, pods: { labels, namespaces: ['default'] } }];
+  return [
+    {},
+    {},
+    { antiAffinity: term(hostname) },
+    { antiAffinity: term(zoneKey) },
+    { affinity: term(zoneKey) },
+    { spread: [{ topologyKey: zoneKey, maxSkew: 1, labels }] },
+    { spread: [{ topologyKey: hostname, maxSkew: 1, labels }] },
+    { spread: [{ topologyKey: hostname, maxSkew: 1, minDomains: 3, labels }] },
+    { nodeSelector: { [zoneKey]: 'a' } },
+    { hostPorts: [{ protocol: 'TCP', port: 80 }] },
+  ];
+}
+
+const anyClass = fc.constantFrom('web', 'db', 'job').chain((name) =>
+  fc
+    .record({
+      cpu: fc.constantFrom(100, 500, 1000, 3000),
+      memory: fc.constantFrom(0.25, 1, 6),
+      rule: fc.constantFrom(...rulesOf(name)),
+      priority: fc.constantFrom(0, 0, 100),
+    })
+    .map(({ cpu, memory, rule, priority }) => app(name, { priority, requests: { cpu, memory: memory * GiB }, ...rule })),
+);
 
 /** Generates clusters whose Nodes have been empty for long, with Pods that wait for a Node. */
 const cluster = fc
@@ -92,17 +88,15 @@ test('Pods that the autoscaler places never request more than their Node has', (
   fc.assert(
     fc.property(cluster, (facts) => {
       const { snapshot, facts: settled } = settle(facts);
-      const isWithin = settled.nodes.every(({ allocatable }, place) =>
-        ['cpu', 'memory'].every(
-          (resource) =>
-            settled.pods
-              .filter(([, , on]) => on === place)
-              .reduce((sum, [, index]) => sum + (settled.classes[index]?.requests[resource] ?? 0), 0) <= (allocatable[resource] ?? 0),
-        ),
-      );
-      expect(isWithin && snapshot.slots.every(({ free }) => free.every((amount) => amount >= 0))).toBe(true);
+      for (const resource of ['cpu', 'memory']) {
+        for (const [place, { allocatable }] of settled.nodes.entries()) {
+          const requests = settled.pods.map(([, index, on]) => (on === place ? (settled.classes[index]?.requests[resource] ?? 0) : 0));
+          expect(requests.reduce((sum, each) => sum + each, 0)).toBeLessThanOrEqual(allocatable[resource] ?? 0);
+        }
+      }
+      expect(snapshot.slots.every(({ free }) => free.every((amount) => amount >= 0))).toBe(true);
     }),
-    { numRuns: howMany(60) },
+    runs,
   );
 });
 
@@ -130,7 +124,7 @@ test('the autoscaler needs no more Nodes for Pods placed together than for Pods 
         expect(together.nodes).toBeLessThanOrEqual(single.nodes);
       }
     }),
-    { numRuns: howMany(60) },
+    runs,
   );
 });
 
@@ -142,16 +136,12 @@ test('after a scale-down, the same Pods cause no scale-up', () => {
       const leaving = (decideAutoscaling(settled).scaleDown?.nodes ?? []).map(({ node: name }) => name);
       removed += leaving.length;
       const nodes = settled.nodes.filter(({ name }) => !leaving.includes(name));
-      const pods = settled.pods.map(([name, index, on, createdAt]): PodRow => [
-        name,
-        index,
-        nodes.findIndex((each) => each.name === settled.nodes[on]?.name),
-        createdAt,
-      ]);
+      const placeOf = (on: number) => nodes.findIndex(({ name }) => name === settled.nodes[on]?.name);
+      const pods = settled.pods.map(([name, index, on, createdAt]): PodRow => [name, index, placeOf(on), createdAt]);
       const nodeGroups = settled.nodeGroups.map((each) => ({ ...each, target: nodes.filter((one) => one.group === each.name).length }));
       expect(grown({ ...settled, nodes, pods, nodeGroups })).toEqual([]);
     }),
-    { numRuns: howMany(60) },
+    runs,
   );
   expect(removed).toBeGreaterThan(0);
 });
@@ -172,7 +162,7 @@ test("the autoscaler's decision does not depend on the order of node groups, Pod
       const [a, b] = [decideAutoscaling(facts), decideAutoscaling({ ...facts, ...others })];
       expect([b.scaleUp, b.scaleDown, b.staying]).toEqual([a.scaleUp, a.scaleDown, a.staying]);
     }),
-    { numRuns: howMany(60) },
+    runs,
   );
 });
 
@@ -191,6 +181,6 @@ test('a scale-up respects group sizes and maxNodesTotal, and the same stored inp
       );
       expect(groups.map(({ group: name }) => name)).toEqual(expect.arrayContaining([...new Set(awaited)]));
     }),
-    { numRuns: howMany(60) },
+    runs,
   );
 });

@@ -11,6 +11,8 @@ const asks = (cpu: string, restartPolicy?: string): KubernetesContainer => ({
   ...(restartPolicy && { restartPolicy }),
 });
 
+const usual = { cpu: '100m', memory: '128Mi' };
+
 describe('parseQuantity', () => {
   test.each([
     ['100m', 1000, 100],
@@ -106,21 +108,11 @@ describe("the autoscaler's classes of equivalent Pods", () => {
   });
 
   test("matchLabelKeys add the Pod's own label values, and keys that the Pod lacks are skipped", () => {
-    const topologySpreadConstraints = [
-      {
-        topologyKey: 'zone',
-        maxSkew: 1,
-        whenUnsatisfiable: 'DoNotSchedule',
-        labelSelector: { matchLabels: { app: 'web' } },
-        matchLabelKeys: ['app', 'absent'],
-      },
-    ];
+    const rule = { topologyKey: 'zone', maxSkew: 1 };
+    const labelSelector = { matchLabels: { app: 'web' } };
+    const topologySpreadConstraints = [{ ...rule, whenUnsatisfiable: 'DoNotSchedule', labelSelector, matchLabelKeys: ['app', 'absent'] }];
     expect(classifyPod(kubernetesPod({ spec: { topologySpreadConstraints } })).spread).toEqual([
-      {
-        topologyKey: 'zone',
-        maxSkew: 1,
-        labels: { matchLabels: { app: 'web' }, matchExpressions: [{ key: 'app', operator: 'In', values: ['web'] }] },
-      },
+      { ...rule, labels: { ...labelSelector, matchExpressions: [{ key: 'app', operator: 'In', values: ['web'] }] } },
     ]);
   });
 
@@ -138,6 +130,7 @@ describe("the autoscaler's classes of equivalent Pods", () => {
 
 describe("the autoscaler's table of Pods", () => {
   const nodes = [{ name: 'n-1' }, { name: 'n-2' }];
+  const apart = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone', labelSelector: {} }] };
 
   test('Pods with the same specification share a class, however many classes their owner has', () => {
     const table = new PodTable();
@@ -151,31 +144,13 @@ describe("the autoscaler's table of Pods", () => {
     ['labels', { metadata: { labels: { app: 'web', track: 'new' } } }, false],
     ['a missing label', { metadata: { labels: {} } }, false],
     ['a request', { spec: { containers: [asks('100m')] } }, false],
-    [
-      'only a limit',
-      { spec: { containers: [{ resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { 'nvidia.com/gpu': '1' } } }] } },
-      false,
-    ],
-    ['another container', { spec: { containers: [{ resources: { requests: { cpu: '100m', memory: '128Mi' } } }, asks('1m')] } }, false],
+    ['only a limit', { spec: { containers: [{ resources: { requests: usual, limits: { 'nvidia.com/gpu': '1' } } }] } }, false],
+    ['another container', { spec: { containers: [{ resources: { requests: usual } }, asks('1m')] } }, false],
     ['an init container', { spec: { initContainers: [asks('2')] } }, false],
-    [
-      'a host port',
-      {
-        spec: { containers: [{ resources: { requests: { cpu: '100m', memory: '128Mi' } }, ports: [{ containerPort: 80, hostPort: 80 }] }] },
-      },
-      false,
-    ],
+    ['a host port', { spec: { containers: [{ resources: { requests: usual }, ports: [{ containerPort: 80, hostPort: 80 }] }] } }, false],
     ['a toleration', { spec: { tolerations: [{ key: 'gpu', operator: 'Exists' }] } }, false],
     ['a selector', { spec: { nodeSelector: { disk: 'fast' } } }, false],
-    [
-      'an affinity',
-      {
-        spec: {
-          affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone', labelSelector: {} }] } },
-        },
-      },
-      false,
-    ],
+    ['an affinity', { spec: { affinity: { podAntiAffinity: apart } } }, false],
     ['a local volume', { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } }, false],
     ['the annotation safe-to-evict', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } } }, false],
     ['the annotation daemonset-pod', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/daemonset-pod': 'true' } } }, false],

@@ -105,6 +105,7 @@ describe('how many equal Pods the autoscaler fits on an existing Node', () => {
   const own = { matchLabels: { app: 'web' } };
   const hostname = 'kubernetes.io/hostname';
   const selected = { labels: own, namespaces: ['default'] };
+  const other = { labels: { matchLabels: { app: 'other' } }, namespaces: ['default'] };
   const two = [node('n-1', { labels: { [zoneKey]: 'a' } }), node('n-2', { labels: { [zoneKey]: 'b' } })];
 
   test.each<readonly [string, Partial<PodClass>, Partial<PodClass>, number]>([
@@ -125,18 +126,13 @@ describe('how many equal Pods the autoscaler fits on an existing Node', () => {
     ],
     [
       'all affinity terms must match the same Pod',
-      {
-        affinity: [
-          { topologyKey: zoneKey, pods: selected },
-          { topologyKey: zoneKey, pods: { labels: { matchLabels: { app: 'other' } }, namespaces: ['default'] } },
-        ],
-      },
+      { affinity: [selected, other].map((each) => ({ topologyKey: zoneKey, pods: each })) },
       {},
       0,
     ],
     [
       'they fit beside the Pod that their affinity asks for',
-      { affinity: [{ topologyKey: hostname, pods: { labels: { matchLabels: { app: 'other' } }, namespaces: [], namespaceLabels: {} } }] },
+      { affinity: [{ topologyKey: hostname, pods: { ...other, namespaces: [], namespaceLabels: {} } }] },
       {},
       4,
     ],

@@ -6,19 +6,14 @@ import { podsOf } from '../../../../domain/autoscaler/read/read-workloads.ts';
 
 const claim = (name: string, spec: object) => ({ metadata: { name, namespace: 'default' }, spec });
 
+const onlyOn = (key: string, value: string) => ({
+  required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: 'In' as const, values: [value] }] }] },
+});
+
 test('a volume claim can be used where its volume is, or where its StorageClass can create one', () => {
   const volumes = [
     { metadata: { name: 'pv-1', labels: { 'topology.kubernetes.io/zone': 'a__b' } }, spec: { csi: { driver: 'disk.example.com' } } },
-    {
-      metadata: { name: 'pv-2' },
-      spec: {
-        nodeAffinity: {
-          required: {
-            nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In' as const, values: ['node-1'] }] }],
-          },
-        },
-      },
-    },
+    { metadata: { name: 'pv-2' }, spec: { nodeAffinity: onlyOn('kubernetes.io/hostname', 'node-1') } },
   ];
   const classes = [
     {
@@ -51,9 +46,7 @@ test('a volume claim can be used where its volume is, or where its StorageClass 
 });
 
 const madeByHand = (zone: string, fields: object = {}) => {
-  const nodeAffinity = {
-    required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'zone', operator: 'In' as const, values: [zone] }] }] },
-  };
+  const nodeAffinity = onlyOn('zone', zone);
   return {
     metadata: { name: zone },
     spec: { storageClassName: 'by-hand', accessModes: ['ReadWriteOnce'], capacity: { storage: '10Gi' }, nodeAffinity, ...fields },
@@ -126,9 +119,8 @@ test('readNode reads a Node as the API returns it', () => {
       conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: '2026-12-20T10:01:00Z' }],
     },
   };
-  expect(readNode(node, { group: 'md-0' })).toEqual({
+  expect(readNode(node)).toEqual({
     name: 'n-1',
-    group: 'md-0',
     labels: { zone: 'a' },
     taints: [{ key: 'spot', effect: 'NoSchedule' }],
     allocatable: { cpu: 3900, memory: 7 * 2 ** 30, pods: 110 },
@@ -147,7 +139,7 @@ test.each([
 ])('readNode reads the annotation scale-down-disabled: "%s"', (value, disabled) => {
   const annotations = { 'cluster-autoscaler.kubernetes.io/scale-down-disabled': value };
   const node = { metadata: { name: 'n-1', creationTimestamp: '2026-12-20T10:00:00Z', annotations } };
-  expect(readNode(node, {}).scaleDownDisabled).toBe(disabled);
+  expect(readNode(node).scaleDownDisabled).toBe(disabled);
 });
 
 test.each([

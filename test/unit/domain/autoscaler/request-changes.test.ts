@@ -7,7 +7,6 @@ const decision = (facts: Partial<AutoscalerDecision>): AutoscalerDecision => ({
   giveUp: [],
   waiting: [],
   staying: [],
-  limits: [],
   differences: [],
   memory: NO_MEMORY,
   ...facts,
@@ -18,14 +17,7 @@ const growing = { group: 'md-1', from: 1, to: 2, reason: '1 Pod has no Node' };
 test.each([
   [
     'both are still unneeded',
-    decision({
-      scaleDown: {
-        nodes: [
-          { node: 'a', group: 'md-0', pods: 0 },
-          { node: 'b', group: 'md-0', pods: 0 },
-        ],
-      },
-    }),
+    decision({ scaleDown: { nodes: ['a', 'b'].map((node) => ({ node, group: 'md-0', pods: 0 })) } }),
     [leaving, growing],
   ],
   [

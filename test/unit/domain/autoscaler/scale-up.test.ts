@@ -3,16 +3,31 @@ import { readAutoscalerFields } from '../../../../api/convert/autoscaler.ts';
 import { cores } from '../../../../api/quantity.ts';
 import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
 import { explainRefusal } from '../../../../domain/autoscaler/explain/explain.ts';
-import type { AutoscalerInput, NodeFacts } from '../../../../domain/autoscaler/input.ts';
+import type { AutoscalerInput, NodeFacts, NodeGroup } from '../../../../domain/autoscaler/input.ts';
 import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now, pods, size, unreadyNode } from './support/inputs.ts';
 
 const zoneKey = 'topology.kubernetes.io/zone';
 
-const grown = (facts: AutoscalerInput) =>
-  Object.fromEntries((decideAutoscaling(facts).scaleUp?.groups ?? []).map(({ group: name, from, to }) => [name, to - from]));
+type Facts = Parameters<typeof input>[0];
+
+/** Decides for Pods of the class "web" and the empty group "md", unless `facts` has others. */
+const decide = (facts: Facts) => decideAutoscaling(input({ classes: [app('web')], nodeGroups: [group('md')], ...facts }));
+const grown = (facts: Facts) =>
+  Object.fromEntries((decide(facts).scaleUp?.groups ?? []).map(({ group: name, from, to }) => [name, to - from]));
+
+/** Facts for four waiting Pods and a group of this one Node. */
+const beside = (only: NodeFacts): Facts => ({ pods: pods(0, -1, 4), nodes: [only], nodeGroups: [group('md', { target: 1 })] });
+const zoned = (zone: string, fields: Partial<NodeGroup> = {}) =>
+  group(`md-${zone}`, { manifest: { labels: { [zoneKey]: zone }, taints: [] }, ...fields });
+const nodeIn = (zone: string, name: string, fields: Partial<NodeFacts> = {}) =>
+  node(name, { group: `md-${zone}`, labels: { [zoneKey]: zone }, ...fields });
+const web = { matchLabels: { app: 'web' } };
+const overZones = [{ topologyKey: zoneKey, maxSkew: 1, labels: web }];
 
 describe('how many Nodes the autoscaler adds', () => {
+  const startupTaint = { key: 'startup-taint.cluster-autoscaler.kubernetes.io/cni', effect: 'NoSchedule' } as const;
+
   test('adds as many Nodes for 51,000 Pods in one group as the published example of Cluster Autoscaler', () => {
     const capacity = { cpu: 1000, memory: 5000 * 2 ** 20, pods: 100 };
     const classes = [
@@ -28,45 +43,20 @@ describe('how many Nodes the autoscaler adds', () => {
     expect(grown(facts)).toEqual({ md: 2595 });
   });
 
-  test.each<readonly [string, Parameters<typeof input>[0], Readonly<Record<string, number>>]>([
+  test.each<readonly [string, Facts, Readonly<Record<string, number>>]>([
     ['one for four Pods of one core', { pods: pods(0, -1, 5) }, { md: 2 }],
-    [
-      'none for Pods that fit an existing Node',
-      { pods: pods(0, -1, 4), nodes: [node('n-1')], nodeGroups: [group('md', { target: 1 })] },
-      {},
-    ],
-    [
-      'a cordoned Node counts as having no room',
-      { pods: pods(0, -1, 4), nodes: [node('n-1', { cordoned: true })], nodeGroups: [group('md', { target: 1 })] },
-      { md: 1 },
-    ],
-    [
-      'a Node that is not Ready counts as having no room',
-      { pods: pods(0, -1, 4), nodes: [unreadyNode('n-1')], nodeGroups: [group('md', { target: 1 })] },
-      { md: 1 },
-    ],
+    ['none for Pods that fit an existing Node', beside(node('n-1')), {}],
+    ['a cordoned Node counts as having no room', beside(node('n-1', { cordoned: true })), { md: 1 }],
+    ['a Node that is not Ready counts as having no room', beside(unreadyNode('n-1')), { md: 1 }],
     [
       'a Machine that is being created counts as room',
       { pods: pods(0, -1, 4), nodeGroups: [group('md', { target: 1, unregistered: [{ machine: 'm-1', since: now - minute }] })] },
       {},
     ],
-    [
-      'a Node that has just started counts as room',
-      { pods: pods(0, -1, 4), nodes: [unreadyNode('n-1', { createdAt: now - minute })], nodeGroups: [group('md', { target: 1 })] },
-      {},
-    ],
+    ['a Node that has just started counts as room', beside(unreadyNode('n-1', { createdAt: now - minute })), {}],
     [
       'a Node that still waits for its network counts as room',
-      {
-        pods: pods(0, -1, 4),
-        nodes: [
-          node('n-1', {
-            createdAt: now - minute,
-            taints: [{ key: 'startup-taint.cluster-autoscaler.kubernetes.io/cni', effect: 'NoSchedule' }],
-          }),
-        ],
-        nodeGroups: [group('md', { target: 1 })],
-      },
+      beside(node('n-1', { createdAt: now - minute, taints: [startupTaint] })),
       {},
     ],
     [
@@ -102,7 +92,7 @@ describe('how many Nodes the autoscaler adds', () => {
     ["a Pod's annotation can delay its scale-up", { pods: pods(0, -1, 4), classes: [app('web', { scaleUpDelay: 61 * minute })] }, {}],
     ['maxNodesPerScaleup 0 means no limit', { pods: pods(0, -1, 40), settings: { maxNodesPerScaleup: 0 } }, { md: 10 }],
   ])('%s', (_what, facts, nodes) => {
-    expect(grown(input({ classes: [app('web')], nodeGroups: [group('md')], ...facts }))).toEqual(nodes);
+    expect(grown(facts)).toEqual(nodes);
   });
 
   test.each<readonly [fields: Readonly<Record<string, string>>, nodes: number]>([
@@ -116,7 +106,7 @@ describe('how many Nodes the autoscaler adds', () => {
   ])('the limits %j allow this many new Nodes of 4 cores and 16 GiB: %i', (fields, nodes) => {
     const read = readAutoscalerFields(fields);
     const settings = 'autoscaler' in read ? read.autoscaler : {};
-    expect(grown(input({ classes: [app('web')], nodeGroups: [group('md')], pods: pods(0, -1, 400), settings }))).toEqual({ md: nodes });
+    expect(grown({ pods: pods(0, -1, 400), settings })).toEqual({ md: nodes });
   });
 
   test.each([
@@ -135,19 +125,10 @@ describe('how many Nodes the autoscaler adds', () => {
   });
 
   test('with one Node left below the limit, the group grows that can place Pods of a zone spread', () => {
-    const key = 'topology.kubernetes.io/zone';
-    const zones = ['a', 'b', 'c'];
     const facts = input({
-      classes: [
-        app('web', {
-          requests: { cpu: 100, memory: 6 * GiB },
-          spread: [{ topologyKey: key, maxSkew: 1, labels: { matchLabels: { app: 'web' } } }],
-        }),
-      ],
-      nodes: ['a', 'a', 'b', 'c'].map((zone, index) => node(`n-${index}`, { group: `md-${zone}`, labels: { [key]: zone } })),
-      nodeGroups: zones.map((zone) =>
-        group(`md-${zone}`, { target: zone === 'a' ? 2 : 1, manifest: { labels: { [key]: zone }, taints: [] } }),
-      ),
+      classes: [app('web', { requests: { cpu: 100, memory: 6 * GiB }, spread: overZones })],
+      nodes: ['a', 'a', 'b', 'c'].map((zone, index) => nodeIn(zone, `n-${index}`)),
+      nodeGroups: [zoned('a', { target: 2 }), zoned('b', { target: 1 }), zoned('c', { target: 1 })],
       // Two Pods fit on a Node. The spread constraint keeps the ninth Pod out of zone a, although that zone has room.
       pods: pods(0, -1, 9),
       settings: { maxNodesTotal: 5 },
@@ -163,9 +144,8 @@ describe('how many Nodes the autoscaler adds', () => {
     [{ maxSkew: 2, minDomains: 3 }, 4, 2],
     [{ maxSkew: 1 }, 10, 3],
   ])('adds Nodes for Pods with the spread constraint %j: %i Pods need %i Nodes', (spread, count, nodes) => {
-    const rule = { topologyKey: 'kubernetes.io/hostname', labels: { matchLabels: { app: 'web' } }, ...spread };
-    const facts = { classes: [app('web', { spread: [rule] })], nodeGroups: [group('md')], pods: pods(0, -1, count) };
-    expect(grown(input(facts))).toEqual({ md: nodes });
+    const rule = { topologyKey: 'kubernetes.io/hostname', labels: web, ...spread };
+    expect(grown({ classes: [app('web', { spread: [rule] })], pods: pods(0, -1, count) })).toEqual({ md: nodes });
   });
 
   test.each([
@@ -175,28 +155,20 @@ describe('how many Nodes the autoscaler adds', () => {
     const spread = [{ topologyKey: 'kubernetes.io/hostname', labels: { matchLabels: { app: 'web' } }, maxSkew: 1, minDomains: 3 }];
     const nodeGroups = [group('md', { target, unregistered: target === 1 ? [] : [{ machine: 'm-2', since: now }] })];
     const facts = { classes: [app('web', { spread })], nodes: [node('n-1')], nodeGroups, pods: [...pods(0, 0, 1), ...pods(0, -1, 11)] };
-    expect(grown(input(facts))).toEqual({ md: more });
+    expect(grown(facts)).toEqual({ md: more });
   });
 
   test('resources reserved for the kubelet and for DaemonSets are not available to other Pods', () => {
-    const facts = { classes: [app('web')], pods: pods(0, -1, 4) };
-    expect(grown(input({ ...facts, nodeGroups: [group('md', { reserved: { cpu: 100 } })] }))).toEqual({ md: 2 });
-    expect(
-      grown(
-        input({
-          ...facts,
-          nodeGroups: [group('md')],
-          daemonSets: [{ name: 'agent', pods: app('agent', { owner: { kind: 'DaemonSet', name: 'agent' }, requests: { cpu: 100 } }) }],
-        }),
-      ),
-    ).toEqual({ md: 2 });
+    const agent = app('agent', { owner: { kind: 'DaemonSet', name: 'agent' }, requests: { cpu: 100 } });
+    expect(grown({ pods: pods(0, -1, 4), nodeGroups: [group('md', { reserved: { cpu: 100 } })] })).toEqual({ md: 2 });
+    expect(grown({ pods: pods(0, -1, 4), daemonSets: [{ name: 'agent', pods: agent }] })).toEqual({ md: 2 });
   });
 });
 
 describe('which node group the autoscaler grows', () => {
   const large = { cpu: 16_000, memory: 64 * GiB, pods: 110 };
   const nodeGroups = [group('large', { capacity: large }), group('small')];
-  const facts = { classes: [app('web')], pods: pods(0, -1, 4), nodeGroups };
+  const facts = { pods: pods(0, -1, 4), nodeGroups };
 
   test.each<readonly [string, Partial<AutoscalerInput['settings']>, Readonly<Record<string, number>>]>([
     ['least-waste', {}, { small: 1 }],
@@ -204,10 +176,10 @@ describe('which node group the autoscaler grows', () => {
     ['priority', { expander: ['priority'], priorities: { 10: ['/large$'], 20: ['default/small'] } }, { small: 1 }],
     ['price', { expander: ['price'], prices: { large: 0.1, small: 5 } }, { large: 1 }],
   ])('follows the expander %s', (_what, settings, nodes) => {
-    expect(grown(input({ ...facts, settings }))).toEqual(nodes);
+    expect(grown({ ...facts, settings })).toEqual(nodes);
   });
 
-  test('the autoscaler balances similar node groups, and says why the others are not similar', () => {
+  test('the autoscaler balances similar node groups, and leaves out a group with another label', () => {
     const similar = [
       group('md-a', { target: 2, maxSize: 4 }),
       group('md-b'),
@@ -215,21 +187,8 @@ describe('which node group the autoscaler grows', () => {
       group('md-d', { labels: { disk: 'ssd' } }),
     ];
     const nodes = [node('n-1', { group: 'md-a', cordoned: true }), node('n-2', { group: 'md-a', cordoned: true })];
-    const { scaleUp } = decideAutoscaling(
-      input({
-        ...facts,
-        nodes,
-        nodeGroups: similar,
-        pods: pods(0, -1, 20),
-        settings: { balanceSimilarNodeGroups: true, expander: ['priority'], priorities: { 1: ['md-a'] } },
-      }),
-    );
-    expect(Object.fromEntries((scaleUp?.groups ?? []).map(({ group: name, to }) => [name, to]))).toEqual({
-      'md-a': 3,
-      'md-b': 3,
-      'md-c': 1,
-    });
-    expect(scaleUp?.unlike).toEqual({ 'md-d': 'label disk' });
+    const settings = { balanceSimilarNodeGroups: true, expander: ['priority'], priorities: { 1: ['md-a'] } } as const;
+    expect(grown({ nodes, nodeGroups: similar, pods: pods(0, -1, 20), settings })).toEqual({ 'md-a': 1, 'md-b': 3, 'md-c': 1 });
   });
 
   test.each<readonly [string, Partial<PodClass>, AutoscalerInput['claims']]>([
@@ -237,22 +196,20 @@ describe('which node group the autoscaler grows', () => {
     [
       'a volume',
       { claims: ['data'] },
-      {
-        'default/data': { state: 'Bound', nodeAffinity: [{ expressions: [{ key: zoneKey, operator: 'In', values: ['a'] }] }] },
-      },
+      { 'default/data': { state: 'Bound', nodeAffinity: [{ expressions: [{ key: zoneKey, operator: 'In', values: ['a'] }] }] } },
     ],
   ])('balancing leaves Nodes to the zone that their Pods are bound to by %s', (_what, bound, claims) => {
-    const zones = ['a', 'b'].map((name) => group(`md-${name}`, { manifest: { labels: { [zoneKey]: name }, taints: [] } }));
+    const zones = [zoned('a'), zoned('b')];
     const common = { classes: [app('db', bound), app('web')], claims, nodeGroups: zones, settings: { balanceSimilarNodeGroups: true } };
-    expect(grown(input({ ...common, pods: pods(0, -1, 8) }))).toEqual({ 'md-a': 2 });
-    expect(grown(input({ ...common, pods: [...pods(0, -1, 8), ...pods(1, -1, 8)] }))).toEqual({ 'md-a': 2, 'md-b': 2 });
-    expect(grown(input({ ...common, pods: pods(1, -1, 16) }))).toEqual({ 'md-a': 2, 'md-b': 2 });
+    expect(grown({ ...common, pods: pods(0, -1, 8) })).toEqual({ 'md-a': 2 });
+    expect(grown({ ...common, pods: [...pods(0, -1, 8), ...pods(1, -1, 8)] })).toEqual({ 'md-a': 2, 'md-b': 2 });
+    expect(grown({ ...common, pods: pods(1, -1, 16) })).toEqual({ 'md-a': 2, 'md-b': 2 });
   });
 
   test('the random expander gives the same choice for the same seed', () => {
     const seeds = Array.from({ length: 30 }, (_, index) => `seed-${index}`);
     const [drawn, again] = [seeds, seeds].map((each) =>
-      each.map((seed) => Object.keys(grown(input({ ...facts, seed, settings: { expander: ['random'] } }))).join()),
+      each.map((seed) => Object.keys(grown({ ...facts, seed, settings: { expander: ['random'] } })).join()),
     );
     expect(new Set(drawn)).toEqual(new Set(['large', 'small']));
     expect(again).toEqual(drawn);
@@ -260,25 +217,25 @@ describe('which node group the autoscaler grows', () => {
 
   test('the replacement of a repaired Machine counts as upcoming while its machine is ordered', () => {
     const groups = [0, 1].map((ordered) => group('large', { capacity: large, target: 1, ordered }));
-    expect(groups.map((each) => grown(input({ ...facts, nodeGroups: [each] })))).toEqual([{ large: 1 }, {}]);
+    expect(groups.map((each) => grown({ ...facts, nodeGroups: [each] }))).toEqual([{ large: 1 }, {}]);
   });
 
   test('a group whose provisioner refuses some machines keeps the others', () => {
     const short = group('small', { target: 3, failure: { at: now - minute, message: 'quota exceeded', undelivered: 1 } });
-    const memory = { ...input({}).memory, requests: { small: { at: now - minute } } };
-    const { giveUp } = decideAutoscaling(input({ ...facts, memory, nodeGroups: [short] }));
+    const memory = { requests: { small: { at: now - minute } } };
+    const { giveUp } = decide({ ...facts, memory, nodeGroups: [short] });
     expect(giveUp).toEqual([{ group: 'small', from: 3, to: 2, machines: [], message: 'quota exceeded' }]);
   });
 
   test('a group that fails to deliver a Node is backed off, and the next best group grows at once', () => {
     const failure = { at: now - minute, message: 'no such image' };
     const broken = group('small', { target: 1, unregistered: [{ machine: 'm-1', since: now - 2 * minute }], failure });
-    const decision = decideAutoscaling(input({ ...facts, nodeGroups: [group('large', { capacity: large }), broken] }));
+    const decision = decide({ ...facts, nodeGroups: [group('large', { capacity: large }), broken] });
     expect(decision.scaleUp?.groups).toEqual([{ group: 'large', from: 0, to: 1 }]);
     expect(decision.giveUp).toEqual([{ group: 'small', from: 1, to: 0, machines: ['m-1'], message: 'no such image' }]);
     expect(decision.memory.backOffs['small']).toMatchObject({ until: now + 5 * minute });
     const again = { ...broken, failure: { at: now + 6 * minute, message: 'no such image' } };
-    const later = decideAutoscaling(input({ ...facts, now: now + 6 * minute, nodeGroups: [again], memory: decision.memory }));
+    const later = decide({ ...facts, now: now + 6 * minute, nodeGroups: [again], memory: decision.memory });
     expect(later.memory.backOffs['small']).toMatchObject({ duration: 10 * minute });
   });
 });
@@ -322,29 +279,18 @@ describe('Nodes whose device plugin has not started yet', () => {
   });
 });
 
-const zone = (name: string) => ({ labels: { 'topology.kubernetes.io/zone': name } });
-
 describe('Pods with a spread constraint over zones', () => {
-  const spread = [{ topologyKey: 'topology.kubernetes.io/zone', maxSkew: 1, labels: { matchLabels: { app: 'web' } } }];
-  const zones = ['a', 'b', 'c'].map((name) => group(`md-${name}`, { manifest: { taints: [], ...zone(name) } }));
+  const classes = [app('web', { spread: overZones })];
 
   test('similar groups in all zones grow together', () => {
-    expect(grown(input({ classes: [app('web', { spread })], pods: pods(0, -1, 24), nodeGroups: zones }))).toEqual({
-      'md-a': 2,
-      'md-b': 2,
-      'md-c': 2,
-    });
+    const nodeGroups = [zoned('a'), zoned('b'), zoned('c')];
+    expect(grown({ classes, pods: pods(0, -1, 24), nodeGroups })).toEqual({ 'md-a': 2, 'md-b': 2, 'md-c': 2 });
   });
 
   test('a zone that cannot grow limits the other zones, and the reason gives the numbers', () => {
-    const nodes = ['a', 'b'].map((name) => node(`n-${name}`, { group: `md-${name}`, ...zone(name), allocatable: { ...size, cpu: 1000 } }));
-    const nodeGroups = [
-      group('md-a', { target: 1, maxSize: 1, manifest: { taints: [], ...zone('a') } }),
-      group('md-b', { target: 1, manifest: { taints: [], ...zone('b') } }),
-    ];
-    const decision = decideAutoscaling(
-      input({ classes: [app('web', { spread })], pods: [...pods(0, 0, 1), ...pods(0, 1, 1), ...pods(0, -1, 5)], nodes, nodeGroups }),
-    );
+    const nodes = ['a', 'b'].map((zone) => nodeIn(zone, `n-${zone}`, { allocatable: { ...size, cpu: 1000 } }));
+    const nodeGroups = [zoned('a', { target: 1, maxSize: 1 }), zoned('b', { target: 1 })];
+    const decision = decide({ classes, pods: [...pods(0, 0, 1), ...pods(0, 1, 1), ...pods(0, -1, 5)], nodes, nodeGroups });
     expect(decision.scaleUp?.groups).toEqual([{ group: 'md-b', from: 1, to: 2 }]);
     expect(decision.waiting).toEqual([
       {

@@ -43,9 +43,8 @@ export function node(name: string, fields: Partial<NodeFacts> = {}): NodeFacts {
   };
 }
 
-/** A Node that was Ready before and became unready at `now`. */
 export function unreadyNode(name: string, fields: Partial<NodeFacts> = {}): NodeFacts {
-  return { ...without(node(name, fields), 'readySince'), unreadySince: now };
+  return without(node(name, fields), 'readySince');
 }
 
 /** A class of Pods without an owner, which no controller would create again. */
