@@ -64,7 +64,7 @@ export type NodeGroup = GroupAnnotations & {
   readonly pool?: { readonly name: string; readonly maxMachines: number };
   /** Number of Machines that wait for a provisioner, whoever asked for them. They have no name yet, so `unregistered` lacks them. */
   readonly ordered?: number;
-  /** The latest failure to create a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */
+  /** The latest failure to create or remove a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */
   readonly failure?: {
     readonly at: number;
     readonly message: string;

@@ -15,7 +15,8 @@ import { compareNames } from '../../scale/failure-domains.ts';
  * Decides which node groups grow for waiting Pods and which unneeded Nodes are removed, and gives the reasons for
  * everything that stays as it is. Depends on nothing but the input.
  */
-export function decideAutoscaling(input: AutoscalerInput): AutoscalerDecision {
+export function decideAutoscaling(facts: AutoscalerInput): AutoscalerDecision {
+  const input = withFailedRemovals(facts);
   const placed = placedPods(input);
   const views = viewGroups(input, placed);
   const { pending, waiting } = findPending(input, placed);
@@ -49,6 +50,18 @@ export function decideAutoscaling(input: AutoscalerInput): AutoscalerDecision {
     },
   };
   return { giveUp, waiting: [...waiting, ...growth.waiting], staying, differences, memory, ...defined({ scaleUp, scaleDown }) };
+}
+
+/** Remembers when the removal of a group's Machine has failed, which starts scaleDownDelayAfterFailure. */
+function withFailedRemovals(input: AutoscalerInput): AutoscalerInput {
+  const { nodeGroups, nodes, memory } = input;
+  const lastScaleDownFailure = { ...memory.lastScaleDownFailure };
+  for (const { name, failure } of nodeGroups) {
+    if (failure !== undefined && nodes.some((node) => node.name === failure.machine && node.deleting === true)) {
+      lastScaleDownFailure[name] = failure.at;
+    }
+  }
+  return { ...input, memory: { ...memory, lastScaleDownFailure } };
 }
 
 function liftToMinimum({ settings }: AutoscalerInput, views: readonly GroupView[]): ScaleUp | undefined {

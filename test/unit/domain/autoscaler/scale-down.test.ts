@@ -64,11 +64,6 @@ describe('the autoscaler keeps a Node because', () => {
       { code: 'Delay', after: 'scale-up', until: now + 9 * minute },
     ],
     [
-      'a recent scale-down failed',
-      { memory: { ...idle.memory, lastScaleDownFailure: { md: now - minute } } },
-      { code: 'Delay', after: 'failed scale-down', until: now + 2 * minute },
-    ],
-    [
       'the cluster would have fewer cores than its minimum',
       { settings: { coresTotal: { min: cores(8), max: cores(100) } } },
       { code: 'Limit', limit: 'cores-total', min: cores(8) },
@@ -89,6 +84,14 @@ describe('the autoscaler keeps a Node because', () => {
     });
     expect([decision.scaleUp, decision.scaleDown]).toEqual([undefined, undefined]);
   });
+});
+
+test('a Blocked removal delays scale-downs for three minutes, also if it is resumed meanwhile', () => {
+  const failure = { at: now - minute, message: 'the drain failed', machine: 'n-3' };
+  const nodes = [node('n-1'), node('n-2'), node('n-3', { group: 'other', deleting: true })];
+  const blocked = { nodes, nodeGroups: [group('md', { target: 2 }), group('other', { failure })] };
+  const delay = { code: 'Delay', after: 'failed scale-down', until: now + 2 * minute };
+  expect([reasonOf(blocked), reasonOf({ memory: decide(blocked).memory })]).toEqual([delay, delay]);
 });
 
 test("the autoscaler's reason for keeping a Node says when it was found, until the Node is checked again", () => {
