@@ -10,12 +10,9 @@ import type {
   MachineTaint,
   Metadata,
 } from '../desired-cluster.ts';
-import { withoutEmpty, unless } from '../generate/without-empty.ts';
+import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import { findManifest } from '../read/find-manifest.ts';
-import { isOfKind, type Resource, ofKind } from '../read/read-resources.ts';
-import type { ClusterManifest } from '../schema/cluster.ts';
-import type { KubeadmControlPlaneManifest } from '../schema/kubeadm-control-plane.ts';
-import type { MachineDeploymentManifest } from '../schema/machine-deployment.ts';
+import { isOfKind, ofKind, type Resource } from '../read/read-resources.ts';
 import { usualReplicas } from '../usual-replicas.ts';
 import { readCron } from '../validation/cron.ts';
 import { parseDateTime } from '../validation/dates.ts';
@@ -26,11 +23,12 @@ import { convertBootstrap } from './files-and-users.ts';
 import { convertEndpoint, convertFailureDomains, convertMachine } from './infrastructure.ts';
 import { convertProvided } from './provided.ts';
 import { convertControlPlaneRemediation, convertRemediation } from './remediation.ts';
+import type { Manifests } from '../schema/manifests.ts';
 
 const readTime = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDateTime(text));
 
 /** Returns how the Machines of a control plane are replaced. */
-const convertControlPlaneRollout = (spec: KubeadmControlPlaneManifest['spec']): Pick<DesiredControlPlane, 'rollout'> =>
+const convertControlPlaneRollout = (spec: Manifests['KubeadmControlPlane']['spec']): Pick<DesiredControlPlane, 'rollout'> =>
   withoutEmpty({
     rollout: withoutEmpty({
       maxSurge: unless<0 | 1>(DEFAULT_ROLLOUT.maxSurge, spec.rolloutStrategy?.rollingUpdate?.maxSurge),
@@ -41,7 +39,7 @@ const convertControlPlaneRollout = (spec: KubeadmControlPlaneManifest['spec']): 
 
 /** Returns how the Machines of a MachineDeployment are replaced. The strategy OnDelete has no maxSurge and maxUnavailable. */
 const convertDeploymentRollout = (
-  spec: MachineDeploymentManifest['spec'],
+  spec: Manifests['MachineDeployment']['spec'],
 ): Pick<DesiredMachineDeployment, 'rollout' | 'maxInFlight' | 'minReadySeconds' | 'progressDeadlineSeconds'> => {
   const { type, rollingUpdate, remediation } = spec.strategy ?? {};
   const amounts =
@@ -83,7 +81,7 @@ const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredClus
   return { backupSchedule };
 };
 
-type TaintsManifest = NonNullable<Resource<'MachineDeployment'>['manifest']>['spec']['template']['spec']['taints'];
+type TaintsManifest = Manifests['MachineDeployment']['spec']['template']['spec']['taints'];
 
 type MetaManifest = {
   readonly labels?: Readonly<Record<string, string>> | undefined;
@@ -102,7 +100,7 @@ const ownMetadata = (manifest: MetaManifest): { readonly metadata?: Metadata } =
   return isEmpty ? {} : { metadata };
 };
 
-const convertNetwork = ({ spec }: ClusterManifest): ClusterNetwork => ({
+const convertNetwork = ({ spec }: Manifests['Cluster']): ClusterNetwork => ({
   podCIDR: spec.clusterNetwork?.pods?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.podCIDR,
   serviceCIDR: spec.clusterNetwork?.services?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.serviceCIDR,
   serviceDomain: spec.clusterNetwork?.serviceDomain ?? DEFAULT_NETWORK.serviceDomain,

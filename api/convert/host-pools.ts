@@ -10,7 +10,6 @@ import {
   type Provisioner,
   type WantedHost,
 } from '../host-pool.ts';
-import type { SSHHostPoolManifest } from '../schema/ssh-host-pool.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
@@ -18,6 +17,7 @@ import { readHostKey } from '../validation/hosts.ts';
 import { normalizePrivateKey } from '../validation/ssh-private-keys.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { withOpenStackPool } from './openstack.ts';
+import type { Manifests } from '../schema/manifests.ts';
 
 /** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
 export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
@@ -56,7 +56,7 @@ export const convertProvisionedPools = (resources: readonly Resource[]): readonl
 
 const convertProvisioner = (
   resources: readonly Resource[],
-  given: NonNullable<SSHHostPoolManifest['spec']['provisioner']>,
+  given: NonNullable<Manifests['SSHHostPool']['spec']['provisioner']>,
 ): Provisioner => ({
   command: given.command,
   args: given.args ?? [],
@@ -98,7 +98,7 @@ const powerOf = (
 };
 
 /** Returns a package repository in one canonical form, because the inventory of hosts is compared with it. */
-const convertRepository = (repository: SSHHostPoolManifest['spec']['packageRepository']): PackageRepository | undefined => {
+const convertRepository = (repository: Manifests['SSHHostPool']['spec']['packageRepository']): PackageRepository | undefined => {
   if (repository === undefined) return undefined;
   const { uri, suites, components, signingKey } = repository;
   return {

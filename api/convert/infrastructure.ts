@@ -4,14 +4,13 @@ import { defaultRouterID, ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { findManifest, findReferred } from '../read/find-manifest.ts';
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES } from '../kinds.ts';
 import type { Resource } from '../read/read-resources.ts';
-import type { SSHMachineTemplateManifest } from '../schema/ssh.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { convertOpenStackEndpoint, findOpenStackPool } from './openstack.ts';
-
-type Reference = { readonly kind: string; readonly name: string };
+import type { Target } from '../schema/references.ts';
+import type { Manifests } from '../schema/manifests.ts';
 
 /** Converts the referenced machine template, of any kind, to the infrastructure settings of a Machine. */
-export const convertMachine = (resources: readonly Resource[], reference: Reference): MachineInfrastructure => {
+export const convertMachine = (resources: readonly Resource[], reference: Target): MachineInfrastructure => {
   const machine = findReferred(resources, MACHINE_TEMPLATES, reference).spec.template.spec;
   if ('identityRef' in machine) {
     return { ssh: { pool: findOpenStackPool(resources), ...withoutEmpty({ parameters: machine.parameters }) }, extraMounts: [] };
@@ -37,10 +36,10 @@ const convertRequirements = ({
   pool,
   hostSelector,
   parameters,
-}: SSHMachineTemplateManifest['spec']['template']['spec']['ssh']): HostRequirements =>
+}: Manifests['SSHMachineTemplate']['spec']['template']['spec']['ssh']): HostRequirements =>
   withoutEmpty({ pool, hostSelector: withoutEmpty({ ...hostSelector }), parameters });
 
-export const convertFailureDomains = (resources: readonly Resource[], reference: Reference): readonly FailureDomain[] => {
+export const convertFailureDomains = (resources: readonly Resource[], reference: Target): readonly FailureDomain[] => {
   const { spec } = findReferred(resources, INFRASTRUCTURE_CLUSTERS, reference);
   if (spec !== undefined && 'zones' in spec) return spec.zones.toSorted().map((name) => ({ name, controlPlane: true }));
   return Object.entries(spec?.failureDomains ?? {})
@@ -51,7 +50,7 @@ export const convertFailureDomains = (resources: readonly Resource[], reference:
 /** Returns the endpoint of an SSHCluster or OpenStackCluster; undefined for Docker, where Slipway makes the endpoint. */
 export const convertEndpoint = (
   resources: readonly Resource[],
-  { kind, name }: Reference,
+  { kind, name }: Target,
   { apiServerPort }: ClusterNetwork,
 ): DesiredEndpoint | undefined => {
   if (kind === 'OpenStackCluster') {

@@ -8,7 +8,7 @@ import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { findManifest } from '../read/find-manifest.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
-import type { OpenStackClusterManifest } from '../schema/openstack-cluster.ts';
+import type { Manifests } from '../schema/manifests.ts';
 
 /** Returns the name of the pool from which the Machines of a manifest with an OpenStackCluster come. */
 export const findOpenStackPool = (resources: readonly Resource[]): string =>
@@ -50,7 +50,7 @@ export const withOpenStackPool = (
 
 /** Returns the endpoint of an OpenStackCluster. Slipway runs a load balancer unless the manifest names an endpoint that the user serves. */
 export const convertOpenStackEndpoint = (
-  { host, port, hasLoadBalancer, parameters }: OpenStackClusterManifest['spec'],
+  { host, port, hasLoadBalancer, parameters }: Manifests['OpenStackCluster']['spec'],
   cluster: { readonly pool: string; readonly apiServerPort: number },
 ): DesiredEndpoint => {
   const hasAddress = parameters.endpointFloatingIP !== undefined;

@@ -9,8 +9,8 @@ import { AUTHORITY_DAYS } from '../defaults.ts';
 import { numberAt } from '../read/manifest-document.ts';
 import { CA_VALIDITY } from '../validation/certificate-rules.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
-import type { ClusterManifest } from '../schema/cluster.ts';
 import { labelsOfCluster } from '../read/machine-owners.ts';
+import type { Manifests } from '../schema/manifests.ts';
 
 /**
  * Converts ClusterResourceSets, the choice of network add-on and certificates. Adds no field for those that the manifest lacks,
@@ -18,7 +18,7 @@ import { labelsOfCluster } from '../read/machine-owners.ts';
  */
 export const convertProvided = (
   resources: readonly Resource[],
-  { metadata }: ClusterManifest,
+  { metadata }: Manifests['Cluster'],
 ): Pick<DesiredCluster, 'resourceSets' | 'networkAddon' | 'pki'> => {
   const resourceSets = convertSets(resources, labelsOfCluster(metadata));
   const pki = convertPki(resources, metadata.name);

@@ -6,12 +6,10 @@ import { listMachineOwners } from '../read/machine-owners.ts';
 import type { ProblemDetector } from '../problem-monitors.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { BUILT_IN_RULES, PAUSED_ANNOTATION, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
-import type { KubeadmControlPlaneManifest } from '../schema/kubeadm-control-plane.ts';
-import type { MachineHealthCheckManifest } from '../schema/machine-health-check.ts';
 import type { ProblemDetectorManifest } from '../schema/problem-detector.ts';
-import type { RemediationPolicyManifest } from '../schema/remediation-policy.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
+import type { Manifests } from '../schema/manifests.ts';
 
 const readSeconds = (duration: string | undefined): number | undefined => {
   const milliseconds = parseDuration(duration ?? '');
@@ -21,7 +19,7 @@ const readSeconds = (duration: string | undefined): number | undefined => {
 /** Returns the remediation settings of a KubeadmControlPlane. */
 export const convertControlPlaneRemediation = ({
   remediationStrategy,
-}: KubeadmControlPlaneManifest['spec']): Pick<DesiredControlPlane, 'remediation'> => {
+}: Manifests['KubeadmControlPlane']['spec']): Pick<DesiredControlPlane, 'remediation'> => {
   const { maxRetry, retryPeriod, minHealthyPeriod } = remediationStrategy ?? {};
   return withoutEmpty({
     remediation: defined({
@@ -45,7 +43,7 @@ export const convertRemediation = (resources: readonly Resource[]): Pick<Desired
 };
 
 /** Returns the rules that differ from the built-in ones, sorted by signal. Their order in the manifest has no meaning. */
-const convertRules = (rules: NonNullable<RemediationPolicyManifest['spec']['rules']>): readonly RemediationRule[] =>
+const convertRules = (rules: NonNullable<Manifests['RemediationPolicy']['spec']['rules']>): readonly RemediationRule[] =>
   rules
     .map(({ signal, action, after, taint }): RemediationRule => ({
       signal,
@@ -79,10 +77,10 @@ const convertHealthChecks = (resources: readonly Resource[]): readonly MachineHe
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 };
 
-const isPaused = ({ metadata }: MachineHealthCheckManifest): boolean => Object.hasOwn(metadata.annotations ?? {}, PAUSED_ANNOTATION);
+const isPaused = ({ metadata }: Manifests['MachineHealthCheck']): boolean => Object.hasOwn(metadata.annotations ?? {}, PAUSED_ANNOTATION);
 
 const convertHealthCheck = (
-  { metadata, spec }: MachineHealthCheckManifest,
+  { metadata, spec }: Manifests['MachineHealthCheck'],
   owners: ReturnType<typeof listMachineOwners>,
 ): MachineHealthCheck => ({
   name: metadata.name,

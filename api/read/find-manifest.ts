@@ -1,5 +1,6 @@
 import type { Manifests } from '../schema/manifests.ts';
 import { isOfKind, type Resource } from './read-resources.ts';
+import type { Target } from '../schema/references.ts';
 
 /** Returns the parsed object with this kind and name. Throws if it is missing, because validation should have reported that before. */
 export const findManifest = <K extends Resource['kind']>(resources: readonly Resource[], kind: K, name?: string): Manifests[K] => {
@@ -14,7 +15,7 @@ export const findManifest = <K extends Resource['kind']>(resources: readonly Res
 export const findReferred = <K extends Resource['kind']>(
   resources: readonly Resource[],
   kinds: readonly K[],
-  { kind, name }: { readonly kind: string; readonly name: string },
+  { kind, name }: Target,
 ): Manifests[K] => {
   const known = kinds.find((one) => one === kind);
   if (known === undefined) throw new Error(`The checked manifest refers to a ${kind}`);

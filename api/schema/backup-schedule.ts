@@ -1,12 +1,10 @@
 import { z } from 'zod';
 import { DEFAULT_BACKUP_SCHEDULE, RETENTION_LIMITS } from '../backup-schedule.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { checkCron, checkTimeZone, readCron } from '../validation/cron.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
-import { checkObjectName } from '../validation/names.ts';
 import type { Check } from '../validation/wrong.ts';
 import { addWrong, integer, object, text } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
+import { headOf, status } from './metadata.ts';
 
 const checkPeriod: Check<string> = (value) => {
   const wrong = checkDuration(value);
@@ -22,9 +20,7 @@ const usual = DEFAULT_BACKUP_SCHEDULE.keep;
 
 /** Slipway's own kind: when a cluster is backed up automatically. `last` is at least 1, so the newest backup is always kept. */
 export const backupScheduleSchema = object({
-  apiVersion: z.literal(apiVersionOf('BackupSchedule')),
-  kind: z.literal('BackupSchedule'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('BackupSchedule'),
   spec: object({
     clusterName: text().describe('Name of the Cluster.'),
     schedule: text(checkCron)
@@ -55,5 +51,3 @@ export const backupScheduleSchema = object({
   }),
   status,
 });
-
-export type BackupScheduleManifest = z.output<typeof backupScheduleSchema>;

@@ -1,13 +1,11 @@
 import { z } from 'zod';
 import { AUTOSCALER_SETTINGS, EXPANDERS } from '../autoscaler.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { checkDuration } from '../validation/durations.ts';
 import { checkPattern } from '../validation/go-patterns.ts';
 import { checkLabelKey } from '../validation/labels.ts';
-import { checkObjectName } from '../validation/names.ts';
 import { checked, integer, list, object, text } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
+import { headOf, status } from './metadata.ts';
 
 const { times, shares, counts, switches } = AUTOSCALER_SETTINGS;
 
@@ -81,14 +79,10 @@ export type AutoscalerFields = z.output<typeof autoscalerFields>;
 
 /** Slipway's own kind: how the autoscaler adds Machines to the cluster's MachineDeployments and removes them. */
 export const clusterAutoscalerSchema = object({
-  apiVersion: z.literal(apiVersionOf('ClusterAutoscaler')),
-  kind: z.literal('ClusterAutoscaler'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('ClusterAutoscaler'),
   spec: object({
     clusterName: text().describe('Name of the Cluster.'),
     ...settings,
   }),
   status,
 });
-
-export type ClusterAutoscalerManifest = z.output<typeof clusterAutoscalerSchema>;

@@ -1,17 +1,13 @@
 import { z } from 'zod';
-import { apiVersionOf } from '../kinds.ts';
 import { SAFEGUARDS, type SafeguardName } from '../safeguards.ts';
-import { checkObjectName } from '../validation/names.ts';
 import { integer, object, text } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
+import { headOf, status } from './metadata.ts';
 
 const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
 
 /** Slipway's own kind: switches the protections of a cluster on or off. A field that is left out keeps its value in an existing cluster. */
 export const clusterSafeguardsSchema = object({
-  apiVersion: z.literal(apiVersionOf('ClusterSafeguards')),
-  kind: z.literal('ClusterSafeguards'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('ClusterSafeguards'),
   spec: object({
     clusterName: text().describe('Name of the Cluster.'),
     auditLog: safeguard('auditLog'),
@@ -31,5 +27,3 @@ export const clusterSafeguardsSchema = object({
   }),
   status,
 });
-
-export type ClusterSafeguardsManifest = z.output<typeof clusterSafeguardsSchema>;

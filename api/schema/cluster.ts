@@ -1,12 +1,11 @@
 import { z } from 'zod';
-import { apiVersionOf, INFRASTRUCTURE_CLUSTERS } from '../kinds.ts';
+import { INFRASTRUCTURE_CLUSTERS, type Kind, type Version } from '../kinds.ts';
 import { DEFAULT_NETWORK } from '../defaults.ts';
-import { NAME_LENGTHS } from '../limits.ts';
-import { checkName, checkServiceDomain } from '../validation/names.ts';
+import { checkServiceDomain } from '../validation/names.ts';
 import { checkNetwork } from '../validation/networks.ts';
-import { addWrong, integer, notSupported, object, text, type Body } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
-import { referenceTo } from './references.ts';
+import { addWrong, integer, notSupported, object, text } from './fields.ts';
+import { headOf, status } from './metadata.ts';
+import { groupReferenceTo, referenceTo, type Target } from './references.ts';
 
 const networkRange = (description: string, unless: string) =>
   object({
@@ -31,10 +30,8 @@ const IN_INFRASTRUCTURE = 'leave it out; for your own machines, set it in the SS
 /** Schema of the endpoint's host and port, which a Docker cluster cannot set. */
 export const controlPlaneEndpoint = notSupported(OWN_ENDPOINT, 'leave it out');
 
-export const clusterMeta = objectMeta(checkName(NAME_LENGTHS.cluster));
-
 /** Fields of a Cluster's spec, except references, that are the same in all versions of Cluster API. */
-export const clusterFields = {
+const clusterFields = {
   paused: notSupported('a cluster that is paused from the start would never be created', 'leave it out'),
   clusterNetwork: object({
     apiServerPort: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' }).optional().meta({
@@ -61,16 +58,16 @@ export const clusterFields = {
   availabilityGates: notSupported('availability gates are not supported', 'leave it out'),
 };
 
-export const clusterSchema = object({
-  apiVersion: z.literal(apiVersionOf('Cluster')),
-  kind: z.literal('Cluster'),
-  metadata: clusterMeta,
-  spec: object({
-    ...clusterFields,
-    controlPlaneRef: referenceTo('KubeadmControlPlane'),
-    infrastructureRef: referenceTo(...INFRASTRUCTURE_CLUSTERS),
-  }),
-  status,
-});
+const clusterOf = (version: Version<'Cluster'>, reference: (...kinds: readonly [Kind, ...Kind[]]) => z.ZodType<Target>) =>
+  object({
+    ...headOf('Cluster', version),
+    spec: object({
+      ...clusterFields,
+      controlPlaneRef: reference('KubeadmControlPlane'),
+      infrastructureRef: reference(...INFRASTRUCTURE_CLUSTERS),
+    }),
+    status,
+  });
 
-export type ClusterManifest = Body<typeof clusterSchema>;
+export const clusterSchema = clusterOf('v1beta1', referenceTo);
+export const clusterV1Beta2 = clusterOf('v1beta2', groupReferenceTo);

@@ -1,14 +1,12 @@
 import { z } from 'zod';
 import type { InMemoryMachineSpec, Provisioning } from '../desired-cluster.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
-import { checkObjectName } from '../validation/names.ts';
 import type { Check } from '../validation/wrong.ts';
 import { controlPlaneEndpoint } from './cluster.ts';
-import { dockerClusterFields, dockerMachineFields, providerID } from './docker.ts';
-import { addWrong, object, type Body, text } from './fields.ts';
-import { objectMeta, status, templateMeta } from './metadata.ts';
-import { dockerClusterFieldsV1Beta2 } from './v1beta2/docker.ts';
+import { dockerClusterFields, dockerClusterFieldsV1Beta2, dockerMachineFields } from './docker.ts';
+import { addWrong, object, text } from './fields.ts';
+import { headOf, status, templateMeta } from './metadata.ts';
+import { providerID } from './machines.ts';
 
 /**
  * Checks a number that is written as a string. Cluster API uses a string, because languages read floating-point numbers
@@ -60,9 +58,7 @@ const backendOf = <Docker extends z.ZodType, InMemory extends z.ZodType>(docker:
 
 const devClusterOf = <Docker extends z.ZodType>(version: 'v1beta1' | 'v1beta2', docker: Docker) =>
   object({
-    apiVersion: z.literal(apiVersionOf('DevCluster', version)),
-    kind: z.literal('DevCluster'),
-    metadata: objectMeta(checkObjectName),
+    ...headOf('DevCluster', version),
     spec: object({ controlPlaneEndpoint, backend: backendOf(docker, inMemoryCluster).optional() }).optional(),
     status,
   }).transform(({ spec, metadata }) => ({ metadata, spec: spec?.backend?.docker }));
@@ -72,9 +68,7 @@ export const devClusterV1Beta2 = devClusterOf('v1beta2', object(dockerClusterFie
 
 const devMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
   object({
-    apiVersion: z.literal(apiVersionOf('DevMachineTemplate', version)),
-    kind: z.literal('DevMachineTemplate'),
-    metadata: objectMeta(checkObjectName),
+    ...headOf('DevMachineTemplate', version),
     spec: object({
       template: object({
         metadata: templateMeta.optional(),
@@ -91,5 +85,3 @@ const devMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
 
 export const devMachineTemplateSchema = devMachineTemplateOf('v1beta1');
 export const devMachineTemplateV1Beta2 = devMachineTemplateOf('v1beta2');
-
-export type DevMachineTemplateManifest = Body<typeof devMachineTemplateSchema>;

@@ -1,16 +1,15 @@
 import { z } from 'zod';
-import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { checkImage, checkImageReference } from '../validation/images.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
-import { checkObjectName } from '../validation/names.ts';
 import { checkContainerPath, checkMountPath } from '../validation/paths.ts';
 import { controlPlaneEndpoint } from './cluster.ts';
-import { list, notSupported, object, only, text, type Body } from './fields.ts';
-import { objectMeta, status, templateMeta } from './metadata.ts';
+import { list, notSupported, object, only, text } from './fields.ts';
+import { headOf, status, templateMeta } from './metadata.ts';
+import { providerID } from './machines.ts';
 
 /** Fields of a failure domain except its name, which is a map key in v1beta1 and a field in v1beta2. */
-export const failureDomainFields = {
+const failureDomainFields = {
   controlPlane: z.boolean().optional().meta({
     description: 'Whether control planes may be placed in this failure domain. They are spread over all such domains.',
     default: false,
@@ -29,9 +28,7 @@ const loadBalancer = object({
 export const dockerClusterFields = { failureDomains: failureDomains.optional(), loadBalancer };
 
 export const dockerClusterSchema = object({
-  apiVersion: z.literal(apiVersionOf('DockerCluster')),
-  kind: z.literal('DockerCluster'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('DockerCluster'),
   spec: object({ controlPlaneEndpoint, ...dockerClusterFields }).optional(),
   status,
 });
@@ -59,12 +56,8 @@ export const dockerMachineFields = {
   bootstrapTimeout: only(['3m', '3m0s', '180s'], { message: 'Slipway sets the timeouts of a bootstrap itself' }),
 };
 
-export const providerID = notSupported('is set when the machine is created', 'leave it out');
-
 export const dockerMachineTemplateSchema = object({
-  apiVersion: z.literal(apiVersionOf('DockerMachineTemplate')),
-  kind: z.literal('DockerMachineTemplate'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('DockerMachineTemplate'),
   spec: object({
     template: object({
       metadata: templateMeta.optional(),
@@ -77,5 +70,26 @@ export const dockerMachineTemplateSchema = object({
   }),
 });
 
-export type DockerClusterManifest = Body<typeof dockerClusterSchema>;
-export type DockerMachineTemplateManifest = Body<typeof dockerMachineTemplateSchema>;
+export const failureDomainsV1Beta2 = list(object({ name: text(checkFailureDomain), ...failureDomainFields }), {
+  max: 100,
+  key: ({ name }) => name,
+})
+  // Converts v1beta2's list of failure domains to v1beta1's map by name.
+  .transform((domains) => Object.fromEntries(domains.map(({ name, ...fields }) => [name, fields])));
+
+/** Fields of a v1beta2 DockerCluster, which spec.backend.docker of a DevCluster has too. */
+export const dockerClusterFieldsV1Beta2 = { ...dockerClusterFields, failureDomains: failureDomainsV1Beta2.optional() };
+
+export const dockerClusterV1Beta2 = object({
+  ...headOf('DockerCluster', 'v1beta2'),
+  spec: object({ controlPlaneEndpoint, ...dockerClusterFieldsV1Beta2 }).optional(),
+  status,
+});
+
+export const dockerMachineTemplateV1Beta2 = object({
+  ...headOf('DockerMachineTemplate', 'v1beta2'),
+  spec: object({
+    template: object({ metadata: templateMeta.optional(), spec: object({ ...dockerMachineFields, providerID }) }),
+  }),
+  status,
+});

@@ -68,6 +68,9 @@ export const YEAR_SECONDS = 365 * 24 * 3600;
 /** Schema of a time in whole seconds, as in v1beta2. */
 export const seconds = (min: number) => integer({ min, max: YEAR_SECONDS, expected: `write seconds, from ${min} to a year` });
 
+/** Converts seconds, as in v1beta2, to a duration, as in v1beta1. */
+export const asDuration = (count: number | undefined): string | undefined => (count === undefined ? undefined : `${count}s`);
+
 /** Schema of a list. No two entries may have the same `key`. */
 export const list = <Schema extends z.ZodType>(
   schema: Schema,
@@ -153,6 +156,3 @@ export const only = (
     })
     .optional()
     .meta({ enum: [...accepted, null], description: `Nothing else is taken: ${message}` });
-
-/** The parsed fields of a document except apiVersion and kind. */
-export type Body<Schema extends z.ZodType> = Omit<z.output<Schema>, 'apiVersion' | 'kind'>;

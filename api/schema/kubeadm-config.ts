@@ -2,11 +2,14 @@ import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { checkAbsolutePath, checkContainerPath } from '../validation/paths.ts';
 import type { Check, Wrong } from '../validation/wrong.ts';
-import { clusterConfigurationSchema, typeMeta } from './cluster-configuration.ts';
-import { integer, list, notSupported, object, only, text, addWrong } from './fields.ts';
+import { apiServerFields, clusterConfigurationFields, clusterConfigurationSchema, typeMeta } from './cluster-configuration.ts';
+import { addWrong, integer, list, notSupported, object, only, text } from './fields.ts';
 import { file, user } from './files-and-users.ts';
 import { kubeletConfigurationSchema } from './kubelet-configuration.ts';
-import { nodeRegistrationSchema } from './node-registration.ts';
+import { makeNodeRegistration, nodeRegistrationSchema } from './node-registration.ts';
+import { AUTHORITY_DAYS, CERTIFICATE_DAYS } from '../defaults.ts';
+import { ENCRYPTION_ALGORITHMS } from '../encryption-algorithms.ts';
+import { argumentList } from './arguments.ts';
 
 /** Matches a valid field of a line in /etc/fstab, where spaces separate the fields. */
 const FIELD = /^[^\s\0#"'\\]{1,512}$/;
@@ -85,7 +88,7 @@ const localAPIEndpoint = object({
 }).optional();
 
 /** Fields of a JoinConfiguration, except nodeRegistration, that are the same in all versions of Cluster API. */
-export const joinFields = {
+const joinFields = {
   caCertPath: only(['', '/etc/kubernetes/pki/ca.crt'], { message: 'the certificates are in /etc/kubernetes/pki' }),
   discovery: notSupported(OWN_CREDENTIALS, 'leave it out'),
   skipPhases: phases('join'),
@@ -93,7 +96,7 @@ export const joinFields = {
 };
 
 /** Fields of a KubeadmConfigSpec, except kubeadm's own configuration, that are the same in all versions of Cluster API. */
-export const commonFields = {
+const commonFields = {
   files: list(file, { max: LIMITS.files, key: ({ path }) => path }).optional(),
   users: list(user, { max: LIMITS.users, key: ({ name }) => name }).optional(),
   preKubeadmCommands: commands.describe('Shell commands that run before kubeadm. All commands are stored encrypted.'),
@@ -119,23 +122,23 @@ export const commonFields = {
 };
 
 /** Fields of an InitConfiguration, except nodeRegistration, that are the same in all versions of Cluster API. */
-export const initFields = {
+const initFields = {
   localAPIEndpoint,
   bootstrapTokens: notSupported(OWN_CREDENTIALS, 'leave it out'),
   skipPhases: phases('init'),
   patches,
 };
 
-export const joinControlPlane = object({ localAPIEndpoint }).optional();
+const joinControlPlane = object({ localAPIEndpoint }).optional();
 
 const WORKERS_JOIN = 'only the first machine of a control plane is initialised; workers join';
 
 /** Fields of a KubeadmConfigSpec that are refused for workers. */
-export const refusedOfWorkers = {
+const refusedOfWorkers = {
   clusterConfiguration: notSupported(WORKERS_JOIN, 'move it to the KubeadmControlPlane'),
   initConfiguration: notSupported(WORKERS_JOIN, 'use joinConfiguration'),
 };
-export const joinControlPlaneOfWorkers = notSupported('it would make a worker a control-plane machine', 'leave it out');
+const joinControlPlaneOfWorkers = notSupported('it would make a worker a control-plane machine', 'leave it out');
 
 const joinConfiguration = {
   ...typeMeta('JoinConfiguration'),
@@ -163,6 +166,59 @@ export const workerConfigSchema = object({
   useExperimentalRetryJoin,
   ...refusedOfWorkers,
   joinConfiguration: object({ ...joinConfiguration, controlPlane: joinControlPlaneOfWorkers }).optional(),
+});
+
+const seconds = integer({ min: 1, max: 86_400, expected: 'use a number of seconds such as 240' }).optional();
+
+/** Schema of a validity in days. Its limits are those of Cluster API. */
+const days = (max: number) => integer({ min: 1, max, expected: `use a number of days from 1 to ${max}` }).optional();
+
+const timeouts = object({
+  controlPlaneComponentHealthCheckSeconds: seconds,
+  kubeletHealthCheckSeconds: seconds,
+  kubernetesAPICallSeconds: seconds,
+  etcdAPICallSeconds: seconds,
+  tlsBootstrapSeconds: seconds,
+  discoverySeconds: seconds,
+}).optional();
+
+const nodeRegistration = makeNodeRegistration(argumentList).optional();
+
+/**
+ * Schema of kubeadm's configuration in v1beta2. Unlike in v1beta1, arguments are lists, timeouts have their own field,
+ * and fields that repeated other objects do not exist (networking, kubernetesVersion, clusterName, apiVersion, kind).
+ */
+export const controlPlaneConfigV1Beta2 = object({
+  ...commonFields,
+  clusterConfiguration: object({
+    apiServer: object(apiServerFields(argumentList)).optional(),
+    ...clusterConfigurationFields(argumentList),
+    certificateValidityPeriodDays: days(1095).meta({
+      description: 'Validity of the certificates that kubeadm creates for a Machine.',
+      default: CERTIFICATE_DAYS,
+    }),
+    caCertificateValidityPeriodDays: days(36_500).meta({
+      description: 'Validity of the certificate authorities that Slipway creates for the cluster.',
+      default: AUTHORITY_DAYS,
+    }),
+    encryptionAlgorithm: z.enum(ENCRYPTION_ALGORITHMS).optional().meta({
+      description: 'Algorithm of the keys that kubeadm creates. Certificate authorities always use ECDSA-P256.',
+      default: 'ECDSA-P256',
+    }),
+  }).optional(),
+  initConfiguration: object({ nodeRegistration, ...initFields, timeouts }).optional(),
+  joinConfiguration: object({ nodeRegistration, ...joinFields, timeouts, controlPlane: joinControlPlane }).optional(),
+});
+
+export const workerConfigV1Beta2 = object({
+  ...commonFields,
+  ...refusedOfWorkers,
+  joinConfiguration: object({
+    nodeRegistration,
+    ...joinFields,
+    timeouts,
+    controlPlane: joinControlPlaneOfWorkers,
+  }).optional(),
 });
 
 /** Fields that the init and join configurations of all versions share. Only v1beta2 has timeouts. */

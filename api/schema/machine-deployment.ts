@@ -1,25 +1,38 @@
 import { z } from 'zod';
-import { apiVersionOf, MACHINE_TEMPLATES } from '../kinds.ts';
+import { MACHINE_TEMPLATES } from '../kinds.ts';
 import { DEFAULT_REPLICAS } from '../defaults.ts';
-import { LIMITS, NAME_LENGTHS } from '../limits.ts';
-import { checkName, checkObjectName } from '../validation/names.ts';
-import { integer, notSupported, object, only, text, type Body } from './fields.ts';
-import { workerConfigSchema } from './kubeadm-config.ts';
-import { machineFields, onlyNumber } from './machines.ts';
-import { labels, objectMeta, status, templateMeta } from './metadata.ts';
-import { referenceTo } from './references.ts';
-import { deploymentRemediation } from './remediation.ts';
-import { checkAmounts, minReadySeconds, progressDeadlineSeconds, rollingUpdateFields, rolloutAfter, rolloutType } from './rollout.ts';
-import { versionField } from './version.ts';
+import { LIMITS } from '../limits.ts';
+import { checkObjectName } from '../validation/names.ts';
+import { integer, notSupported, object, only, text } from './fields.ts';
+import { workerConfigSchema, workerConfigV1Beta2 } from './kubeadm-config.ts';
+import { deletionAsV1Beta1, machineFields, machineFieldsV1Beta2, onlyNumber, providerID, versionField } from './machines.ts';
+import { headOf, labels, status, templateMeta } from './metadata.ts';
+import { groupReferenceTo, referenceTo } from './references.ts';
+import {
+  amount,
+  checkAmounts,
+  minReadySeconds,
+  progressDeadlineSeconds,
+  rollingUpdateFields,
+  rolloutAfter,
+  rolloutType,
+} from './rollout.ts';
 
 /**
  * Order in which surplus Machines are removed. It is part of the rollout strategy in v1beta1, and a separate field in
  * v1beta2.
  */
-export const deletionOrder = z.enum(['', 'Random', 'Newest', 'Oldest']).optional().meta({
+const deletionOrder = z.enum(['', 'Random', 'Newest', 'Oldest']).optional().meta({
   description: 'Which Machines a scale-down removes first. Unhealthy Machines are always removed before healthy ones.',
   default: 'Random',
 });
+
+/** Schema of strategy.remediation (v1beta1) and remediation (v1beta2). */
+const deploymentRemediation = object({
+  maxInFlight: amount.describe(
+    'How many Machines are remediated at the same time; 0 for none. A percentage is rounded up. Default: as many as the health checks allow.',
+  ),
+}).optional();
 
 const strategy = object({
   type: rolloutType,
@@ -27,13 +40,11 @@ const strategy = object({
   remediation: deploymentRemediation,
 }).superRefine(checkAmounts);
 
-export const deploymentMeta = objectMeta(checkName(NAME_LENGTHS.machineDeployment));
-
-const CLUSTER_NAME = 'Name of the Cluster.';
+const clusterName = text(checkObjectName).describe('Name of the Cluster.');
 
 /** Fields of a MachineDeployment that are the same in all versions of Cluster API. */
-export const deploymentFields = {
-  clusterName: text(checkObjectName).describe(CLUSTER_NAME),
+const deploymentFields = {
+  clusterName,
   replicas: integer({
     min: 0,
     max: LIMITS.machines,
@@ -49,24 +60,22 @@ export const deploymentFields = {
 };
 
 /** Fields of the Machine template, except references, that are the same in all versions of Cluster API. */
-export const workerFields = {
-  clusterName: text(checkObjectName).describe(CLUSTER_NAME),
+const workerFields = {
+  clusterName,
   version: versionField,
-  providerID: notSupported('is set when the machine is created', 'leave it out'),
+  providerID,
   // checkDeploymentRules checks that the cluster's infrastructure has this failure domain.
   failureDomain: z.string().optional().describe("Failure domain of the Machines. Must be one of the infrastructure's, if that lists any."),
 };
 
-export const dataSecretName = notSupported('Slipway writes the bootstrap data itself', 'use configRef');
+const dataSecretName = notSupported('Slipway writes the bootstrap data itself', 'use configRef');
 
-export const deploymentNaming = object({
+const deploymentNaming = object({
   template: only(['', '{{ .machineSet.name }}-{{ .random }}'], { message: 'names of Machines cannot be chosen' }),
 });
 
 export const machineDeploymentSchema = object({
-  apiVersion: z.literal(apiVersionOf('MachineDeployment')),
-  kind: z.literal('MachineDeployment'),
-  metadata: deploymentMeta,
+  ...headOf('MachineDeployment'),
   spec: object({
     ...deploymentFields,
     template: object({
@@ -88,13 +97,53 @@ export const machineDeploymentSchema = object({
   status,
 });
 
-export type MachineDeploymentManifest = Body<typeof machineDeploymentSchema>;
-
 export const kubeadmConfigTemplateSchema = object({
-  apiVersion: z.literal(apiVersionOf('KubeadmConfigTemplate')),
-  kind: z.literal('KubeadmConfigTemplate'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('KubeadmConfigTemplate'),
   spec: object({ template: object({ metadata: templateMeta.optional(), spec: workerConfigSchema }) }),
 });
 
-export type KubeadmConfigTemplateManifest = Body<typeof kubeadmConfigTemplateSchema>;
+export const machineDeploymentV1Beta2 = object({
+  ...headOf('MachineDeployment', 'v1beta2'),
+  spec: object({
+    ...deploymentFields,
+    template: object({
+      metadata: templateMeta.optional(),
+      spec: object({
+        ...workerFields,
+        bootstrap: object({ configRef: groupReferenceTo('KubeadmConfigTemplate'), dataSecretName }),
+        infrastructureRef: groupReferenceTo(...MACHINE_TEMPLATES),
+        minReadySeconds,
+        ...machineFieldsV1Beta2,
+      }),
+    }),
+    rollout: object({
+      after: rolloutAfter,
+      strategy: object({ type: rolloutType, rollingUpdate: object(rollingUpdateFields).optional() })
+        .superRefine(checkAmounts)
+        .optional(),
+    }).optional(),
+    deletion: object({ order: deletionOrder }).optional(),
+    remediation: deploymentRemediation,
+    machineNaming: deploymentNaming.optional(),
+  }),
+  status,
+}).transform(({ metadata, spec: { deletion, rollout, remediation, template, ...spec } }) => ({
+  metadata,
+  spec: {
+    ...spec,
+    template: { ...template, spec: { ...template.spec, ...deletionAsV1Beta1(template.spec.deletion) } },
+    minReadySeconds: template.spec.minReadySeconds,
+    rolloutAfter: rollout?.after,
+    strategy: { ...rollout?.strategy, rollingUpdate: { ...rollout?.strategy?.rollingUpdate, deletePolicy: deletion?.order }, remediation },
+  },
+}));
+
+export const kubeadmConfigTemplateV1Beta2 = object({
+  ...headOf('KubeadmConfigTemplate', 'v1beta2'),
+  spec: object({
+    template: object({ metadata: templateMeta.optional(), spec: workerConfigV1Beta2.optional() }),
+  }).optional(),
+}).transform(({ metadata, spec }) => ({
+  metadata,
+  spec: { template: { metadata: spec?.template.metadata, spec: spec?.template.spec ?? {} } },
+}));

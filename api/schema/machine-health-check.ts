@@ -1,20 +1,17 @@
 import { z } from 'zod';
 import { DEFAULT_REMEDIATION } from '../defaults.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkConditionStatus, checkConditionType } from '../validation/signals.ts';
 import type { Wrong } from '../validation/wrong.ts';
-import { addWrong, list, notSupported, object, text, type Body } from './fields.ts';
+import { addWrong, asDuration, checked, list, notSupported, object, seconds, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
-import { objectMeta, status } from './metadata.ts';
+import { headOf, status } from './metadata.ts';
 import { amount } from './rollout.ts';
 
-export const healthCheckMeta = objectMeta(checkObjectName);
-
 /** Fields of a MachineHealthCheck that are the same in all versions of Cluster API. */
-export const healthCheckFields = {
+const healthCheckFields = {
   clusterName: text(checkObjectName).describe('Name of the Cluster.'),
   selector: labelSelector({
     message: 'must not be empty: an empty selector selects no Machine',
@@ -23,9 +20,9 @@ export const healthCheckFields = {
 };
 
 /** Fields of a Node condition, except its timeout. */
-export const conditionFields = { type: text(checkConditionType), status: z.enum(['True', 'False', 'Unknown']) };
+const conditionFields = { type: text(checkConditionType), status: z.enum(['True', 'False', 'Unknown']) };
 
-export const checkBadStatus = (condition: { readonly type: string; readonly status: string }, context: z.RefinementCtx): void => {
+const checkBadStatus = (condition: { readonly type: string; readonly status: string }, context: z.RefinementCtx): void => {
   const wrong = checkConditionStatus(condition);
   if (wrong !== undefined) addWrong(context, wrong, ['status']);
 };
@@ -33,38 +30,38 @@ export const checkBadStatus = (condition: { readonly type: string; readonly stat
 const CONDITIONS = 'A Machine is unhealthy if its Node has one of these conditions for the given time.';
 
 /** Schema of unhealthyConditions (v1beta1) and checks.unhealthyNodeConditions (v1beta2). */
-export const conditions = <Condition extends z.ZodType>(condition: Condition) =>
+const conditions = <Condition extends z.ZodType>(condition: Condition) =>
   list(condition, { max: LIMITS.conditions }).optional().describe(CONDITIONS);
 
-export const machineConditions = notSupported('Slipway cannot check conditions of Machines, only of Nodes', 'write conditions of the Node');
+const machineConditions = notSupported('Slipway cannot check conditions of Machines, only of Nodes', 'write conditions of the Node');
 
-export const remediationTemplate = notSupported(
+const remediationTemplate = notSupported(
   'Slipway remediates Machines itself, and does not support external remediation',
   'leave it out: a RemediationPolicy says how',
 );
 
 const SHORTEST_START_S = 30;
 
-export const STARTUP = {
+const STARTUP = {
   description: 'A Machine is replaced if it has no Node this long after its join began; 0: never.',
 };
 
 /** Refuses startup timeouts below Cluster API's minimum, because they would replace Machines that are still starting. */
-export const checkStartup = (seconds: number): Wrong | undefined =>
+const checkStartup = (seconds: number): Wrong | undefined =>
   seconds === 0 || seconds >= SHORTEST_START_S
     ? undefined
     : { message: `must be at least ${SHORTEST_START_S} seconds`, expected: 'use more, or 0 for no limit' };
 
 const startupTimeout = text(checkDuration, (duration) => checkStartup((parseDuration(duration) ?? 0) / 1000));
 
-export const maxUnhealthy = amount.describe(
+const maxUnhealthy = amount.describe(
   'Remediation stops while more of the selected Machines than this are unhealthy, leaving or not Ready yet. A percentage is rounded down.',
 );
 
 const RANGE = /^\[(\d{1,4})-(\d{1,4})\]$/;
 
 /** Schema of a range of unhealthy Machines, for example "[3-5]". */
-export const unhealthyRange = z
+const unhealthyRange = z
   .string()
   .transform((value, context) => {
     const [, from, to] = RANGE.exec(value) ?? [];
@@ -78,9 +75,7 @@ export const unhealthyRange = z
   .describe('"[3-5]": remediates only while 3 to 5 of the selected Machines are unhealthy. Overrides the limit above.');
 
 export const machineHealthCheckSchema = object({
-  apiVersion: z.literal(apiVersionOf('MachineHealthCheck')),
-  kind: z.literal('MachineHealthCheck'),
-  metadata: healthCheckMeta,
+  ...headOf('MachineHealthCheck'),
   spec: object({
     ...healthCheckFields,
     unhealthyConditions: conditions(object({ ...conditionFields, timeout: text(checkDuration) }).superRefine(checkBadStatus)),
@@ -93,4 +88,34 @@ export const machineHealthCheckSchema = object({
   status,
 });
 
-export type MachineHealthCheckManifest = Body<typeof machineHealthCheckSchema>;
+const condition = object({ ...conditionFields, timeoutSeconds: seconds(0) })
+  .superRefine(checkBadStatus)
+  .transform(({ timeoutSeconds, ...rest }) => ({ ...rest, timeout: `${timeoutSeconds}s` }));
+
+export const machineHealthCheckV1Beta2 = object({
+  ...headOf('MachineHealthCheck', 'v1beta2'),
+  spec: object({
+    ...healthCheckFields,
+    checks: object({
+      unhealthyNodeConditions: conditions(condition),
+      unhealthyMachineConditions: machineConditions,
+      nodeStartupTimeoutSeconds: checked(seconds(0), checkStartup)
+        .optional()
+        .meta({ ...STARTUP, default: DEFAULT_REMEDIATION.nodeStartupTimeoutSeconds }),
+    }).optional(),
+    remediation: object({
+      triggerIf: object({ unhealthyLessThanOrEqualTo: maxUnhealthy, unhealthyInRange: unhealthyRange }).optional(),
+      templateRef: remediationTemplate,
+    }).optional(),
+  }),
+  status,
+}).transform(({ metadata, spec: { checks, remediation, ...spec } }) => ({
+  metadata,
+  spec: {
+    ...spec,
+    unhealthyConditions: checks?.unhealthyNodeConditions,
+    nodeStartupTimeout: asDuration(checks?.nodeStartupTimeoutSeconds),
+    maxUnhealthy: remediation?.triggerIf?.unhealthyLessThanOrEqualTo,
+    unhealthyRange: remediation?.triggerIf?.unhealthyInRange,
+  },
+}));

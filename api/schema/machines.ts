@@ -1,24 +1,18 @@
 import { z } from 'zod';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
-import { addWrong, integer, list, notSupported, object, text, YEAR_SECONDS } from './fields.ts';
+import { addWrong, asDuration, integer, list, notSupported, object, text, YEAR_SECONDS } from './fields.ts';
 import { taintFields } from './node-registration.ts';
+import { checkVersion } from '../validation/versions.ts';
+import type { Check } from '../validation/wrong.ts';
 
-/** Schema of a duration that accepts only the value that Slipway uses anyway, because it cannot be changed yet. */
-const onlyDuration = (milliseconds: number, shown: string, what: string) =>
-  z
-    .string()
-    .superRefine((value, context) => {
-      const wrong = checkDuration(value);
-      if (wrong !== undefined) addWrong(context, wrong);
-      else if (parseDuration(value) !== milliseconds) {
-        addWrong(context, {
-          reason: 'Unsupported value',
-          message: `${what} cannot be set yet`,
-          expected: `leave it out, or use "${shown}"`,
-        });
-      }
-    })
-    .optional();
+/** Schema of a Kubernetes version, for example "v1.34.4". */
+export const versionField = text(checkVersion).meta({
+  pattern: '^v\\d+\\.\\d+\\.\\d+',
+  description:
+    'Kubernetes version: "v" and a full semantic version. Workers must not be newer than the control plane, nor more than three minor versions older.',
+});
+
+export const providerID = notSupported('is set when the machine is created', 'leave it out');
 
 /** Taints that Cluster API's controllers set and remove themselves. */
 const OWN_TAINT = /^node\.cluster\.x-k8s\.io\/(uninitialized|outdated-revision)$/;
@@ -44,11 +38,18 @@ const commonFields = {
 const DRAIN_TIMEOUT = 'Timeout for the drain of a Machine that is removed. 0 or not set: no timeout.';
 const DETACH_TIMEOUT = 'Timeout for detaching the volumes of a Machine that is removed.';
 
+const FIXED_TIMEOUT = 'a time limit for deleting Nodes cannot be set yet';
+
+const checkDeletionTimeout: Check<string> = (value) =>
+  parseDuration(value) === 10_000
+    ? undefined
+    : { reason: 'Unsupported value', message: FIXED_TIMEOUT, expected: 'leave it out, or use "10s"' };
+
 /** v1beta1: fields that the Machine templates of control planes and workers share. */
 export const machineFields = {
   nodeDrainTimeout: text(checkDuration).optional().describe(DRAIN_TIMEOUT),
   nodeVolumeDetachTimeout: text(checkDuration).optional().describe(DETACH_TIMEOUT),
-  nodeDeletionTimeout: onlyDuration(10_000, '10s', 'a time limit for deleting Nodes'),
+  nodeDeletionTimeout: text(checkDuration, checkDeletionTimeout).optional(),
   ...commonFields,
 };
 
@@ -66,8 +67,6 @@ export const onlyNumber = (accepted: number, message: string) =>
     .meta({ enum: [accepted], description: `Nothing else is taken: ${message}` })
     .optional();
 
-const seconds = (accepted: number, what: string) => onlyNumber(accepted, `${what} cannot be set yet`);
-
 const patience = integer({ min: 0, max: YEAR_SECONDS, expected: 'write a number of seconds, at most a year; 0 means no limit' });
 
 /** v1beta2: fields that the Machine templates of control planes and workers share. Timeouts are whole seconds below `deletion`. */
@@ -75,20 +74,13 @@ export const machineFieldsV1Beta2 = {
   deletion: object({
     nodeDrainTimeoutSeconds: patience.optional().describe(DRAIN_TIMEOUT),
     nodeVolumeDetachTimeoutSeconds: patience.optional().describe(DETACH_TIMEOUT),
-    nodeDeletionTimeoutSeconds: seconds(10, 'a time limit for deleting Nodes'),
+    nodeDeletionTimeoutSeconds: onlyNumber(10, FIXED_TIMEOUT),
   }).optional(),
   ...commonFields,
 };
 
 /** Converts the timeouts of v1beta2 to those of v1beta1. */
-export const deletionAsV1Beta1 = (
-  deletion:
-    | { readonly nodeDrainTimeoutSeconds?: number | undefined; readonly nodeVolumeDetachTimeoutSeconds?: number | undefined }
-    | undefined,
-): { readonly nodeDrainTimeout?: string; readonly nodeVolumeDetachTimeout?: string } => {
-  const { nodeDrainTimeoutSeconds: drain, nodeVolumeDetachTimeoutSeconds: detach } = deletion ?? {};
-  return {
-    ...(drain === undefined ? {} : { nodeDrainTimeout: `${drain}s` }),
-    ...(detach === undefined ? {} : { nodeVolumeDetachTimeout: `${detach}s` }),
-  };
-};
+export const deletionAsV1Beta1 = (deletion: z.output<typeof machineFieldsV1Beta2.deletion>) => ({
+  nodeDrainTimeout: asDuration(deletion?.nodeDrainTimeoutSeconds),
+  nodeVolumeDetachTimeout: asDuration(deletion?.nodeVolumeDetachTimeoutSeconds),
+});

@@ -1,87 +1,27 @@
 import type { z } from 'zod';
 import type { Kind, Version } from '../kinds.ts';
-import { backupScheduleSchema, type BackupScheduleManifest } from './backup-schedule.ts';
-import { clusterSchema, type ClusterManifest } from './cluster.ts';
-import {
-  devClusterSchema,
-  devClusterV1Beta2,
-  devMachineTemplateSchema,
-  devMachineTemplateV1Beta2,
-  type DevMachineTemplateManifest,
-} from './dev.ts';
-import {
-  dockerClusterSchema,
-  dockerMachineTemplateSchema,
-  type DockerClusterManifest,
-  type DockerMachineTemplateManifest,
-} from './docker.ts';
-import { kubeadmControlPlaneSchema, type KubeadmControlPlaneManifest } from './kubeadm-control-plane.ts';
+import { backupScheduleSchema } from './backup-schedule.ts';
+import { clusterSchema, clusterV1Beta2 } from './cluster.ts';
+import { devClusterSchema, devClusterV1Beta2, devMachineTemplateSchema, devMachineTemplateV1Beta2 } from './dev.ts';
+import { dockerClusterSchema, dockerClusterV1Beta2, dockerMachineTemplateSchema, dockerMachineTemplateV1Beta2 } from './docker.ts';
+import { kubeadmControlPlaneSchema, kubeadmControlPlaneV1Beta2 } from './kubeadm-control-plane.ts';
 import {
   kubeadmConfigTemplateSchema,
+  kubeadmConfigTemplateV1Beta2,
   machineDeploymentSchema,
-  type KubeadmConfigTemplateManifest,
-  type MachineDeploymentManifest,
+  machineDeploymentV1Beta2,
 } from './machine-deployment.ts';
-import { machineHealthCheckSchema, type MachineHealthCheckManifest } from './machine-health-check.ts';
-import { openStackClusterSchema, openStackClusterV1Beta2, type OpenStackClusterManifest } from './openstack-cluster.ts';
-import {
-  openStackMachineTemplateSchema,
-  openStackMachineTemplateV1Beta2,
-  type OpenStackMachineTemplateManifest,
-} from './openstack-machine.ts';
-import {
-  clusterResourceSetSchema,
-  configMapSchema,
-  secretSchema,
-  type ClusterResourceSetManifest,
-  type ConfigMapManifest,
-  type SecretManifest,
-} from './provided-objects.ts';
-import { clusterAutoscalerSchema, type ClusterAutoscalerManifest } from './cluster-autoscaler.ts';
-import { clusterSafeguardsSchema, type ClusterSafeguardsManifest } from './cluster-safeguards.ts';
-import { remediationPolicySchema, type RemediationPolicyManifest } from './remediation-policy.ts';
-import {
-  sshClusterSchema,
-  sshClusterV1Beta2,
-  sshMachineTemplateSchema,
-  sshMachineTemplateV1Beta2,
-  type SSHClusterManifest,
-  type SSHMachineTemplateManifest,
-} from './ssh.ts';
-import { sshHostPoolSchema, type SSHHostPoolManifest } from './ssh-host-pool.ts';
-import { clusterV1Beta2 } from './v1beta2/cluster.ts';
-import { dockerClusterV1Beta2, dockerMachineTemplateV1Beta2 } from './v1beta2/docker.ts';
-import { kubeadmControlPlaneV1Beta2 } from './v1beta2/kubeadm-control-plane.ts';
-import { kubeadmConfigTemplateV1Beta2, machineDeploymentV1Beta2 } from './v1beta2/machine-deployment.ts';
-import { machineHealthCheckV1Beta2 } from './v1beta2/machine-health-check.ts';
+import { machineHealthCheckSchema, machineHealthCheckV1Beta2 } from './machine-health-check.ts';
+import { openStackClusterSchema, openStackClusterV1Beta2 } from './openstack-cluster.ts';
+import { openStackMachineTemplateSchema, openStackMachineTemplateV1Beta2 } from './openstack-machine.ts';
+import { clusterResourceSetSchema, configMapSchema, secretSchema } from './provided-objects.ts';
+import { clusterAutoscalerSchema } from './cluster-autoscaler.ts';
+import { clusterSafeguardsSchema } from './cluster-safeguards.ts';
+import { remediationPolicySchema } from './remediation-policy.ts';
+import { sshClusterSchema, sshClusterV1Beta2, sshMachineTemplateSchema, sshMachineTemplateV1Beta2 } from './ssh.ts';
+import { sshHostPoolSchema } from './ssh-host-pool.ts';
 
-/** Type to which each kind is parsed. All versions are converted to the fields of v1beta1. */
-export type Manifests = {
-  readonly Cluster: ClusterManifest;
-  readonly DockerCluster: DockerClusterManifest;
-  readonly DevCluster: DockerClusterManifest;
-  readonly KubeadmControlPlane: KubeadmControlPlaneManifest;
-  readonly DockerMachineTemplate: DockerMachineTemplateManifest;
-  readonly DevMachineTemplate: DevMachineTemplateManifest;
-  readonly SSHCluster: SSHClusterManifest;
-  readonly SSHMachineTemplate: SSHMachineTemplateManifest;
-  readonly OpenStackCluster: OpenStackClusterManifest;
-  readonly OpenStackMachineTemplate: OpenStackMachineTemplateManifest;
-  readonly MachineDeployment: MachineDeploymentManifest;
-  readonly KubeadmConfigTemplate: KubeadmConfigTemplateManifest;
-  readonly MachineHealthCheck: MachineHealthCheckManifest;
-  readonly ClusterResourceSet: ClusterResourceSetManifest;
-  readonly ConfigMap: ConfigMapManifest;
-  readonly Secret: SecretManifest;
-  readonly BackupSchedule: BackupScheduleManifest;
-  readonly RemediationPolicy: RemediationPolicyManifest;
-  readonly ClusterAutoscaler: ClusterAutoscalerManifest;
-  readonly ClusterSafeguards: ClusterSafeguardsManifest;
-  readonly SSHHostPool: SSHHostPoolManifest;
-};
-
-/** Schema of each kind in each version that Slipway reads. */
-export const SCHEMAS: { readonly [K in Kind]: Readonly<Record<Version<K>, z.ZodType<Manifests[K]>>> } = {
+const schemas = {
   Cluster: { v1beta1: clusterSchema, v1beta2: clusterV1Beta2 },
   DockerCluster: { v1beta1: dockerClusterSchema, v1beta2: dockerClusterV1Beta2 },
   DevCluster: { v1beta1: devClusterSchema, v1beta2: devClusterV1Beta2 },
@@ -104,5 +44,15 @@ export const SCHEMAS: { readonly [K in Kind]: Readonly<Record<Version<K>, z.ZodT
   ClusterSafeguards: { v1alpha1: clusterSafeguardsSchema },
   SSHHostPool: { v1alpha1: sshHostPoolSchema },
 };
+
+/** The parsed document of a kind. v1beta2 is converted to the fields of v1beta1, without apiVersion and kind. */
+type Parsed<Versions> = Versions extends { readonly v1beta1: infer Schema }
+  ? Omit<z.output<Schema>, 'apiVersion' | 'kind'>
+  : z.output<Versions[keyof Versions]>;
+
+export type Manifests = { readonly [K in Kind]: Parsed<(typeof schemas)[K]> };
+
+/** Schema of each kind in each version that Slipway reads. */
+export const SCHEMAS: { readonly [K in Kind]: Readonly<Record<Version<K>, z.ZodType<Manifests[K]>>> } = schemas;
 
 export const schemaOf = <K extends Kind>(kind: K, version: Version<K>): z.ZodType<Manifests[K]> => SCHEMAS[kind][version];

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { EXTENDED_RESOURCES_ANNOTATION, readExtendedResources } from '../extended-resources.ts';
-import { LIMITS } from '../limits.ts';
+import { apiVersionOf, type Kind, type Version } from '../kinds.ts';
+import { LIMITS, NAME_LENGTHS } from '../limits.ts';
 import { checkAnnotationsSize, checkLabelKey, checkLabelValue } from '../validation/labels.ts';
-import { checkNamespace } from '../validation/names.ts';
+import { checkName, checkNamespace, checkObjectName } from '../validation/names.ts';
 import type { Check } from '../validation/wrong.ts';
 import { addWrong, checked, notSupported, object, text, writtenByServer } from './fields.ts';
 
@@ -41,9 +42,9 @@ const checkAnnotation =
 
 const annotations = checked(textMap({ key: checkLabelKey, value: checkAnnotation }), checkAnnotationsSize);
 
-export const objectMeta = (checkObjectName: Check<string>) =>
+const objectMeta = (checkOwnName: Check<string>) =>
   object({
-    name: text(checkObjectName),
+    name: text(checkOwnName),
     namespace: text(checkNamespace)
       .optional()
       .meta({ description: 'Must be the same in all documents. It has no other effect.', default: 'default' }),
@@ -61,6 +62,21 @@ export const objectMeta = (checkObjectName: Check<string>) =>
     ownerReferences: writtenByServer(),
     finalizers: writtenByServer(),
   });
+
+const usualMeta = objectMeta(checkObjectName);
+
+/** Metadata of the kinds whose names become part of host names. */
+const ownMeta: Partial<Record<Kind, typeof usualMeta>> = {
+  Cluster: objectMeta(checkName(NAME_LENGTHS.cluster)),
+  KubeadmControlPlane: objectMeta(checkName(NAME_LENGTHS.controlPlane)),
+  MachineDeployment: objectMeta(checkName(NAME_LENGTHS.machineDeployment)),
+};
+
+/** Returns the fields with which every document begins; by default for the kind's oldest version. */
+export const headOf = <K extends Kind>(kind: K, version?: Version<K>) => {
+  const metadata: typeof usualMeta = ownMeta[kind] ?? usualMeta;
+  return { apiVersion: z.literal(apiVersionOf(kind, version)), kind: z.literal(kind), metadata };
+};
 
 /** Schema of a template's metadata. In v1beta1 it has only labels and annotations. */
 export const templateMeta = object({ labels: labels.optional(), annotations: annotations.optional() });

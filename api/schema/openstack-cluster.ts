@@ -2,15 +2,13 @@ import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { defined } from '../defined.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { DEFAULT_OPENSTACK_CIDR, type OpenStackParameters, type OpenStackRule } from '../openstack-parameters.ts';
 import { checkEndpointHost } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
-import { checkObjectName } from '../validation/names.ts';
 import { checkNetwork } from '../validation/networks.ts';
 import { notUsed, type Warning } from '../validation/warning.ts';
-import { integer, isUnset, list, notSupported, object, text, type Body } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
+import { integer, isUnset, list, notSupported, object, text } from './fields.ts';
+import { headOf, status } from './metadata.ts';
 import {
   atMostOne,
   identityRef,
@@ -225,9 +223,7 @@ const convertSpec = (spec: Spec, warnings: readonly Warning[]) => ({
 
 const clusterOf = <Schema extends z.ZodType>(version: 'v1beta1' | 'v1beta2', spec: Schema) =>
   object({
-    apiVersion: z.literal(apiVersionOf('OpenStackCluster', version)),
-    kind: z.literal('OpenStackCluster'),
-    metadata: objectMeta(checkObjectName),
+    ...headOf('OpenStackCluster', version),
     spec,
     status,
   });
@@ -245,5 +241,3 @@ export const openStackClusterV1Beta2 = clusterOf(
     convertSpec(spec, [...listIgnored(spec, ['spec']), ...listOverridden(spec, ['apiServer', 'managedLoadBalancer'])]),
   ),
 );
-
-export type OpenStackClusterManifest = Body<typeof openStackClusterSchema>;

@@ -1,11 +1,8 @@
 import { z } from 'zod';
 import { withoutEmpty } from '../generate/without-empty.ts';
-import { apiVersionOf } from '../kinds.ts';
 import type { OpenStackParameters, OpenStackSelector } from '../openstack-parameters.ts';
-import { checkObjectName } from '../validation/names.ts';
-import { providerID } from './docker.ts';
-import { integer, list, notSupported, object, only, text, type Body } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
+import { integer, list, notSupported, object, only, text } from './fields.ts';
+import { headOf, status } from './metadata.ts';
 import {
   atMostOne,
   identityRef,
@@ -18,6 +15,7 @@ import {
   word,
   words,
 } from './openstack-fields.ts';
+import { providerID } from './machines.ts';
 
 const PLAIN_PORT = ['Slipway makes an ordinary port for each machine', 'leave it out'] as const;
 const PORT_NAMES = 'Slipway finds a port by the name and description that it gives it';
@@ -139,9 +137,7 @@ const convertSpec = (spec: Spec, flavor: string | undefined) => ({
 
 const templateOf = <Schema extends z.ZodType>(version: 'v1beta1' | 'v1beta2', spec: Schema) =>
   object({
-    apiVersion: z.literal(apiVersionOf('OpenStackMachineTemplate', version)),
-    kind: z.literal('OpenStackMachineTemplate'),
-    metadata: objectMeta(checkObjectName),
+    ...headOf('OpenStackMachineTemplate', version),
     spec: object({ template: object({ spec }) }),
     status,
   });
@@ -154,5 +150,3 @@ export const openStackMachineTemplateV1Beta2 = templateOf(
   'v1beta2',
   specV1Beta2.transform((spec) => convertSpec(spec, toName(spec.flavor))),
 );
-
-export type OpenStackMachineTemplateManifest = Body<typeof openStackMachineTemplateSchema>;

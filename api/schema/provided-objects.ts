@@ -5,7 +5,7 @@ import { looksSecret } from '../validation/hidden.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { addWrong, list, notSupported, object, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
-import { objectMeta, status } from './metadata.ts';
+import { headOf, status } from './metadata.ts';
 
 /**
  * Schemas of objects that are not Cluster API's infrastructure kinds: ClusterResourceSet, and the ConfigMaps and
@@ -32,18 +32,14 @@ const data = z.record(z.string(), z.unknown()).transform((entries, context) => {
 });
 
 export const configMapSchema = object({
-  apiVersion: z.literal(apiVersionOf('ConfigMap')),
-  kind: z.literal('ConfigMap'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('ConfigMap'),
   data: data.optional(),
   binaryData: notSupported('Cluster API reads only the field data', 'write the text into data'),
   immutable: z.boolean().optional(),
 });
 
 export const secretSchema = object({
-  apiVersion: z.literal(apiVersionOf('Secret')),
-  kind: z.literal('Secret'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('Secret'),
   // The schema accepts any type of Secret, because the required type depends on the object that refers to it.
   type: z.string().optional(),
   data: data.optional(),
@@ -59,9 +55,8 @@ const selector = labelSelector({
 const resource = object({ kind: z.enum(['ConfigMap', 'Secret']), name: text(checkObjectName) });
 
 export const clusterResourceSetSchema = object({
+  ...headOf('ClusterResourceSet'),
   apiVersion: z.literal([apiVersionOf('ClusterResourceSet'), apiVersionOf('ClusterResourceSet', 'v1beta2')]),
-  kind: z.literal('ClusterResourceSet'),
-  metadata: objectMeta(checkObjectName),
   spec: object({
     clusterSelector: selector.describe('Selects the Cluster by its labels.'),
     resources: list(resource, { max: LIMITS.resources, key: ({ kind, name }) => `${kind}/${name}` })
@@ -77,4 +72,3 @@ export const clusterResourceSetSchema = object({
 
 export type SecretManifest = z.output<typeof secretSchema>;
 export type ConfigMapManifest = z.output<typeof configMapSchema>;
-export type ClusterResourceSetManifest = z.output<typeof clusterResourceSetSchema>;

@@ -41,8 +41,10 @@ export const referenceTo = (...kinds: readonly [Kind, ...Kind[]]) => {
   }).transform(toTarget);
 };
 
-/** Converts a reference of any version to kind and name. */
-const toTarget = ({ kind, name }: { readonly kind: string; readonly name: string }) => ({ kind, name });
+/** The object to which a reference of any version points. */
+export type Target = { readonly kind: string; readonly name: string };
+
+const toTarget = ({ kind, name }: Target): Target => ({ kind, name });
 
 /** v1beta2: schema of a reference with API group, kind and name, but no version. */
 export const groupReferenceTo = (...kinds: readonly [Kind, ...Kind[]]) =>

@@ -1,13 +1,11 @@
 import { z } from 'zod';
-import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { REMEDIATION_ACTIONS } from '../remediation.ts';
 import { checkDuration } from '../validation/durations.ts';
-import { checkObjectName } from '../validation/names.ts';
 import { checkSignal, checkTaint, normalizeSignal } from '../validation/signals.ts';
 import type { Wrong } from '../validation/wrong.ts';
 import { addWrong, list, object, olderName, text } from './fields.ts';
-import { objectMeta, status } from './metadata.ts';
+import { headOf, status } from './metadata.ts';
 import { taintFields } from './node-registration.ts';
 import { problemDetector } from './problem-detector.ts';
 
@@ -86,9 +84,7 @@ const checkTaintValues = (rules: readonly Tainting[], context: z.RefinementCtx):
 
 /** Slipway's own kind: which signals start a remediation, after what time, and which action comes first. */
 export const remediationPolicySchema = object({
-  apiVersion: z.literal(apiVersionOf('RemediationPolicy')),
-  kind: z.literal('RemediationPolicy'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('RemediationPolicy'),
   spec: object({
     clusterName: text().describe('Name of the Cluster.'),
     remediation: z
@@ -106,5 +102,3 @@ export const remediationPolicySchema = object({
   }),
   status,
 });
-
-export type RemediationPolicyManifest = z.output<typeof remediationPolicySchema>;

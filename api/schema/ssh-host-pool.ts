@@ -1,13 +1,11 @@
-import { z } from 'zod';
 import { DEFAULT_HOST } from '../defaults.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkComponent, checkRepositoryUri, checkSigningKey, checkSuite } from '../validation/package-repository.ts';
 import { addWrong, integer, list, object, text } from './fields.ts';
-import { labels, objectMeta, status } from './metadata.ts';
+import { headOf, labels, status } from './metadata.ts';
 import { checkArgument, provisioner } from './provisioner.ts';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
@@ -74,9 +72,7 @@ const host = object({
 
 /** Slipway's own kind: hosts on which clusters can be created. They belong to the installation, not to one cluster. */
 export const sshHostPoolSchema = object({
-  apiVersion: z.literal(apiVersionOf('SSHHostPool')),
-  kind: z.literal('SSHHostPool'),
-  metadata: objectMeta(checkObjectName),
+  ...headOf('SSHHostPool'),
   spec: object({
     user: text(checkLogin)
       .optional()
@@ -101,5 +97,3 @@ export const sshHostPoolSchema = object({
   }),
   status,
 });
-
-export type SSHHostPoolManifest = z.output<typeof sshHostPoolSchema>;

@@ -1,15 +1,14 @@
 import { z } from 'zod';
 import { DEFAULT_NETWORK } from '../defaults.ts';
-import { apiVersionOf } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { checkEndpointHost, checkSharedAddress } from '../validation/hosts.ts';
 import { checkObjectName } from '../validation/names.ts';
-import { failureDomains, preLoadImages, providerID } from './docker.ts';
-import { addWrong, integer, isUnset, list, object, text, type Body } from './fields.ts';
+import { failureDomains, failureDomainsV1Beta2, preLoadImages } from './docker.ts';
+import { addWrong, integer, isUnset, list, object, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
-import { objectMeta, status, templateMeta } from './metadata.ts';
-import { failureDomainsV1Beta2 } from './v1beta2/docker.ts';
+import { headOf, status, templateMeta } from './metadata.ts';
 import { parameters } from './provisioner.ts';
+import { providerID } from './machines.ts';
 
 /** Treats an endpoint with an empty host and port 0 as not set, because Cluster API writes it that way. */
 const orUnset = <Schema extends z.ZodType>(schema: Schema) =>
@@ -58,9 +57,7 @@ const loadBalancer = object({
 
 const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1beta2', domains: FailureDomains) =>
   object({
-    apiVersion: z.literal(apiVersionOf('SSHCluster', version)),
-    kind: z.literal('SSHCluster'),
-    metadata: objectMeta(checkObjectName),
+    ...headOf('SSHCluster', version),
     spec: object({ controlPlaneEndpoint, loadBalancer, failureDomains: domains.optional() })
       .superRefine((spec, context) => {
         const wrong = spec.loadBalancer?.hosts === undefined ? undefined : checkSharedAddress(spec.controlPlaneEndpoint?.host ?? '');
@@ -75,9 +72,7 @@ export const sshClusterV1Beta2 = sshClusterOf('v1beta2', failureDomainsV1Beta2);
 
 const sshMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
   object({
-    apiVersion: z.literal(apiVersionOf('SSHMachineTemplate', version)),
-    kind: z.literal('SSHMachineTemplate'),
-    metadata: objectMeta(checkObjectName),
+    ...headOf('SSHMachineTemplate', version),
     spec: object({
       template: object({
         metadata: templateMeta.optional(),
@@ -105,6 +100,3 @@ const sshMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
 
 export const sshMachineTemplateSchema = sshMachineTemplateOf('v1beta1');
 export const sshMachineTemplateV1Beta2 = sshMachineTemplateOf('v1beta2');
-
-export type SSHClusterManifest = Body<typeof sshClusterSchema>;
-export type SSHMachineTemplateManifest = Body<typeof sshMachineTemplateSchema>;

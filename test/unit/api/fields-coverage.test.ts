@@ -1,27 +1,21 @@
 import { describe, expect, test } from 'vitest';
 import { isMap } from '../../../api/read/manifest-document.ts';
-import type { Kind } from '../../../api/kinds.ts';
-import { clusterSchema } from '../../../api/schema/cluster.ts';
-import { dockerClusterSchema, dockerMachineTemplateSchema } from '../../../api/schema/docker.ts';
-import { kubeadmControlPlaneSchema } from '../../../api/schema/kubeadm-control-plane.ts';
-import { kubeadmConfigTemplateSchema, machineDeploymentSchema } from '../../../api/schema/machine-deployment.ts';
-import { machineHealthCheckSchema } from '../../../api/schema/machine-health-check.ts';
-import { sshClusterSchema, sshMachineTemplateSchema } from '../../../api/schema/ssh.ts';
 import { EXAMPLES, listFields } from './support/field-examples.ts';
 import { z } from 'zod';
+import { SCHEMAS } from '../../../api/schema/manifests.ts';
 
-/** Schemas of v1beta1. fields-in-all-versions.test.ts checks v1beta2, and the Dev kinds have the fields of the Docker kinds. */
-const SCHEMAS: Readonly<Partial<Record<Kind, unknown>>> = {
-  Cluster: clusterSchema,
-  DockerCluster: dockerClusterSchema,
-  KubeadmControlPlane: kubeadmControlPlaneSchema,
-  DockerMachineTemplate: dockerMachineTemplateSchema,
-  SSHCluster: sshClusterSchema,
-  SSHMachineTemplate: sshMachineTemplateSchema,
-  MachineDeployment: machineDeploymentSchema,
-  KubeadmConfigTemplate: kubeadmConfigTemplateSchema,
-  MachineHealthCheck: machineHealthCheckSchema,
-};
+/** Kinds whose v1beta1 is checked. fields-in-all-versions.test.ts checks v1beta2, and the Dev kinds have the fields of the Docker kinds. */
+const KINDS = [
+  'Cluster',
+  'DockerCluster',
+  'KubeadmControlPlane',
+  'DockerMachineTemplate',
+  'SSHCluster',
+  'SSHMachineTemplate',
+  'MachineDeployment',
+  'KubeadmConfigTemplate',
+  'MachineHealthCheck',
+] as const;
 
 /** Fields that every manifest has. */
 const EVERYWHERE = new Set(['apiVersion', 'kind', 'metadata.name', 'metadata.namespace']);
@@ -58,10 +52,10 @@ const triedOf = (kind: string): readonly string[] => {
 const isBelow = (path: string, parent: string): boolean => path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
 
 describe('test/fixtures/manifest-fields.yaml has every field of the schemas', () => {
-  test.for(Object.entries(SCHEMAS))('%s', ([kind, schema]) => {
+  test.for(KINDS)('%s', (kind) => {
     const tried = triedOf(kind);
     const references = EXAMPLES.references.filter(([from]) => from === kind).map(([, field]) => field);
-    const missing = listSchemaFields(schema).filter(
+    const missing = listSchemaFields(SCHEMAS[kind].v1beta1).filter(
       (field) =>
         !EVERYWHERE.has(field) &&
         // secret-sources.test.ts and bad-values.test.ts test these fields.
