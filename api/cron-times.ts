@@ -1,4 +1,4 @@
-import { valuesOf } from './validation/cron.ts';
+import { readCronFields } from './validation/cron.ts';
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -22,11 +22,11 @@ const isEvery = (field: string): boolean => field === '*' || field === '*/1';
 /** Returns the longest time between two runs of a cron expression, in milliseconds. */
 export const findLongestPause = (cron: string): number => {
   const times = readTimes(cron);
-  const isDue = toTemporalCron(cron).map(readDays);
+  const runsOn = readDays(cron);
   let longest = 0;
   let before: number | undefined;
   for (let day = FIRST_DAY; day < FIRST_DAY + DAYS * DAY; day += DAY) {
-    if (!isDue.some((isOn) => isOn(new Date(day)))) continue;
+    if (!runsOn(day)) continue;
     // The cron expression runs at the same times on every matching day, so intervals within a day are measured only on the first.
     for (const time of before === undefined ? times : times.slice(0, 1)) {
       longest = Math.max(longest, day + time - (before ?? day + time));
@@ -43,18 +43,18 @@ export const findLongestPause = (cron: string): number => {
  */
 export const findNextTime = ({ cron, timeZone = 'UTC' }: { readonly cron: string; readonly timeZone?: string }, after: number): number => {
   const offsetAt = readOffsets(timeZone);
-  const isDue = toTemporalCron(cron).map(readDays);
+  const runsOn = readDays(cron);
   const times = readTimes(cron);
   const local = after + offsetAt(after);
   for (let day = local - (local % DAY); day < local + DAYS * DAY; day += DAY) {
-    if (!isDue.some((isOn) => isOn(new Date(day)))) continue;
+    if (!runsOn(day)) continue;
     for (const wanted of times.map((time) => day + time).filter((time) => time > local)) {
       const [early, late] = [wanted - offsetAt(wanted - DAY), wanted - offsetAt(wanted + DAY)];
       const at = [early, late].find((each) => each + offsetAt(each) === wanted) ?? early;
       if (at > after) return at;
     }
   }
-  throw new RangeError(`the schedule "${cron}" never comes`);
+  throw new RangeError(`the schedule "${cron}" never runs`);
 };
 
 /** Returns a function that gives the milliseconds by which the zone's clocks are ahead of UTC at a time. */
@@ -68,13 +68,20 @@ const readOffsets = (timeZone: string): ((at: number) => number) => {
 
 /** Returns the times of a day at which a cron expression runs, in milliseconds after midnight. */
 const readTimes = (cron: string): readonly number[] => {
-  const [minute = '*', hour = '*'] = cron.split(' ');
-  const minutes = valuesOf(minute, 0);
-  return valuesOf(hour, 1).flatMap((each) => minutes.map((one) => (each * 60 + one) * MINUTE));
+  const [minutes = [], hours = []] = readCronFields(cron);
+  return hours.flatMap((hour) => minutes.map((minute) => (hour * 60 + minute) * MINUTE));
 };
 
-const readDays = (cron: string): ((date: Date) => boolean) => {
-  const [, , day = '*', month = '*', weekday = '*'] = cron.split(' ');
-  const [days, months, weekdays] = [valuesOf(day, 2), valuesOf(month, 3), valuesOf(weekday, 4).map((value) => value % 7)];
-  return (date) => days.includes(date.getUTCDate()) && months.includes(date.getUTCMonth() + 1) && weekdays.includes(date.getUTCDay());
+/** Returns a function that says whether a cron expression runs on a day, given in epoch milliseconds. */
+const readDays = (cron: string): ((day: number) => boolean) => {
+  const alternatives = toTemporalCron(cron).map(readCronFields);
+  return (day) => {
+    const date = new Date(day);
+    return alternatives.some(
+      ([, , days = [], months = [], weekdays = []]) =>
+        days.includes(date.getUTCDate()) &&
+        months.includes(date.getUTCMonth() + 1) &&
+        weekdays.some((weekday) => weekday % 7 === date.getUTCDay()),
+    );
+  };
 };

@@ -1,5 +1,5 @@
 import { LineCounter } from 'yaml';
-import { isMap } from './read/manifest-document.ts';
+import { isMap, valueIn } from './read/manifest-document.ts';
 import { composeDocuments, type StreamLimits } from './read/yaml-stream.ts';
 import { toValues } from './read/yaml-values.ts';
 
@@ -59,12 +59,11 @@ const CNI_FOLDER = /^\/etc\/cni(\/|$)/;
 export const bringsNetwork = (object: Readonly<Record<string, unknown>>): boolean => {
   if (object['kind'] === 'Installation') return String(object['apiVersion']).startsWith('operator.tigera.io/');
   if (object['kind'] !== 'DaemonSet') return false;
-  const volumes = ['spec', 'template', 'spec', 'volumes'].reduce<unknown>((value, key) => (isMap(value) ? value[key] : undefined), object);
+  const volumes = valueIn(object, ['spec', 'template', 'spec', 'volumes']);
   return Array.isArray(volumes) && volumes.some(reachesNetworkConfiguration);
 };
 
 const reachesNetworkConfiguration = (volume: unknown): boolean => {
-  const source: unknown = isMap(volume) ? volume['hostPath'] : undefined;
-  const path: unknown = isMap(source) ? source['path'] : undefined;
+  const path = valueIn(volume, ['hostPath', 'path']);
   return typeof path === 'string' && CNI_FOLDER.test(path);
 };

@@ -33,18 +33,13 @@ export type DesiredChange = {
  * sealed or ref).
  */
 export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): readonly DesiredChange[] => [
-  ...compareFields({
-    previous: selectClusterFields(previous),
-    next: selectClusterFields(next),
-    fields: CLUSTER_FIELDS,
-    owner: `Cluster/${next.name}`,
-  }),
-  ...compareFields({
-    previous: selectControlPlaneFields(previous),
-    next: selectControlPlaneFields(next),
-    fields: CONTROL_PLANE_FIELDS,
-    owner: `KubeadmControlPlane/${next.controlPlane.name}`,
-  }),
+  ...compareFields(`Cluster/${next.name}`, CLUSTER_FIELDS, viewCluster(previous), viewCluster(next)),
+  ...compareFields(
+    `KubeadmControlPlane/${next.controlPlane.name}`,
+    CONTROL_PLANE_FIELDS,
+    viewControlPlane(previous),
+    viewControlPlane(next),
+  ),
   ...compareNamed({
     previous: previous.machineDeployments,
     next: next.machineDeployments,
@@ -74,7 +69,7 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
   }),
 ];
 
-const selectClusterFields = ({
+const viewCluster = ({
   machineDeployments: _deployments,
   resourceSets: _sets,
   controlPlane,
@@ -98,7 +93,7 @@ const selectClusterFields = ({
 const selectProvided = ({ validityDays: _days, ...pki }: ProvidedPki = {}): Pick<DesiredCluster, 'pki'> =>
   Object.keys(pki).length === 0 ? {} : { pki };
 
-const selectControlPlaneFields = ({ controlPlane: { name: _name, ...fields }, pki }: DesiredCluster) =>
+const viewControlPlane = ({ controlPlane: { name: _name, ...fields }, pki }: DesiredCluster) =>
   fillIn({ ...fields, authorityDays: pki?.validityDays });
 
 type Owner = Pick<DesiredMachineDeployment, 'deletion' | 'join' | 'bootstrap' | 'safeguards'> & {
@@ -133,25 +128,13 @@ const compareNamed = <T extends { readonly name: string }>(request: {
   return names.flatMap((name): readonly DesiredChange[] => {
     const [before, after] = [previous, next].map((list) => list.find((object) => object.name === name));
     const field = `${kind}/${name}`;
-    if (before !== undefined && after !== undefined) {
-      return compareFields({ previous: view(before), next: view(after), fields, owner: field });
-    }
+    if (before !== undefined && after !== undefined) return compareFields(field, fields, view(before), view(after));
     const [from, to] = [before, after].map((object) => (object === undefined ? undefined : summarise(object)));
     return [{ field, from, to, effect }];
   });
 };
 
-const compareFields = ({
-  previous,
-  next,
-  fields,
-  owner,
-}: {
-  readonly previous: unknown;
-  readonly next: unknown;
-  readonly fields: readonly Field[];
-  readonly owner: string;
-}): readonly DesiredChange[] =>
+const compareFields = (owner: string, fields: readonly Field[], previous: unknown, next: unknown): readonly DesiredChange[] =>
   findDifferences(previous, next).map(({ path, from, to }) => {
     // A changed field that change-effects.ts does not list is shown by its internal path, so that no change is hidden.
     const known = fields.find((field) => field.path.every((part, index) => path[index] === part));

@@ -2,7 +2,7 @@ import { AUTOSCALER_SETTINGS, type DesiredAutoscaler } from '../autoscaler.ts';
 import { defined } from '../defined.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
 import { cores, gibibytes, type Range } from '../quantity.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, type Resource } from '../read/read-resources.ts';
 import { autoscalerFields, type AutoscalerFields } from '../schema/cluster-autoscaler.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
@@ -11,7 +11,7 @@ const { times, shares, counts, switches } = AUTOSCALER_SETTINGS;
 
 /** Returns the settings of the cluster's ClusterAutoscaler that differ from the defaults. */
 export const convertAutoscaler = (resources: readonly Resource[]): Pick<DesiredCluster, 'autoscaler'> => {
-  const spec = ofKind(resources, 'ClusterAutoscaler')[0]?.manifest?.spec;
+  const spec = findResource(resources, 'ClusterAutoscaler')?.manifest?.spec;
   return spec === undefined ? {} : withoutEmpty({ autoscaler: toSettings(spec) });
 };
 

@@ -10,12 +10,11 @@ import type {
 import { CERTIFICATE_DAYS } from '../defaults.ts';
 import type { EncryptionAlgorithm } from '../encryption-algorithms.ts';
 import type { ClusterConfigurationManifest } from '../schema/cluster-configuration.ts';
-import { isMap } from '../read/manifest-document.ts';
 import type { CommandManifest } from '../schema/kubeadm-config.ts';
 import type { NodeRegistrationManifest } from '../schema/node-registration.ts';
 import { CLOUD_ARGUMENTS } from '../validation/arguments.ts';
 import { parseDuration } from '../validation/durations.ts';
-import { withoutEmpty } from '../generate/without-empty.ts';
+import { unless, withoutEmpty } from '../generate/without-empty.ts';
 
 /** kubelet flags that describe the machine's own container runtime; a manifest's values for them are not used. */
 export const MACHINE_ARGUMENTS: readonly string[] = ['cgroup-driver', 'cgroup-root'];
@@ -24,15 +23,7 @@ export const convertNodeRegistration = (manifest: NodeRegistrationManifest | und
   kubeletExtraArgs: Object.fromEntries(
     Object.entries(manifest?.kubeletExtraArgs ?? {}).filter(([name]) => ![...MACHINE_ARGUMENTS, ...CLOUD_ARGUMENTS].includes(name)),
   ),
-  ...(manifest?.taints === undefined
-    ? {}
-    : {
-        taints: manifest.taints.map(({ key, value, effect }) => ({
-          key,
-          ...defined({ value }),
-          effect,
-        })),
-      }),
+  ...defined({ taints: manifest?.taints?.map(({ key, value, effect }) => ({ key, ...defined({ value }), effect })) }),
   ignorePreflightErrors: manifest?.ignorePreflightErrors ?? [],
   // Omits imagePullPolicy and imagePullSerial if they have their defaults, so that writing a default out does not count as a change.
   ...(manifest?.imagePullPolicy === 'Always' || manifest?.imagePullPolicy === 'Never' ? { imagePullPolicy: manifest.imagePullPolicy } : {}),
@@ -53,23 +44,13 @@ const convertComponent = (manifest: ComponentManifest | undefined): ControlPlane
     name,
     hostPath,
     mountPath,
-    ...defined({ readOnly }),
-    ...(pathType === undefined || pathType === '' ? {} : { pathType }),
+    ...withoutEmpty({ readOnly, pathType }),
   })),
   ...convertEnvs(manifest?.extraEnvs),
 });
 
 const convertEnvs = (envs: ComponentManifest['extraEnvs']): Pick<ControlPlaneComponent, 'extraEnvs'> =>
   envs === undefined || envs.length === 0 ? {} : { extraEnvs: envs.map(({ name, value = '' }) => ({ name, value })) };
-
-const convertCertificates = ({
-  certificateValidityPeriodDays: days = CERTIFICATE_DAYS,
-  encryptionAlgorithm,
-}: CertificateManifest = {}): Pick<ClusterConfiguration, 'certificateValidityPeriodDays' | 'encryptionAlgorithm'> => ({
-  // Omits the certificate validity if it is the default, so that writing the default out does not count as a change.
-  ...(days === CERTIFICATE_DAYS ? {} : { certificateValidityPeriodDays: days }),
-  ...defined({ encryptionAlgorithm }),
-});
 
 export const convertClusterConfiguration = (
   manifest: (ClusterConfigurationManifest & CertificateManifest) | undefined,
@@ -90,49 +71,41 @@ export const convertClusterConfiguration = (
       }),
     },
     ...withoutEmpty({
-      dns: manifest?.dns === undefined ? undefined : withoutEmpty(manifest.dns),
-      imageRepository: manifest?.imageRepository === 'registry.k8s.io' ? undefined : manifest?.imageRepository,
+      dns: withoutEmpty(manifest?.dns ?? {}),
+      imageRepository: unless<string>('registry.k8s.io', manifest?.imageRepository),
     }),
     featureGates: manifest?.featureGates ?? {},
-    ...convertCertificates(manifest),
+    ...defined({
+      certificateValidityPeriodDays: unless(CERTIFICATE_DAYS, manifest?.certificateValidityPeriodDays),
+      encryptionAlgorithm: manifest?.encryptionAlgorithm,
+    }),
   };
 };
 
-/** Returns the settings for `kubeadm init` or `kubeadm join`; undefined if the manifest has none. */
-export const convertCommand = (manifest: CommandManifest | undefined, timeoutForControlPlane?: string): KubeadmCommand | undefined => {
-  const command: KubeadmCommand = withoutEmpty({
+/** Returns the settings for `kubeadm init` or `kubeadm join`. */
+export const convertCommand = (manifest: CommandManifest | undefined, timeoutForControlPlane?: string): KubeadmCommand =>
+  withoutEmpty({
     skipPhases: manifest?.skipPhases,
     patches: manifest?.patches?.directory,
-    timeouts: withoutEmpty(convertTimeouts(manifest?.timeouts, timeoutForControlPlane)),
+    timeouts: convertTimeouts(manifest?.timeouts, timeoutForControlPlane),
   });
-  return Object.keys(command).length === 0 ? undefined : command;
-};
 
 /** kubeadm's default timeout for the components of a control plane. */
 const DEFAULT_TIMEOUT_MS = 240_000;
-
-const TIMEOUTS = [
-  'controlPlaneComponentHealthCheck',
-  'kubeletHealthCheck',
-  'kubernetesAPICall',
-  'etcdAPICall',
-  'tlsBootstrap',
-  'discovery',
-] as const;
 
 /**
  * Returns kubeadm's timeouts in seconds. v1beta2 has a field for each; v1beta1 has one duration, for the control plane
  * alone.
  */
-const convertTimeouts = (seconds: unknown, forControlPlane: string | undefined): KubeadmTimeouts => {
-  const milliseconds = forControlPlane === undefined ? undefined : parseDuration(forControlPlane);
-  const written = TIMEOUTS.flatMap((name): readonly (readonly [string, number])[] => {
-    const value: unknown = isMap(seconds) ? seconds[`${name}Seconds`] : undefined;
-    return typeof value === 'number' ? [[name, value]] : [];
+const convertTimeouts = (seconds: CommandManifest['timeouts'] = {}, forControlPlane = ''): KubeadmTimeouts => {
+  const milliseconds = unless<number>(DEFAULT_TIMEOUT_MS, parseDuration(forControlPlane));
+  return defined({
+    controlPlaneComponentHealthCheck:
+      milliseconds === undefined ? seconds.controlPlaneComponentHealthCheckSeconds : Math.floor(milliseconds / 1000),
+    kubeletHealthCheck: seconds.kubeletHealthCheckSeconds,
+    kubernetesAPICall: seconds.kubernetesAPICallSeconds,
+    etcdAPICall: seconds.etcdAPICallSeconds,
+    tlsBootstrap: seconds.tlsBootstrapSeconds,
+    discovery: seconds.discoverySeconds,
   });
-  const first =
-    milliseconds === undefined || milliseconds === DEFAULT_TIMEOUT_MS
-      ? {}
-      : { controlPlaneComponentHealthCheck: Math.floor(milliseconds / 1000) };
-  return { ...first, ...Object.fromEntries(written) };
 };

@@ -12,7 +12,7 @@ import type {
 } from '../desired-cluster.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import { findManifest } from '../read/find-manifest.ts';
-import { isOfKind, ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { usualReplicas } from '../usual-replicas.ts';
 import { readCron } from '../validation/cron.ts';
 import { parseDateTime } from '../validation/dates.ts';
@@ -59,7 +59,7 @@ const convertDeploymentRollout = (
 
 /** Returns the manifest's BackupSchedule with all defaults filled in, so that equal schedules compare as equal. */
 const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredCluster, 'backupSchedule'> => {
-  const manifest = ofKind(resources, 'BackupSchedule')[0]?.manifest;
+  const manifest = findResource(resources, 'BackupSchedule')?.manifest;
   if (manifest === undefined) return {};
   const { schedule, timeZone, keep, maxAge, catchupWindow, paused } = manifest.spec;
   const defaults = DEFAULT_BACKUP_SCHEDULE;
@@ -81,12 +81,13 @@ const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredClus
   return { backupSchedule };
 };
 
-type TaintsManifest = Manifests['MachineDeployment']['spec']['template']['spec']['taints'];
+/** Fields that the Machine templates of control planes and workers share. */
+type MachineManifest = Pick<
+  Manifests['MachineDeployment']['spec']['template']['spec'],
+  'taints' | 'nodeDrainTimeout' | 'nodeVolumeDetachTimeout'
+>;
 
-type MetaManifest = {
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly annotations?: Readonly<Record<string, string>> | undefined;
-};
+type MetaManifest = NonNullable<Manifests['MachineDeployment']['spec']['template']['metadata']>;
 
 const convertMetadata = (manifest: MetaManifest | undefined): Metadata => ({
   labels: manifest?.labels ?? {},
@@ -121,7 +122,7 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
     ...convertControlPlaneRollout(spec),
     ...convertControlPlaneRemediation(spec),
     ...convertDeletion(spec.machineTemplate),
-    ...convertTaints(spec.machineTemplate.taints),
+    ...convertTaints(spec.machineTemplate),
     infrastructure: convertMachine(resources, spec.machineTemplate.infrastructureRef),
     clusterConfiguration: convertClusterConfiguration(config.clusterConfiguration),
     initNodeRegistration: convertNodeRegistration(config.initConfiguration?.nodeRegistration),
@@ -137,7 +138,7 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
 
 /** Returns only what the manifest chooses. The rest depends on whether the cluster exists; see settleSafeguards. */
 const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlPlane, 'safeguards' | 'secretsKey'> => {
-  const spec = ofKind(resources, 'ClusterSafeguards')[0]?.manifest?.spec;
+  const spec = findResource(resources, 'ClusterSafeguards')?.manifest?.spec;
   if (spec === undefined) return {};
   const { clusterName: _name, secretsKey, ...chosen } = spec;
   return withoutEmpty({ safeguards: defined(chosen), secretsKey });
@@ -157,7 +158,7 @@ const convertDeployment = (resources: readonly Resource[], name: string): Desire
     ...convertDeploymentRollout(spec),
     ...convertDeletion(spec.template.spec),
     ...convertDeletePolicy(spec.strategy?.rollingUpdate?.deletePolicy),
-    ...convertTaints(spec.template.spec.taints),
+    ...convertTaints(spec.template.spec),
     infrastructure: convertMachine(resources, infrastructureRef),
     nodeRegistration: convertNodeRegistration(config.joinConfiguration?.nodeRegistration),
     ...withoutEmpty({ join: convertCommand(config.joinConfiguration), failureDomain: spec.template.spec.failureDomain }),
@@ -166,31 +167,26 @@ const convertDeployment = (resources: readonly Resource[], name: string): Desire
 };
 
 /** Converts the timeouts for removing a Machine. 0 means "no limit" in Kubernetes and is left out. */
-const convertDeletion = ({
-  nodeDrainTimeout,
-  nodeVolumeDetachTimeout,
-}: {
-  readonly nodeDrainTimeout?: string | undefined;
-  readonly nodeVolumeDetachTimeout?: string | undefined;
-}): { readonly deletion?: DeletionPolicy } => {
-  const [drain, detach] = [nodeDrainTimeout, nodeVolumeDetachTimeout].map((text) => parseDuration(text ?? '') ?? 0);
-  const deletion = { ...(drain ? { drainTimeoutMs: drain } : {}), ...(detach ? { volumeDetachTimeoutMs: detach } : {}) };
-  return Object.keys(deletion).length === 0 ? {} : { deletion };
+const convertDeletion = (machine: MachineManifest): { readonly deletion?: DeletionPolicy } => {
+  const [drainTimeoutMs, volumeDetachTimeoutMs] = [machine.nodeDrainTimeout, machine.nodeVolumeDetachTimeout].map(
+    (text) => parseDuration(text ?? '') || undefined,
+  );
+  return withoutEmpty({ deletion: defined({ drainTimeoutMs, volumeDetachTimeoutMs }) });
 };
 
 const convertDeletePolicy = (policy: '' | 'Random' | 'Newest' | 'Oldest' | undefined): { readonly deletePolicy?: 'Newest' | 'Oldest' } =>
   policy === 'Newest' || policy === 'Oldest' ? { deletePolicy: policy } : {};
 
-const convertTaints = (taints: TaintsManifest): { readonly taints?: readonly MachineTaint[] } =>
-  taints === undefined || taints.length === 0
-    ? {}
-    : { taints: taints.map(({ key, value, effect, propagation }) => ({ key, ...withoutEmpty({ value }), effect, propagation })) };
+const convertTaints = ({ taints }: MachineManifest): { readonly taints?: readonly MachineTaint[] } =>
+  withoutEmpty({
+    taints: taints?.map(({ key, value, effect, propagation }) => ({ key, ...withoutEmpty({ value }), effect, propagation })),
+  });
 
 /** Converts checked documents to the cluster that they describe. MachineDeployments are sorted by name. */
 export const convertCluster = (resources: readonly Resource[]): DesiredCluster => {
   const cluster = findManifest(resources, 'Cluster');
   const network = convertNetwork(cluster);
-  const deployments = resources.filter((resource) => isOfKind(resource, 'MachineDeployment')).map(({ name }) => name);
+  const deployments = ofKind(resources, 'MachineDeployment').map(({ name }) => name);
   return {
     name: cluster.metadata.name,
     namespace: cluster.metadata.namespace ?? 'default',

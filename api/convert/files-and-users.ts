@@ -3,16 +3,15 @@ import { DEFAULT_FILE } from '../defaults.ts';
 import type { BootstrapFile, BootstrapSpec, BootstrapUser, SecretValue } from '../desired-cluster.ts';
 import { decodeContent } from '../read/file-content.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import type { Resource } from '../read/read-resources.ts';
 import type { ControlPlaneConfigManifest, WorkerConfigManifest } from '../schema/kubeadm-config.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
+import { findManifest } from '../read/find-manifest.ts';
 
 type ConfigManifest = ControlPlaneConfigManifest | WorkerConfigManifest;
 type FileManifest = NonNullable<ConfigManifest['files']>[number];
 type UserManifest = NonNullable<ConfigManifest['users']>[number];
-type Source = { readonly secret: { readonly name: string; readonly key: string } };
-
-/** Returns the value of a Secret in the manifest; empty if it does not exist, which validation reports before. */
+type Source = NonNullable<FileManifest['contentFrom']>;
 type ReadSecret = (source: Source) => Uint8Array;
 
 const plain = (text: string): SecretValue => ({ plain: text });
@@ -48,10 +47,8 @@ const convertUser = (user: UserManifest, readSecret: ReadSecret): BootstrapUser 
 
 /** Converts the parts of a KubeadmConfigSpec that do not concern kubeadm itself: files, users, commands, mounts and the kubelet. */
 export const convertBootstrap = (resources: readonly Resource[], manifest: ConfigManifest): BootstrapSpec => {
-  const readSecret: ReadSecret = ({ secret }) => {
-    const found = ofKind(resources, 'Secret').find(({ name }) => name === secret.name)?.manifest;
-    return (found === undefined ? undefined : readSecretData(found).get(secret.key)) ?? new Uint8Array();
-  };
+  const readSecret: ReadSecret = ({ secret }) =>
+    readSecretData(findManifest(resources, 'Secret', secret.name)).get(secret.key) ?? new Uint8Array();
   const { files = [], users = [], preKubeadmCommands = [], postKubeadmCommands = [], bootCommands, mounts, verbosity } = manifest;
   return {
     files: files.map((file) => convertFile(file, readSecret)),

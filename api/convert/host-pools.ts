@@ -11,13 +11,16 @@ import {
   type WantedHost,
 } from '../host-pool.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
-import { decodeText, readSecretData } from '../read/provided-data.ts';
+import { readSecretText } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readHostKey } from '../validation/hosts.ts';
 import { normalizePrivateKey } from '../validation/ssh-private-keys.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { withOpenStackPool } from './openstack.ts';
 import type { Manifests } from '../schema/manifests.ts';
+import { findManifest } from '../read/find-manifest.ts';
+
+type PoolSpec = Manifests['SSHHostPool']['spec'];
 
 /** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
 export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
@@ -54,14 +57,11 @@ export const convertProvisionedPools = (resources: readonly Resource[]): readonl
   return withOpenStackPool(resources, pools, (given) => convertProvisioner(resources, given));
 };
 
-const convertProvisioner = (
-  resources: readonly Resource[],
-  given: NonNullable<Manifests['SSHHostPool']['spec']['provisioner']>,
-): Provisioner => ({
+const convertProvisioner = (resources: readonly Resource[], given: NonNullable<PoolSpec['provisioner']>): Provisioner => ({
   command: given.command,
   args: given.args ?? [],
   env: (given.env ?? []).map(({ name, value = '', valueFrom }) =>
-    valueFrom === undefined ? { name, value } : { name, value: findText(resources, valueFrom.secretKeyRef) ?? '', isSecret: true },
+    valueFrom === undefined ? { name, value } : { name, value: readText(resources, valueFrom.secretKeyRef), isSecret: true },
   ),
   parameters: given.parameters ?? {},
   minMachines: given.minMachines ?? DEFAULT_PROVISIONER.minMachines,
@@ -70,27 +70,13 @@ const convertProvisioner = (
   timeoutMs: parseDuration(given.timeout ?? DEFAULT_PROVISIONER.timeout) ?? 0,
 });
 
-const findText = (resources: readonly Resource[], { name, key }: { readonly name: string | undefined; readonly key: string }) => {
-  const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name)?.manifest;
-  const bytes = secret === undefined ? undefined : readSecretData(secret).get(key);
-  return bytes === undefined ? undefined : decodeText(bytes);
-};
+const readText = (resources: readonly Resource[], { name, key }: { readonly name: string; readonly key: string }): string =>
+  readSecretText(findManifest(resources, 'Secret', name), key);
 
-const findKey = (resources: readonly Resource[], name: string | undefined): SecretValue | undefined => {
-  const key = findText(resources, { name, key: SSH_KEY_SECRET.key });
-  return key === undefined ? undefined : { plain: normalizePrivateKey(key) };
-};
+const findKey = (resources: readonly Resource[], name: string | undefined): SecretValue | undefined =>
+  name === undefined ? undefined : { plain: normalizePrivateKey(readText(resources, { name, key: SSH_KEY_SECRET.key })) };
 
-type Commands = {
-  readonly on: readonly string[];
-  readonly off?: readonly string[] | undefined;
-  readonly status?: readonly string[] | undefined;
-};
-
-const powerOf = (
-  host: { readonly name?: string | undefined; readonly address: string },
-  commands: Commands | undefined,
-): HostPower | undefined => {
+const powerOf = (host: NonNullable<PoolSpec['hosts']>[number], commands: PoolSpec['power']): HostPower | undefined => {
   if (commands === undefined) return undefined;
   const fill = (words: readonly string[] | undefined): readonly string[] | undefined =>
     words?.map((word) => word.replaceAll('{name}', nameHost(host)).replaceAll('{address}', host.address));
@@ -98,7 +84,7 @@ const powerOf = (
 };
 
 /** Returns a package repository in one canonical form, because the inventory of hosts is compared with it. */
-const convertRepository = (repository: Manifests['SSHHostPool']['spec']['packageRepository']): PackageRepository | undefined => {
+const convertRepository = (repository: PoolSpec['packageRepository']): PackageRepository | undefined => {
   if (repository === undefined) return undefined;
   const { uri, suites, components, signingKey } = repository;
   return {

@@ -6,8 +6,8 @@ import type { ProvisionedPool, Provisioner } from '../host-pool.ts';
 import { CLOUDS_SECRET, nameOpenStackPool, OPENSTACK_PROGRAM, OPENSTACK_VARIABLES } from '../openstack-parameters.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { findManifest } from '../read/find-manifest.ts';
-import { decodeText, readSecretData } from '../read/provided-data.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { readSecretText } from '../read/provided-data.ts';
+import { findResource, type Resource } from '../read/read-resources.ts';
 import type { Manifests } from '../schema/manifests.ts';
 
 /** Returns the name of the pool from which the Machines of a manifest with an OpenStackCluster come. */
@@ -23,16 +23,15 @@ export const withOpenStackPool = (
   pools: readonly ProvisionedPool[],
   withDefaults: (given: { readonly command: string; readonly idleTimeout: string }) => Provisioner,
 ): readonly ProvisionedPool[] => {
-  const spec = ofKind(resources, 'OpenStackCluster')[0]?.manifest?.spec;
+  const spec = findResource(resources, 'OpenStackCluster')?.manifest?.spec;
   if (spec === undefined) return pools;
   const { name, cloudName, region } = spec.identityRef;
-  const data = readSecretData(findManifest(resources, 'Secret', name));
-  const read = (key: string): string => decodeText(data.get(key) ?? new Uint8Array()) ?? '';
+  const secret = findManifest(resources, 'Secret', name);
   const template = findManifest(resources, 'KubeadmControlPlane').spec.machineTemplate.infrastructureRef.name;
   const { flavor, image, rootVolume } = findManifest(resources, 'OpenStackMachineTemplate', template).spec.template.spec.parameters;
   const env: Provisioner['env'] = [
-    { name: OPENSTACK_VARIABLES.clouds, value: read(CLOUDS_SECRET.clouds), isSecret: true },
-    { name: OPENSTACK_VARIABLES.authority, value: read(CLOUDS_SECRET.authority) },
+    { name: OPENSTACK_VARIABLES.clouds, value: readSecretText(secret, CLOUDS_SECRET.clouds), isSecret: true },
+    { name: OPENSTACK_VARIABLES.authority, value: readSecretText(secret, CLOUDS_SECRET.authority) },
     { name: 'OS_CLOUD', value: cloudName },
     { name: 'OS_REGION_NAME', value: region ?? '' },
   ];

@@ -3,14 +3,17 @@ import { bringsNetwork, readObjects } from '../delivered-objects.ts';
 import type { DeliveredResource, DesiredCluster, ProvidedKeyPair, ProvidedPki, ResourceSet } from '../desired-cluster.ts';
 import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
-import { decodeText, listTexts, readSecretData } from '../read/provided-data.ts';
+import { listTexts, readSecretText } from '../read/provided-data.ts';
 import { CERTIFICATE_KEY, PRIVATE_KEY_KEY } from '../read/provided-pki.ts';
 import { AUTHORITY_DAYS } from '../defaults.ts';
 import { numberAt } from '../read/manifest-document.ts';
 import { CA_VALIDITY } from '../validation/certificate-rules.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { labelsOfCluster } from '../read/machine-owners.ts';
 import type { Manifests } from '../schema/manifests.ts';
+import { unless, withoutEmpty } from '../generate/without-empty.ts';
+import { findManifest } from '../read/find-manifest.ts';
+import { defined } from '../defined.ts';
 
 /**
  * Converts ClusterResourceSets, the choice of network add-on and certificates. Adds no field for those that the manifest lacks,
@@ -25,9 +28,9 @@ export const convertProvided = (
   const chosen = metadata.annotations?.[NETWORK_ADDON_ANNOTATION];
   const isProvided = chosen === undefined ? resourceSets.some(deliversNetwork) : chosen === 'provided';
   return {
-    ...(resourceSets.length === 0 ? {} : { resourceSets }),
+    ...withoutEmpty({ resourceSets }),
     ...(isProvided ? { networkAddon: 'provided' as const } : {}),
-    ...(Object.keys(pki).length === 0 ? {} : { pki }),
+    ...withoutEmpty({ pki }),
   };
 };
 
@@ -42,37 +45,23 @@ const convertSets = (resources: readonly Resource[], labels: Readonly<Record<str
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 
 const convertResource = (resources: readonly Resource[], kind: DeliveredResource['kind'], name: string): DeliveredResource => {
-  const found = ofKind(resources, kind).find((resource) => resource.name === name)?.manifest;
-  if (found === undefined) throw new Error(`The checked manifest has no ${kind} ${name}`);
-  return {
-    kind,
-    name,
-    content: {
-      plain: listTexts(found)
-        .map(([, text]) => text.trimEnd())
-        .join('\n---\n'),
-    },
-  };
+  const texts = listTexts(findManifest(resources, kind, name)).map(([, text]) => text.trimEnd());
+  return { kind, name, content: { plain: texts.join('\n---\n') } };
 };
 
 const deliversNetwork = (set: ResourceSet): boolean =>
   set.resources.some(({ content }) => 'plain' in content && (readObjects(content.plain) ?? []).some(bringsNetwork));
 
 const convertPki = (resources: readonly Resource[], cluster: string): ProvidedPki => ({
-  ...convertValidity(resources),
+  ...defined({
+    validityDays: unless<number>(AUTHORITY_DAYS, numberAt(findResource(resources, 'KubeadmControlPlane')?.document, CA_VALIDITY)),
+  }),
   ...Object.fromEntries(
     PKI_PURPOSES.flatMap((purpose): readonly (readonly [string, ProvidedKeyPair])[] => {
-      const secret = ofKind(resources, 'Secret').find(({ name }) => name === `${cluster}-${purpose}`)?.manifest;
+      const secret = findResource(resources, 'Secret', `${cluster}-${purpose}`)?.manifest;
       if (secret === undefined) return [];
-      const data = readSecretData(secret);
-      const read = (key: string) => ({ plain: decodeText(data.get(key) ?? new Uint8Array()) ?? '' });
+      const read = (key: string) => ({ plain: readSecretText(secret, key) });
       return [[purpose, { certificate: read(CERTIFICATE_KEY), privateKey: read(PRIVATE_KEY_KEY) }]];
     }),
   ),
 });
-
-const convertValidity = (resources: readonly Resource[]): Pick<ProvidedPki, 'validityDays'> => {
-  const controlPlane = ofKind(resources, 'KubeadmControlPlane')[0];
-  const days = controlPlane === undefined ? undefined : numberAt(controlPlane.document, CA_VALIDITY);
-  return days === undefined || days === AUTHORITY_DAYS ? {} : { validityDays: days };
-};

@@ -4,7 +4,7 @@ import type { DesiredCluster, DesiredControlPlane } from '../desired-cluster.ts'
 import { selects } from '../label-selector.ts';
 import { listMachineOwners } from '../read/machine-owners.ts';
 import type { ProblemDetector } from '../problem-monitors.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { BUILT_IN_RULES, PAUSED_ANNOTATION, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
 import type { ProblemDetectorManifest } from '../schema/problem-detector.ts';
 import { parseDuration } from '../validation/durations.ts';
@@ -32,7 +32,7 @@ export const convertControlPlaneRemediation = ({
 
 /** Returns how the Machines of a cluster are remediated: the settings of its RemediationPolicy and its MachineHealthChecks. */
 export const convertRemediation = (resources: readonly Resource[]): Pick<DesiredCluster, 'remediation'> => {
-  const policy = ofKind(resources, 'RemediationPolicy')[0]?.manifest?.spec;
+  const policy = findResource(resources, 'RemediationPolicy')?.manifest?.spec;
   return withoutEmpty({
     remediation: {
       ...(policy?.remediation === 'off' ? { off: true as const } : {}),

@@ -58,7 +58,6 @@ const isShort = (part: unknown): boolean => JSON.stringify(part).length < 120;
 /** Names each shared subschema after the first field that uses it, for example "files", "labels", "labels-2". */
 const nameParts = (schema: unknown, parts: JsonSchema): ReadonlyMap<string, string> => {
   const names = new Map<string, string>();
-  const taken = new Set<string>();
   const visit = (value: unknown, field: string): void => {
     if (Array.isArray(value)) {
       for (const item of value) visit(item, field);
@@ -67,15 +66,13 @@ const nameParts = (schema: unknown, parts: JsonSchema): ReadonlyMap<string, stri
     for (const [key, inner] of Object.entries(isMap(value) ? value : {})) {
       const part = key === '$ref' ? partOf(inner) : undefined;
       if (part === undefined) {
-        visit(inner, isMap(value) && isKeyword(key) ? field : key);
+        visit(inner, KEYWORDS.has(key) ? field : key);
         continue;
       }
       if (names.has(part)) continue;
       if (!isShort(parts[part])) {
-        const count = [...taken].filter((name) => name.replace(/-\d+$/, '') === field).length;
-        const name = count === 0 ? field : `${field}-${count + 1}`;
-        taken.add(name);
-        names.set(part, name);
+        const count = [...names.values()].filter((name) => name.replace(/-\d+$/, '') === field).length;
+        names.set(part, count === 0 ? field : `${field}-${count + 1}`);
       }
       visit(parts[part], field);
     }
@@ -85,7 +82,6 @@ const nameParts = (schema: unknown, parts: JsonSchema): ReadonlyMap<string, stri
 };
 
 const KEYWORDS = new Set(['properties', 'items', 'allOf', 'anyOf', 'additionalProperties', 'propertyNames', 'required', 'type']);
-const isKeyword = (key: string): boolean => KEYWORDS.has(key);
 
 /** Inlines short subschemas and refers to the others by name. Removes an allOf that contains only one reference. */
 const refer = (context: { readonly schema: unknown; readonly parts: JsonSchema; readonly names: ReadonlyMap<string, string> }): unknown => {

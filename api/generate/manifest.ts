@@ -1,4 +1,4 @@
-import { Document, visit } from 'yaml';
+import { stringify } from 'yaml';
 import { defined } from '../defined.ts';
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { FORMS, HOSTS, type ClusterKind, type Fields } from './generated-forms.ts';
@@ -134,13 +134,6 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
   ];
 };
 
-const printDocument = (fields: Fields): string => {
-  // Options are inserted as values, not as text, so that a name cannot add YAML of its own.
-  const document = new Document(fields, { sortMapEntries: true, aliasDuplicateObjects: false });
-  visit(document, {
-    Map: (_key, map) => {
-      map.flow = map.items.length === 0;
-    },
-  });
-  return document.toString({ indentSeq: false, lineWidth: 0 });
-};
+/** Inserts options as values, not as text, so that a name cannot add YAML of its own. */
+const printDocument = (fields: Fields): string =>
+  stringify(fields, { sortMapEntries: true, aliasDuplicateObjects: false, indentSeq: false, lineWidth: 0 });

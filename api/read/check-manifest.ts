@@ -1,5 +1,4 @@
 import { LIMITS } from '../limits.ts';
-import type { ManifestDocument } from './manifest-document.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { readResources, type Resource } from './read-resources.ts';
 import { checkBackends } from '../validation/backend-rules.ts';
@@ -19,9 +18,10 @@ import { checkRemediationRules } from '../validation/remediation-rules.ts';
 import { checkRepeatedSettings } from '../validation/repeated-settings.ts';
 import { checkRolloutRules } from '../validation/rollout-rules.ts';
 import type { ReadDocuments } from './yaml-documents.ts';
+import { findWarnings } from '../validation/warnings.ts';
+import { warnOfMade, warnOfWritten } from './saved-objects.ts';
 
 type CheckedManifest = {
-  readonly documents: readonly ManifestDocument[];
   readonly resources: readonly Resource[];
   /** Problems in the order in which the checks found them. {@link listProblems} sorts them. */
   readonly problems: readonly ManifestProblem[];
@@ -34,7 +34,6 @@ export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedMa
   const { resources, problems: shape, hasUnreadable, hasOtherKinds } = readResources(documents);
   const isComplete = problems.length === 0 && !hasUnreadable;
   return {
-    documents,
     resources,
     isComplete,
     problems: [
@@ -60,6 +59,10 @@ export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedMa
     ],
   };
 };
+
+/** Returns the warnings of a valid manifest, sorted by file and line. */
+export const listWarnings = ({ documents, warnings }: ReadDocuments, resources: readonly Resource[]): readonly ManifestProblem[] =>
+  sortProblems([...listProblems(warnings), ...findWarnings(resources), ...warnOfWritten(documents), ...warnOfMade(documents)]);
 
 /** Removes repeated problems, sorts them by file and line, and keeps at most LIMITS.problems. */
 export const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] =>

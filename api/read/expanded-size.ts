@@ -1,7 +1,7 @@
 import { decodeContent } from './file-content.ts';
 import { LIMITS } from '../limits.ts';
 import { listTexts, readSecretData } from './provided-data.ts';
-import { ofKind, type Resource } from './read-resources.ts';
+import { findResource, ofKind, type Resource } from './read-resources.ts';
 
 /**
  * Returns whether files and delivered objects alone exceed the size limit of a cluster. A manifest can refer to one
@@ -30,7 +30,7 @@ function* listSizes(resources: readonly Resource[]): Generator<number> {
   }
   for (const { manifest: set } of ofKind(resources, 'ClusterResourceSet')) {
     for (const { kind, name } of set?.spec.resources ?? []) {
-      const found = ofKind(resources, kind).find((resource) => resource.name === name)?.manifest;
+      const found = findResource(resources, kind, name)?.manifest;
       if (found !== undefined) yield listTexts(found).reduce((sum, [, text]) => sum + text.length, 0);
     }
   }
@@ -40,9 +40,7 @@ function* listSizes(resources: readonly Resource[]): Generator<number> {
 const listFiles = (resources: readonly Resource[]) => [
   ...ofKind(resources, 'KubeadmControlPlane').flatMap(({ manifest }) => manifest?.spec.kubeadmConfigSpec.files ?? []),
   ...ofKind(resources, 'MachineDeployment').flatMap(({ manifest }) => {
-    const template = ofKind(resources, 'KubeadmConfigTemplate').find(
-      ({ name }) => name === manifest?.spec.template.spec.bootstrap.configRef.name,
-    );
+    const template = findResource(resources, 'KubeadmConfigTemplate', manifest?.spec.template.spec.bootstrap.configRef.name);
     return template?.manifest?.spec.template.spec.files ?? [];
   }),
 ];

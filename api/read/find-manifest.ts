@@ -1,12 +1,10 @@
 import type { Manifests } from '../schema/manifests.ts';
-import { isOfKind, type Resource } from './read-resources.ts';
+import { findResource, type Resource } from './read-resources.ts';
 import type { Target } from '../schema/references.ts';
 
 /** Returns the parsed object with this kind and name. Throws if it is missing, because validation should have reported that before. */
 export const findManifest = <K extends Resource['kind']>(resources: readonly Resource[], kind: K, name?: string): Manifests[K] => {
-  const found = resources.find(
-    (resource): resource is Resource<K> => isOfKind(resource, kind) && (name === undefined || resource.name === name),
-  );
+  const found = findResource(resources, kind, name);
   if (found?.manifest === undefined) throw new Error(`The checked manifest has no ${kind} ${name ?? ''}`);
   return found.manifest;
 };

@@ -1,4 +1,4 @@
-import { ofKind, type Resource } from './read-resources.ts';
+import { findResource, ofKind, type Resource } from './read-resources.ts';
 import type { HealthCheckedOwner } from '../remediation.ts';
 
 type LabelledOwner = HealthCheckedOwner & { readonly labels: Readonly<Record<string, string>> };
@@ -12,7 +12,7 @@ export const CONTROL_PLANE_LABEL = 'cluster.x-k8s.io/control-plane';
  * and those that Cluster API adds. MachineDeployments are sorted by name.
  */
 export const listMachineOwners = (resources: readonly Resource[]): readonly LabelledOwner[] => {
-  const cluster = { [CLUSTER_LABEL]: ofKind(resources, 'Cluster')[0]?.name ?? '' };
+  const cluster = { [CLUSTER_LABEL]: findResource(resources, 'Cluster')?.name ?? '' };
   return [
     ...ofKind(resources, 'KubeadmControlPlane').map(({ name, manifest }): LabelledOwner => {
       const own = { ...cluster, [CONTROL_PLANE_LABEL]: '', [`${CONTROL_PLANE_LABEL}-name`]: name };

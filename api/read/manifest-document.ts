@@ -25,37 +25,48 @@ export type ManifestDocument = {
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Returns the value at a path; undefined if the path does not exist. */
-export const valueAt = (document: ManifestDocument, path: Path): unknown =>
+/** Returns the value at a path below `root`; undefined if the path does not exist. */
+export const valueIn = (root: unknown, path: Path): unknown =>
   path.reduce<unknown>((value, part) => {
     if (typeof part === 'number') return Array.isArray(value) ? (value as readonly unknown[])[part] : undefined;
     return isMap(value) && Object.hasOwn(value, part) ? value[part] : undefined;
-  }, document.value);
+  }, root);
+
+export const valueAt = (document: ManifestDocument | undefined, path: Path): unknown => valueIn(document?.value, path);
 
 /** Returns the string at a path; undefined if there is none. */
-export const textAt = (document: ManifestDocument, path: Path): string | undefined => {
+export const textAt = (document: ManifestDocument | undefined, path: Path): string | undefined => {
   const value = valueAt(document, path);
   return typeof value === 'string' ? value : undefined;
 };
 
 /** Returns the number at a path; undefined if there is none. */
-export const numberAt = (document: ManifestDocument, path: Path): number | undefined => {
+export const numberAt = (document: ManifestDocument | undefined, path: Path): number | undefined => {
   const value = valueAt(document, path);
   return typeof value === 'number' ? value : undefined;
 };
 
-/** Returns the string entries of the map at a path; empty if there is no map. */
-export const textsAt = (document: ManifestDocument, path: Path): Readonly<Record<string, string>> => {
+/** Returns the entries of the list at a path; empty if there is no list. */
+export const itemsAt = (document: ManifestDocument, path: Path): readonly unknown[] => {
   const value = valueAt(document, path);
-  const entries = isMap(value) ? Object.entries(value) : [];
-  return Object.fromEntries(entries.flatMap(([key, text]) => (typeof text === 'string' ? [[key, text]] : [])));
+  return Array.isArray(value) ? (value as readonly unknown[]) : [];
 };
+
+/** Returns the map at a path; empty if there is none. */
+export const mapAt = (document: ManifestDocument | undefined, path: Path): Readonly<Record<string, unknown>> => {
+  const value = valueAt(document, path);
+  return isMap(value) ? value : {};
+};
+
+/** Returns the string entries of the map at a path; empty if there is no map. */
+export const textsAt = (document: ManifestDocument | undefined, path: Path): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(mapAt(document, path)).flatMap(([key, text]) => (typeof text === 'string' ? [[key, text]] : [])));
 
 /** A command-line argument of a component, and its path in the manifest. */
 export type WrittenArgument = { readonly name: string; readonly value: string; readonly path: Path };
 
 /** Returns the extra arguments of a component, which are a map in v1beta1 and a list in v1beta2. Skips malformed entries. */
-export const argumentsAt = (document: ManifestDocument, path: Path): readonly WrittenArgument[] => {
+export const argumentsAt = (document: ManifestDocument | undefined, path: Path): readonly WrittenArgument[] => {
   const written = valueAt(document, path);
   if (!Array.isArray(written)) {
     return Object.entries(textsAt(document, path)).map(([name, value]) => ({ name, value, path: [...path, name] }));
@@ -93,9 +104,13 @@ export const problemAt = (
     ...(reason === 'Unknown field' ? document.locateKey(path) : document.locate(path)),
     reason,
     ...defined({ value }),
-    message: `${toSafe(message, 'is not right')}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}`,
+    message: `${toSafe(message, 'is not valid')}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}`,
     expected: isUnfilled
       ? 'fill in the variables of the template: "clusterctl generate cluster" does so'
       : (lookalike?.expected ?? toSafe(expected, 'correct the value')),
   };
 };
+
+/** Returns the result of a check as a list: its problem, or nothing. */
+export const problemsAt = (document: ManifestDocument, path: Path, wrong: Wrong | undefined): readonly ManifestProblem[] =>
+  wrong === undefined ? [] : [problemAt(document, path, wrong)];

@@ -1,11 +1,10 @@
-import { checkManifest, listProblems } from './check-manifest.ts';
+import { checkManifest, listProblems, listWarnings } from './check-manifest.ts';
 import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
 import type { ProvisionedPool, WantedHost } from '../host-pool.ts';
-import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
-import { warnOfMade, warnOfWritten } from './saved-objects.ts';
+import type { ManifestProblem } from './manifest-problem.ts';
 import { problemOfText } from './text-problem.ts';
-import { findWarnings } from '../validation/warnings.ts';
-import { readDocuments } from './yaml-documents.ts';
+import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
+import { findResource } from './read-resources.ts';
 
 export type HostPoolsResult =
   | {
@@ -23,25 +22,19 @@ export type HostPoolsResult =
  */
 export const parseHostPools = (text: string, { source }: { readonly source?: string } = {}): HostPoolsResult => {
   const read = readDocuments(text, source);
-  const { documents, resources, problems, isComplete } = checkManifest(read);
-  const missing =
-    isComplete && !resources.some(({ kind }) => kind === 'SSHHostPool') ? [describeNoPool(source, documents.length === 0)] : [];
-  if (problems.length + missing.length > 0) return { ok: false, problems: listProblems([...problems, ...missing]) };
-  const warnings = sortProblems([
-    ...listProblems(read.warnings),
-    ...findWarnings(resources),
-    ...warnOfWritten(documents),
-    ...warnOfMade(documents),
-  ]);
+  const { resources, problems, isComplete } = checkManifest(read);
+  const lacking = isComplete && findResource(resources, 'SSHHostPool') === undefined ? [describeNoPool(source, read)] : [];
+  if (problems.length + lacking.length > 0) return { ok: false, problems: listProblems([...problems, ...lacking]) };
+  const warnings = listWarnings(read, resources);
   return { ok: true, hosts: convertHostPools(resources), pools: convertProvisionedPools(resources), warnings };
 };
 
-const describeNoPool = (source: string | undefined, isEmpty: boolean): ManifestProblem =>
+const describeNoPool = (source: string | undefined, { documents }: ReadDocuments): ManifestProblem =>
   problemOfText({
     source,
     wrong: {
       reason: 'Required value',
-      message: isEmpty ? 'the file is empty' : 'the file has no SSHHostPool',
+      message: documents.length === 0 ? 'the file is empty' : 'the file has no SSHHostPool',
       expected: 'add a document of kind SSHHostPool; examples/hosts.yaml has one',
     },
   });

@@ -1,4 +1,4 @@
-import { checkManifest, listProblems } from './check-manifest.ts';
+import { checkManifest, listProblems, listWarnings } from './check-manifest.ts';
 import { convertCluster } from '../convert/cluster.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
 import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
@@ -6,12 +6,11 @@ import { expandsTooFar } from './expanded-size.ts';
 import type { ProvisionedPool, WantedHost } from '../host-pool.ts';
 import { LIMITS } from '../limits.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
-import { warnOfMade, warnOfWritten } from './saved-objects.ts';
 import { problemOfText } from './text-problem.ts';
 import { findEndingAuthorities } from '../validation/provided-rules.ts';
-import { findWarnings } from '../validation/warnings.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
+import { findResource } from './read-resources.ts';
 
 export type ManifestResult =
   | {
@@ -35,21 +34,14 @@ export const parseManifest = (text: string, { source }: { readonly source?: stri
 
 /** Does the same as {@link parseManifest} for documents that are parsed already. */
 export const parseDocuments = (read: ReadDocuments, source?: string): ManifestResult => {
-  const { documents, resources, problems, isComplete } = checkManifest(read);
-  const missing =
-    isComplete && !resources.some(({ kind }) => kind === 'Cluster') ? [describeNoCluster({ source, isEmpty: documents.length === 0 })] : [];
-  if (problems.length + missing.length > 0) return { ok: false, problems: listProblems([...problems, ...missing]) };
+  const { resources, problems, isComplete } = checkManifest(read);
+  const lacking = isComplete && findResource(resources, 'Cluster') === undefined ? [describeNoCluster(source, read)] : [];
+  if (problems.length + lacking.length > 0) return { ok: false, problems: listProblems([...problems, ...lacking]) };
   if (expandsTooFar(resources)) return { ok: false, problems: [describeTooLarge(`more than ${LIMITS.clusterBytes}`, source)] };
   const cluster = convertCluster(resources);
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
   if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
-  const warnings = sortProblems([
-    ...listProblems(read.warnings),
-    ...findWarnings(resources),
-    ...findEndingAuthorities(resources),
-    ...warnOfWritten(documents),
-    ...warnOfMade(documents),
-  ]);
+  const warnings = sortProblems([...listWarnings(read, resources), ...findEndingAuthorities(resources)]);
   return {
     ok: true,
     cluster,
@@ -58,12 +50,12 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
   };
 };
 
-const describeNoCluster = ({ source, isEmpty }: { readonly source: string | undefined; readonly isEmpty: boolean }): ManifestProblem =>
+const describeNoCluster = (source: string | undefined, { documents }: ReadDocuments): ManifestProblem =>
   problemOfText({
     source,
     wrong: {
       reason: 'Required value',
-      message: isEmpty ? 'the manifest is empty' : 'the manifest has no Cluster',
+      message: documents.length === 0 ? 'the manifest is empty' : 'the manifest has no Cluster',
       expected: 'add a document of kind Cluster; "slipway generate cluster NAME" prints a whole manifest',
     },
   });

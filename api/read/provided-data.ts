@@ -27,6 +27,10 @@ export const readSecretData = ({ data = {}, stringData = {} }: SecretManifest): 
   return new Map([...decoded, ...plain]);
 };
 
+/** Returns one value of a Secret as text; empty if the key is missing or its value is not UTF-8. */
+export const readSecretText = (secret: SecretManifest, key: string): string =>
+  decodeText(readSecretData(secret).get(key) ?? new Uint8Array()) ?? '';
+
 /** Returns the texts of a ConfigMap or Secret that a ClusterResourceSet applies, sorted by key as in Cluster API. */
 export const listTexts = (manifest: ConfigMapManifest | SecretManifest): readonly (readonly [key: string, text: string])[] => {
   const texts: readonly (readonly [string, string])[] =

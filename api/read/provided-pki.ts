@@ -15,15 +15,10 @@ type Finding = Wrong & { readonly key: typeof CERTIFICATE_KEY | typeof PRIVATE_K
 /**
  * Returns what is wrong with the key pair of a cluster's Secret; undefined if it is valid. The pair must be a
  * certificate authority with its key or, for "sa", the public and private key that sign service account tokens. If
- * `certificate` holds several, only the first is checked. `now` is in epoch milliseconds.
+ * `certificate` holds several, only the first is checked.
  */
-export const checkKeyPair = (pair: {
-  readonly purpose: PkiPurpose;
-  readonly certificate: string;
-  readonly privateKey: string;
-  readonly now: number;
-}): Finding | undefined => {
-  const key = readPrivateKey(pair.privateKey);
+export const checkKeyPair = (purpose: PkiPurpose, certificate: string, privateKey: string): Finding | undefined => {
+  const key = readPrivateKey(privateKey);
   if (key === undefined) {
     return {
       key: PRIVATE_KEY_KEY,
@@ -35,7 +30,7 @@ export const checkKeyPair = (pair: {
   if (weakness !== undefined) {
     return { key: PRIVATE_KEY_KEY, message: weakness, expected: 'use RSA of 2048 bits or more, or ECDSA on P-256, P-384 or P-521' };
   }
-  return pair.purpose === 'sa' ? checkPublicHalf(pair.certificate, key) : checkAuthority({ ...pair, key });
+  return purpose === 'sa' ? checkPublicHalf(certificate, key) : checkAuthority(certificate, key);
 };
 
 const checkPublicHalf = (text: string, key: KeyObject): Finding | undefined => {
@@ -45,23 +40,15 @@ const checkPublicHalf = (text: string, key: KeyObject): Finding | undefined => {
   return createPublicKey(key).equals(half) ? undefined : { ...what, message: 'does not belong to tls.key' };
 };
 
-const checkAuthority = ({
-  certificate: text,
-  key,
-  now,
-}: {
-  readonly certificate: string;
-  readonly key: KeyObject;
-  readonly now: number;
-}): Finding | undefined => {
+const checkAuthority = (text: string, key: KeyObject): Finding | undefined => {
   const what = { key: CERTIFICATE_KEY, expected: "write a certificate authority's certificate and its own key" } as const;
   const certificate = readCertificate(text);
   if (certificate === undefined) return { ...what, message: 'is not a certificate in PEM' };
   if (!certificate.ca) return { ...what, message: 'is not the certificate of a certificate authority' };
   if (!certificate.checkPrivateKey(key)) return { ...what, message: 'does not belong to tls.key' };
   const [starts, ends] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
-  if (now < starts) return { ...what, message: `is not valid before ${describeDateTime(starts)}` };
-  return now < ends
+  if (Date.now() < starts) return { ...what, message: `is not valid before ${describeDateTime(starts)}` };
+  return Date.now() < ends
     ? undefined
     : { ...what, message: `expired at ${describeDateTime(ends)}`, expected: 'use a certificate that is still valid' };
 };

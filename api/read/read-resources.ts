@@ -1,7 +1,7 @@
 import { defined } from '../defined.ts';
 import { findVersion, isKind, KIND_NAMES, type Kind, type Version } from '../kinds.ts';
 import { readWord } from './kubectl-yaml.ts';
-import { isMap, problemAt, valueAt, type ManifestDocument } from './manifest-document.ts';
+import { isMap, problemAt, textAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { schemaOf, type Manifests } from '../schema/manifests.ts';
 import { isMadeByController, withoutWritten } from './saved-objects.ts';
@@ -10,7 +10,7 @@ import { describeWithoutKind, findOtherTool, findReplacement, isForWorkloads } f
 import { checkApiVersion } from '../validation/api-versions.ts';
 import { showKey } from '../validation/hidden.ts';
 import { findNearest } from '../validation/suggestions.ts';
-import type { Wrong } from '../validation/wrong.ts';
+import { missing, type Wrong } from '../validation/wrong.ts';
 
 /**
  * A document of a known kind. If its fields are invalid, `manifest` is undefined, but name and references may still be
@@ -26,10 +26,12 @@ export type Resource<K extends Kind = Kind> = {
   readonly manifest: Manifests[K] | undefined;
 };
 
-export const isOfKind = <K extends Kind>(resource: Resource, kind: K): resource is Resource<K> => resource.kind === kind;
-
 export const ofKind = <K extends Kind>(resources: readonly Resource[], kind: K): readonly Resource<K>[] =>
-  resources.filter((resource): resource is Resource<K> => isOfKind(resource, kind));
+  resources.filter((resource): resource is Resource<K> => resource.kind === kind);
+
+/** Returns the object with this kind and name; without a name, the first of the kind. */
+export const findResource = <K extends Kind>(resources: readonly Resource[], kind: K, name?: string): Resource<K> | undefined =>
+  ofKind(resources, kind).find((resource) => name === undefined || resource.name === name);
 
 type Read = {
   readonly resources: readonly Resource[];
@@ -59,8 +61,15 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
     }
     const parsed = version === undefined ? undefined : parseAsKubectl(document, (value) => schemaOf(kind, version).safeParse(value));
     problems.push(...withoutConsequences(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue)));
-    const written = version === undefined ? {} : { version };
-    resources.push({ kind, ...written, ...readIdentity(document), document, manifest: parsed?.data });
+    resources.push({
+      kind,
+      ...defined({ version }),
+      name: textAt(document, ['metadata', 'name']) ?? '',
+      // An object without a namespace is in "default", as for kubectl.
+      namespace: textAt(document, ['metadata', 'namespace']) ?? 'default',
+      document,
+      manifest: parsed?.data,
+    });
   }
   return { resources, problems, hasUnreadable, hasOtherKinds };
 };
@@ -105,16 +114,6 @@ const withoutConsequences = (issues: readonly Issue[]): readonly Issue[] => {
   return issues.filter((_, index) => !INSTEAD_OF_TOPOLOGY.includes(places[index] ?? ''));
 };
 
-const readIdentity = (document: ManifestDocument): { readonly name: string; readonly namespace: string } => {
-  const metadata = valueAt(document, ['metadata']);
-  const { name, namespace } = isMap(metadata) ? metadata : {};
-  return {
-    name: typeof name === 'string' ? name : '',
-    // An object without a namespace is in "default", as for kubectl.
-    namespace: typeof namespace === 'string' ? namespace : 'default',
-  };
-};
-
 type Identity = {
   readonly kind?: Kind;
   /** API version of the document; undefined if Slipway does not read its kind in that version. */
@@ -122,20 +121,12 @@ type Identity = {
   readonly wrong?: Wrong & { readonly path: readonly string[]; readonly isDoubtful?: boolean };
 };
 
+const ANY_KIND = `use one of ${KIND_NAMES.join(', ')}`;
+
 const identify = (document: ManifestDocument): Identity => {
   const [kind, apiVersion] = [document.value['kind'], document.value['apiVersion']];
   if (typeof kind !== 'string' || kind === '') {
-    return {
-      wrong: {
-        path: ['kind'],
-        isDoubtful: true,
-        ...(describeWithoutKind(document.value) ?? {
-          reason: 'Required value',
-          message: 'is missing',
-          expected: `use one of ${KIND_NAMES.join(', ')}`,
-        }),
-      },
-    };
+    return { wrong: { path: ['kind'], isDoubtful: true, ...(describeWithoutKind(document.value) ?? missing(ANY_KIND)) } };
   }
   const [group = ''] = typeof apiVersion === 'string' ? apiVersion.split('/') : [];
   const otherTool = findOtherTool(group);
@@ -147,7 +138,7 @@ const identify = (document: ManifestDocument): Identity => {
     const nearest = findNearest(kind, KIND_NAMES);
     const other = isForWorkloads(typeof apiVersion === 'string' ? apiVersion : '')
       ? 'leave it out, and apply it to the created cluster with kubectl'
-      : `use one of ${KIND_NAMES.join(', ')}`;
+      : ANY_KIND;
     const expected = instead ?? (nearest === undefined ? other : `did you mean ${nearest}?`);
     const isDoubtful = instead === undefined && nearest !== undefined;
     return {

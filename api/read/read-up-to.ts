@@ -1,13 +1,3 @@
-const join = (chunks: readonly Uint8Array[], length: number): Uint8Array => {
-  const bytes = new Uint8Array(length);
-  let at = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk.subarray(0, length - at), at);
-    at += chunk.length;
-  }
-  return bytes;
-};
-
 /** Reads a whole stream, but stops and closes it when it exceeds `limit` bytes; then returns undefined. */
 export const readUpTo = async (source: AsyncIterable<Uint8Array>, limit: number): Promise<Uint8Array | undefined> => {
   const chunks: Uint8Array[] = [];
@@ -17,7 +7,7 @@ export const readUpTo = async (source: AsyncIterable<Uint8Array>, limit: number)
     if (length > limit) return undefined;
     chunks.push(chunk);
   }
-  return join(chunks, length);
+  return Buffer.concat(chunks);
 };
 
 /** Reads the first `wanted` bytes of a stream, or fewer if it is shorter, and closes it. */
@@ -29,5 +19,5 @@ export const readFirst = async (source: AsyncIterable<Uint8Array>, wanted: numbe
     length += chunk.length;
     if (length >= wanted) break;
   }
-  return join(chunks, Math.min(length, wanted));
+  return Buffer.concat(chunks, Math.min(length, wanted));
 };

@@ -1,25 +1,13 @@
-import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from './manifest-document.ts';
+import { isMap, itemsAt, problemAt, valueAt, type ManifestDocument, type Path } from './manifest-document.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { isUnset } from '../schema/fields.ts';
 import type { Wrong } from '../validation/wrong.ts';
+import { writtenMetadata } from '../schema/metadata.ts';
 
-/** Metadata that API servers and controllers add to objects. The output of `kubectl get -o yaml` contains it. */
-const WRITTEN_METADATA = [
-  'uid',
-  'resourceVersion',
-  'generation',
-  'creationTimestamp',
-  'deletionTimestamp',
-  'deletionGracePeriodSeconds',
-  'selfLink',
-  'managedFields',
-  'ownerReferences',
-  'finalizers',
-] as const;
-
+/** Fields that API servers and controllers add to objects. The output of `kubectl get -o yaml` contains them. */
 const WRITTEN: readonly Path[] = [
   ['status'],
-  ...WRITTEN_METADATA.map((name) => ['metadata', name]),
+  ...Object.keys(writtenMetadata).map((name) => ['metadata', name]),
   // In this annotation kubectl stores a copy of the whole object, including the data of a Secret.
   ['metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'],
   ['metadata', 'annotations', 'machinedeployment.clusters.x-k8s.io/revision'],
@@ -57,10 +45,8 @@ const MADE: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Returns whether a controller created the object. An object without an owner was written by a user. */
-export const isMadeByController = (document: ManifestDocument): boolean => {
-  const owners = valueAt(document, ['metadata', 'ownerReferences']);
-  return MADE.has(document.value['kind']) && Array.isArray(owners) && owners.length > 0;
-};
+export const isMadeByController = (document: ManifestDocument): boolean =>
+  MADE.has(document.value['kind']) && itemsAt(document, ['metadata', 'ownerReferences']).length > 0;
 
 /**
  * Returns at most one warning for the whole file, at the first object that a controller created, because `kubectl get`

@@ -1,5 +1,5 @@
 import { ENCODINGS, type Encoding } from './file-content.ts';
-import { isMap, textAt, valueAt, type ManifestDocument, type Path } from './manifest-document.ts';
+import { argumentsAt, itemsAt, textAt, type ManifestDocument, type Path, type WrittenArgument } from './manifest-document.ts';
 import { ofKind, type Resource } from './read-resources.ts';
 
 /** Path of the kubeadm configuration in each kind that has one. */
@@ -8,39 +8,49 @@ export const CONFIG_PATHS: Readonly<Partial<Record<Resource['kind'], Path>>> = {
   KubeadmConfigTemplate: ['spec', 'template', 'spec'],
 };
 
-/** A field that takes its value from a Secret: files[].contentFrom or users[].passwdFrom. */
+/** Path of kubeadm's ClusterConfiguration in a KubeadmControlPlane. */
+export const CLUSTER_CONFIGURATION: Path = ['spec', 'kubeadmConfigSpec', 'clusterConfiguration'];
+
+export const KUBEADM_COMMANDS = ['initConfiguration', 'joinConfiguration'];
+
+/** Returns the kubelet's arguments in an object's kubeadm configuration; none for kinds without one. */
+export const listKubeletArguments = ({ kind, document }: Resource): readonly WrittenArgument[] => {
+  const config = CONFIG_PATHS[kind];
+  if (config === undefined) return [];
+  return KUBEADM_COMMANDS.flatMap((command) => argumentsAt(document, [...config, command, 'nodeRegistration', 'kubeletExtraArgs']));
+};
+
+/** A field that takes its value from a Secret: files[].contentFrom, users[].passwdFrom or a provisioner's env[].valueFrom. */
 export type SecretSource = {
   readonly document: ManifestDocument;
   /** Path of the map with the Secret's name and key. */
   readonly path: Path;
   readonly secret: string;
   readonly key: string | undefined;
-  /** 'passwd' for the password hash of a user, else the encoding of the file's content. */
-  readonly use: 'passwd' | Encoding;
+  /** What the value is: a user's password hash, an environment variable, or a file's content in this encoding. */
+  readonly use: 'passwd' | 'variable' | Encoding;
 };
 
-/** Returns all fields of kubeadm's configurations that take their value from a Secret, in the order of the documents. */
+/** Returns all fields that take their value from a Secret, in the order of the documents. */
 export const listSecretSources = (resources: readonly Resource[]): readonly SecretSource[] =>
   resources.flatMap(({ kind, document }) => {
+    if (kind === 'SSHHostPool') return listIn(document, ['spec', 'provisioner', 'env'], ['valueFrom', 'secretKeyRef'], 'variable');
     const config = CONFIG_PATHS[kind];
     if (config === undefined) return [];
     return [
       ...listIn(document, [...config, 'files'], ['contentFrom', 'secret']),
-      ...listIn(document, [...config, 'users'], ['passwdFrom', 'secret']),
+      ...listIn(document, [...config, 'users'], ['passwdFrom', 'secret'], 'passwd'),
     ];
   });
 
-const listIn = (document: ManifestDocument, list: Path, field: Path): readonly SecretSource[] => {
-  const items = valueAt(document, list);
-  if (!Array.isArray(items)) return [];
-  return items.flatMap((_item: unknown, index): readonly SecretSource[] => {
+const listIn = (document: ManifestDocument, list: Path, field: Path, use?: SecretSource['use']): readonly SecretSource[] =>
+  itemsAt(document, list).flatMap((_item, index): readonly SecretSource[] => {
     const path: Path = [...list, index, ...field];
     const secret = textAt(document, [...path, 'name']);
-    if (!isMap(valueAt(document, path)) || secret === undefined) return [];
+    if (secret === undefined) return [];
     const encoding = ENCODINGS.find((known) => known === textAt(document, [...list, index, 'encoding'])) ?? '';
-    return [{ document, path, secret, key: textAt(document, [...path, 'key']), use: field[0] === 'passwdFrom' ? 'passwd' : encoding }];
+    return [{ document, path, secret, key: textAt(document, [...path, 'key']), use: use ?? encoding }];
   });
-};
 
 /**
  * Returns all references from SSHHostPools to Secrets with SSH keys, for a whole pool or for one host. `path` points to
@@ -48,20 +58,10 @@ const listIn = (document: ManifestDocument, list: Path, field: Path): readonly S
  */
 export const listKeyReferences = (resources: readonly Resource[]): readonly Omit<SecretSource, 'key' | 'use'>[] =>
   ofKind(resources, 'SSHHostPool').flatMap(({ document }) => {
-    const hosts = valueAt(document, ['spec', 'hosts']);
-    const owners: readonly Path[] = [
-      ['spec'],
-      ...(Array.isArray(hosts) ? hosts.map((_host: unknown, index): Path => ['spec', 'hosts', index]) : []),
-    ];
-    return owners.flatMap((owner) => {
+    const hosts = itemsAt(document, ['spec', 'hosts']).map((_host, index): Path => ['spec', 'hosts', index]);
+    return [['spec'], ...hosts].flatMap((owner) => {
       const path: Path = [...owner, 'sshKeySecretRef', 'name'];
       const secret = textAt(document, path);
       return secret === undefined ? [] : [{ document, path, secret }];
     });
   });
-
-/** Returns the environment variables of provisioners that take their value from a Secret. */
-export const listVariableSources = (resources: readonly Resource[]): readonly SecretSource[] =>
-  ofKind(resources, 'SSHHostPool').flatMap(({ document }) =>
-    listIn(document, ['spec', 'provisioner', 'env'], ['valueFrom', 'secretKeyRef']),
-  );

@@ -70,7 +70,6 @@ export const readDocuments = (
   source?: string,
   budget: Budget = { nodes: LIMITS.yamlNodes, depth: LIMITS.yamlDepth },
 ): ReadDocuments => {
-  const named = source === undefined ? {} : { source };
   const refuse = (wrong: Wrong, position?: Position): ReadDocuments => ({
     documents: [],
     warnings: [],
@@ -112,7 +111,7 @@ export const readDocuments = (
       // An unquoted `{{ .Values.name }}` is valid YAML: a map whose key is a map. It is reported as a template instead.
       const findValue: Find = (offset, wrong) => find(offset, findTemplateAction(lineAt(unmarked, offset)) ?? wrong);
       const { value, ...places } = toValues({ parsed: one, toPosition, find: findValue, warn, budget });
-      if (found.length === 0 && isMap(value)) documents.push(...splitList({ ...named, number, value, ...places }));
+      if (found.length === 0 && isMap(value)) documents.push(...splitList({ ...defined({ source }), number, value, ...places }));
       else if (found.length === 0 && value !== null) find(one.contents?.range?.[0] ?? 0, Array.isArray(value) ? A_LIST : NOT_A_MAP);
     }
     problems.push(...found);

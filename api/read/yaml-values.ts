@@ -20,7 +20,7 @@ type Places = Map<string | number, Place>;
 /** Location of a YAML value: its path, the offset of its key, and the map of its parent in which its own offsets are recorded. */
 type Where = { readonly path: Path; readonly keyOffset: number; readonly siblings: Places };
 
-const KEY_NOT_TEXT: Wrong = { reason: 'Syntax error', ...describeSyntaxError('NON_STRING_KEY') };
+const KEY_NOT_TEXT: Wrong = describeSyntaxError('NON_STRING_KEY');
 const MERGES_NO_MAP: Wrong = {
   reason: 'Syntax error',
   message: 'a merge key (<<) has no map to merge',

@@ -24,23 +24,21 @@ export const argumentList: ArgumentsSchema = (checkValue) =>
       for (const [index, { name, value }] of entries.entries()) {
         const wrong = checkValue(name)(value);
         const field = wrong?.reason === 'Forbidden' ? ['name'] : isSecretName(name) ? [] : ['value'];
-        if (wrong !== undefined) addWrong(context, wrong, [index, ...field]);
+        addWrong(context, [index, ...field], wrong);
         const entry = JSON.stringify([name, value]);
         if (seen.has(entry)) {
           const repeated = { message: 'is repeated with the same value', expected: 'keep one of them' };
-          addWrong(context, { reason: 'Duplicate value', ...repeated }, [index]);
+          addWrong(context, [index], { reason: 'Duplicate value', ...repeated });
         }
         seen.add(entry);
       }
     })
     .transform(toMap);
 
-const toMap = (entries: readonly { readonly name: string; readonly value: string }[]): ExtraArgs => {
-  const byName = Map.groupBy(entries, ({ name }) => name);
-  return Object.fromEntries(
-    [...byName].map(([name, named]) => {
+const toMap = (entries: readonly { readonly name: string; readonly value: string }[]): ExtraArgs =>
+  Object.fromEntries(
+    [...Map.groupBy(entries, ({ name }) => name)].map(([name, named]) => {
       const [first = '', ...more] = named.map(({ value }) => value);
       return [name, more.length === 0 ? first : [first, ...more]];
     }),
   );
-};

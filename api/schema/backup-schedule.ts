@@ -1,20 +1,13 @@
 import { z } from 'zod';
 import { DEFAULT_BACKUP_SCHEDULE, RETENTION_LIMITS } from '../backup-schedule.ts';
 import { checkCron, checkTimeZone, readCron } from '../validation/cron.ts';
-import { checkDuration, parseDuration } from '../validation/durations.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkAtLeast, checkDuration } from '../validation/durations.ts';
 import { addWrong, integer, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 
-const checkPeriod: Check<string> = (value) => {
-  const wrong = checkDuration(value);
-  if (wrong !== undefined) return wrong;
-  return (parseDuration(value) ?? 0) < 60_000
-    ? { message: 'must be at least one minute', expected: 'write a duration such as "30m"' }
-    : undefined;
-};
-
 const count = (min: number, max: number) => integer({ min, max, expected: `use a number from ${min} to ${max}` });
+
+const period = text(checkDuration, checkAtLeast(60_000, 'one minute', '30m'));
 
 const usual = DEFAULT_BACKUP_SCHEDULE.keep;
 
@@ -36,18 +29,18 @@ export const backupScheduleSchema = object({
         .optional()
         .meta({ description: 'Keeps the newest backup of each of this many recent days that have one.', default: usual.daily }),
     }).optional(),
-    maxAge: text(checkPeriod).optional().meta({
+    maxAge: period.optional().meta({
       description:
         'Backups count as unhealthy if the newest good one is older than this. Default: the longest time between two scheduled backups plus a twelfth (at least `30m`).',
     }),
-    catchupWindow: text(checkPeriod).optional().meta({
+    catchupWindow: period.optional().meta({
       description:
         'A missed backup is skipped if it is later than this. Default: the longest time between two scheduled backups (at least `10m`).',
     }),
     paused: z.boolean().optional().meta({ default: false }),
   }).superRefine(({ schedule, timeZone }, context) => {
     if (timeZone === undefined || readCron(schedule ?? '').timeZone === undefined) return;
-    addWrong(context, { reason: 'Forbidden', message: 'is also set in the schedule', expected: 'keep one of them' }, ['timeZone']);
+    addWrong(context, ['timeZone'], { reason: 'Forbidden', message: 'is also set in the schedule', expected: 'keep one of them' });
   }),
   status,
 });

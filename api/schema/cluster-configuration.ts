@@ -2,18 +2,17 @@ import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { checkArgument, checkControllerManagerArgument } from '../validation/arguments.ts';
 import { checkDnsTag } from '../validation/coredns.ts';
-import { checkTimeout } from '../validation/durations.ts';
+import { checkAtLeast, checkDuration } from '../validation/durations.ts';
 import { checkImageRepository, checkImageTag } from '../validation/images.ts';
 import { checkCertSAN, isDnsLabel } from '../validation/names.ts';
 import { checkAbsolutePath } from '../validation/paths.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkThat } from '../validation/wrong.ts';
 import { argumentMap, type ArgumentsSchema } from './arguments.ts';
 import { list, notSupported, object, only, text } from './fields.ts';
 
 const PATH_TYPES = ['', 'DirectoryOrCreate', 'Directory', 'FileOrCreate', 'File', 'Socket', 'CharDevice', 'BlockDevice'] as const;
 
-const checkVolumeName: Check<string> = (name) =>
-  isDnsLabel(name) ? undefined : { message: 'must be a DNS-1123 label', expected: 'write a name such as "audit-policy"' };
+const checkVolumeName = checkThat(isDnsLabel, { message: 'must be a DNS-1123 label', expected: 'write a name such as "audit-policy"' });
 
 const hostPathMount = object({
   name: text(checkVolumeName),
@@ -24,10 +23,11 @@ const hostPathMount = object({
 });
 
 const environmentVariable = object({
-  name: text((name) =>
-    /^[A-Za-z_][A-Za-z0-9_.-]{0,252}$/.test(name)
-      ? undefined
-      : { message: 'is not the name of an environment variable', expected: 'write a name such as "GOGC"' },
+  name: text(
+    checkThat(/^[A-Za-z_][A-Za-z0-9_.-]{0,252}$/, {
+      message: 'is not the name of an environment variable',
+      expected: 'write a name such as "GOGC"',
+    }),
   ),
   value: z.string().optional(),
   valueFrom: notSupported(
@@ -62,10 +62,10 @@ const localEtcd = (extraArgs: ArgumentsSchema) =>
     peerCertSANs: certSANs,
   });
 
-const checkGate: Check<string> = (name) =>
-  /^[A-Z][A-Za-z0-9]{0,62}$/.test(name)
-    ? undefined
-    : { message: 'is not the name of a feature gate', expected: 'write a name such as "RootlessControlPlane"' };
+const checkGate = checkThat(/^[A-Z][A-Za-z0-9]{0,62}$/, {
+  message: 'is not the name of a feature gate',
+  expected: 'write a name such as "RootlessControlPlane"',
+});
 
 /** Schema of apiVersion and kind, which kubeadm's own files contain and Cluster API ignores. */
 export const typeMeta = (kind: string) => ({
@@ -104,7 +104,7 @@ export const clusterConfigurationSchema = object({
   ...typeMeta('ClusterConfiguration'),
   apiServer: object({
     ...apiServerFields(argumentMap),
-    timeoutForControlPlane: text(checkTimeout)
+    timeoutForControlPlane: text(checkDuration, checkAtLeast(1000, 'one second', '4m'))
       .optional()
       .describe('How long kubeadm waits for the control plane; at most 8 minutes have an effect.'),
   }).optional(),

@@ -3,25 +3,25 @@ import { INFRASTRUCTURE_CLUSTERS, type Kind, type Version } from '../kinds.ts';
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { checkServiceDomain } from '../validation/names.ts';
 import { checkNetwork } from '../validation/networks.ts';
-import { addWrong, integer, notSupported, object, text } from './fields.ts';
+import { checked, integer, notSupported, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import { groupReferenceTo, referenceTo, type Target } from './references.ts';
+import type { Check } from '../validation/wrong.ts';
 
-const networkRange = (description: string, unless: string) =>
+const checkSingleStack: Check<readonly string[]> = ({ length }) =>
+  length > 1
+    ? {
+        reason: 'Unsupported value',
+        message: `has ${length} networks; dual-stack clusters are not supported`,
+        expected: 'write one IPv4 network',
+      }
+    : undefined;
+
+const networkRange = (description: string, usual: string) =>
   object({
-    cidrBlocks: z
-      .array(text(checkNetwork))
-      .superRefine((blocks, context) => {
-        if (blocks.length > 1) {
-          addWrong(context, {
-            reason: 'Unsupported value',
-            message: `has ${blocks.length} networks; dual-stack clusters are not supported`,
-            expected: 'write one IPv4 network',
-          });
-        }
-      })
+    cidrBlocks: checked(z.array(text(checkNetwork)), checkSingleStack)
       .optional()
-      .meta({ description, default: [unless] }),
+      .meta({ description, default: [usual] }),
   });
 
 const OWN_ENDPOINT = "Slipway sets the cluster's endpoint itself, to its own load balancer";

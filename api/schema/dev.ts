@@ -1,24 +1,22 @@
 import { z } from 'zod';
 import type { InMemoryMachineSpec, Provisioning } from '../desired-cluster.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkThat } from '../validation/wrong.ts';
 import { controlPlaneEndpoint } from './cluster.ts';
 import { dockerClusterFields, dockerClusterFieldsV1Beta2, dockerMachineFields } from './docker.ts';
 import { addWrong, object, text } from './fields.ts';
 import { headOf, status, templateMeta } from './metadata.ts';
 import { providerID } from './machines.ts';
+import { defined } from '../defined.ts';
 
 /**
  * Checks a number that is written as a string. Cluster API uses a string, because languages read floating-point numbers
  * differently.
  */
-const checkJitter: Check<string> = (value) =>
-  /^\d{1,2}(\.\d{1,6})?$/.test(value)
-    ? undefined
-    : {
-        message: 'must be a number from 0 to 99, in quotes',
-        expected: 'write the largest random addition as a share of startupDuration, such as "0.2"',
-      };
+const checkJitter = checkThat(/^\d{1,2}(\.\d{1,6})?$/, {
+  message: 'must be a number from 0 to 99, in quotes',
+  expected: 'write the largest random addition as a share of startupDuration, such as "0.2"',
+});
 
 const part = object({
   provisioning: object({ startupDuration: text(checkDuration), startupJitter: text(checkJitter).optional() })
@@ -31,16 +29,9 @@ const part = object({
 
 /** spec.template.spec.backend.inMemory of a DevMachineTemplate: how long each part of a simulated machine takes to start. */
 const inMemoryMachine = object({ vm: part, node: part, apiServer: part, etcd: part }).transform(
-  ({ vm, node, apiServer, etcd }): InMemoryMachineSpec => ({
-    ...(vm?.provisioning === undefined ? {} : { vm: vm.provisioning }),
-    ...(node?.provisioning === undefined ? {} : { node: node.provisioning }),
-    ...(apiServer?.provisioning === undefined ? {} : { apiServer: apiServer.provisioning }),
-    ...(etcd?.provisioning === undefined ? {} : { etcd: etcd.provisioning }),
-  }),
+  ({ vm, node, apiServer, etcd }): InMemoryMachineSpec =>
+    defined({ vm: vm?.provisioning, node: node?.provisioning, apiServer: apiServer?.provisioning, etcd: etcd?.provisioning }),
 );
-
-/** spec.backend.inMemory of a DevCluster. */
-const inMemoryCluster = object({}) satisfies z.ZodType;
 
 /**
  * Schemas of the Dev kinds, the newer names of the Docker kinds. Their field `backend` contains either the fields of
@@ -50,16 +41,18 @@ const inMemoryCluster = object({}) satisfies z.ZodType;
 const backendOf = <Docker extends z.ZodType, InMemory extends z.ZodType>(docker: Docker, inMemory: InMemory) =>
   object({ docker: docker.optional(), inMemory: inMemory.optional() }).superRefine((backend, context) => {
     if (backend.docker !== undefined && backend.inMemory !== undefined) {
-      addWrong(context, { reason: 'Forbidden', message: 'a machine can have only one backend', expected: 'leave out docker or inMemory' }, [
-        'inMemory',
-      ]);
+      addWrong(context, ['inMemory'], {
+        reason: 'Forbidden',
+        message: 'a machine can have only one backend',
+        expected: 'leave out docker or inMemory',
+      });
     }
   });
 
 const devClusterOf = <Docker extends z.ZodType>(version: 'v1beta1' | 'v1beta2', docker: Docker) =>
   object({
     ...headOf('DevCluster', version),
-    spec: object({ controlPlaneEndpoint, backend: backendOf(docker, inMemoryCluster).optional() }).optional(),
+    spec: object({ controlPlaneEndpoint, backend: backendOf(docker, object({})).optional() }).optional(),
     status,
   }).transform(({ spec, metadata }) => ({ metadata, spec: spec?.backend?.docker }));
 

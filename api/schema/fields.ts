@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isMap } from '../read/manifest-document.ts';
-import type { Check, Wrong } from '../validation/wrong.ts';
+import { quoteAll, type Check, type Wrong } from '../validation/wrong.ts';
 
 /** Removes known fields that are null, because Kubernetes reads null as "not set". `matchLabels:` without a value is valid. */
 const dropNulls = (fields: z.ZodRawShape) => (value: unknown) =>
@@ -31,13 +31,11 @@ export const object = <Fields extends z.ZodRawShape>(fields: Fields) =>
 
 /** Adds validation checks to a zod schema. Only the first failed check is reported, because later ones mostly repeat its problem. */
 export const checked = <Schema extends z.ZodType>(schema: Schema, ...checks: readonly Check<z.output<Schema>>[]) =>
-  schema.superRefine((value, context) => {
-    const wrong = findWrong(checks, value);
-    if (wrong !== undefined) addWrong(context, wrong);
-  });
+  schema.superRefine((value, context) => addWrong(context, [], findWrong(checks, value)));
 
-export const addWrong = (context: z.RefinementCtx, wrong: Wrong, path: (string | number)[] = []): void => {
-  context.addIssue({ code: 'custom', message: wrong.message, path, params: { wrong } });
+/** Reports the result of a check at a path below the value that is being parsed. */
+export const addWrong = (context: z.RefinementCtx, path: (string | number)[], wrong: Wrong | undefined): void => {
+  if (wrong !== undefined) context.addIssue({ code: 'custom', message: wrong.message, path, params: { wrong } });
 };
 
 /**
@@ -80,19 +78,25 @@ export const list = <Schema extends z.ZodType>(
     .array(schema)
     .superRefine((items, context) => {
       if (items.length > max) {
-        addWrong(context, { reason: 'Too long', message: `has ${items.length} entries`, expected: `use at most ${max}` });
+        addWrong(context, [], { reason: 'Too long', message: `has ${items.length} entries`, expected: `use at most ${max}` });
       }
       if (key === undefined) return;
       const seen = new Set<string>();
       for (const [index, item] of items.entries()) {
         const id = key(item);
         if (seen.has(id)) {
-          addWrong(context, { reason: 'Duplicate value', message: 'is there already', expected: 'keep one of them' }, [index]);
+          addWrong(context, [index], { reason: 'Duplicate value', message: 'is there already', expected: 'keep one of them' });
         }
         seen.add(id);
       }
     })
     .meta({ maxItems: max });
+
+/** Returns a check that refuses an empty list. */
+export const notEmpty =
+  (expected: string): Check<readonly unknown[]> =>
+  ({ length }) =>
+    length === 0 ? { reason: 'Required value', message: 'must not be empty', expected } : undefined;
 
 /**
  * Returns whether a value is null or a zero value of Go. Cluster API cannot distinguish these from a missing field, so
@@ -106,11 +110,7 @@ export const isUnset = (value: unknown): boolean => {
 
 /** Schema of a field that Cluster API has and Slipway does not support. Accepts only values that mean "not set". */
 export const notSupported = (message: string, expected: string) => {
-  const schema = z
-    .unknown()
-    .superRefine((value, context) => {
-      if (!isUnset(value)) addWrong(context, { reason: 'Forbidden', message, expected });
-    })
+  const schema = checked(z.unknown(), (value) => (isUnset(value) ? undefined : { reason: 'Forbidden', message, expected }))
     .optional()
     // doNotSuggest keeps editors from offering the field in their completions.
     .meta({ description: `Refused: ${message}; ${expected}`, doNotSuggest: true });
@@ -126,33 +126,24 @@ export const olderName = <Schema extends z.ZodType>(schema: Schema, name: string
 };
 
 /** Schema of a field that only an API server writes. saved-objects.ts removes such fields before a document is checked. */
-export const writtenByServer = () => {
-  const schema = z
-    .unknown()
-    .optional()
-    .meta({ description: 'Written by the API server; Slipway ignores it', readOnly: true, doNotSuggest: true });
-  notSuggested.add(schema);
-  return schema;
-};
+export const writtenByServer = z
+  .unknown()
+  .optional()
+  .meta({ description: 'Written by the API server; Slipway ignores it', readOnly: true, doNotSuggest: true });
+notSuggested.add(writtenByServer);
 
 /** Schema of a Cluster API field that Slipway cannot vary. It accepts only the values that match Slipway's fixed behaviour. */
 export const only = (
   accepted: readonly (string | number | boolean)[],
   { message, expected }: { readonly message: string; readonly expected?: string },
 ) =>
-  z
-    .unknown()
-    .superRefine((value, context) => {
-      if (value === undefined || value === null || accepted.some((one) => one === value)) return;
-      const values = accepted
-        .filter((one) => one !== '')
-        .map((one) => JSON.stringify(one))
-        .join(' or ');
-      addWrong(context, {
-        reason: 'Unsupported value',
-        message,
-        expected: expected ?? `leave it out, or use ${values}`,
-      });
-    })
+  checked(z.unknown(), (value) => {
+    if (value === undefined || value === null || accepted.some((one) => one === value)) return undefined;
+    return {
+      reason: 'Unsupported value',
+      message,
+      expected: expected ?? `leave it out, or use ${quoteAll(accepted.filter((one) => one !== ''))}`,
+    };
+  })
     .optional()
     .meta({ enum: [...accepted, null], description: `Nothing else is taken: ${message}` });

@@ -5,7 +5,7 @@ import { decodeContent, ENCODINGS } from '../read/file-content.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkAbsolutePath, checkFilePath, checkOwner, checkPermissions } from '../validation/paths.ts';
 import { checkPublicKey } from '../validation/ssh-keys.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkThat, conflictsWith, type Check } from '../validation/wrong.ts';
 import { addWrong, list, object, only, text } from './fields.ts';
 
 const checkContent: Check<string> = (content) =>
@@ -13,10 +13,10 @@ const checkContent: Check<string> = (content) =>
     ? undefined
     : { reason: 'Too long', message: `has ${content.length} characters`, expected: `use at most ${LIMITS.textLength}` };
 
-const checkSecretKey: Check<string> = (key) =>
-  /^[-._A-Za-z0-9]{1,253}$/.test(key)
-    ? undefined
-    : { message: 'is not the key of a Secret', expected: 'use letters, digits, "-", "_" and "."' };
+const checkSecretKey = checkThat(/^[-._A-Za-z0-9]{1,253}$/, {
+  message: 'is not the key of a Secret',
+  expected: 'use letters, digits, "-", "_" and "."',
+});
 
 /** Schema of a reference to a value in a Secret of the manifest. checkProvidedReferences checks that the Secret exists. */
 const secretSource = object({
@@ -36,53 +36,38 @@ export const file = object({
     expected: 'leave it out, and fill the content in',
   }),
 }).superRefine(({ encoding = '', content, contentFrom }, context) => {
-  if (content !== undefined && content !== '' && contentFrom !== undefined) {
-    addWrong(context, { reason: 'Forbidden', message: 'content is set as well', expected: 'keep one of them' }, ['contentFrom']);
-  }
-  if (content !== undefined && content !== '' && decodeContent(new TextEncoder().encode(content), encoding) === undefined) {
-    addWrong(
-      context,
-      { message: `is not encoded as ${encoding}`, expected: 'encode it again, or write plain text and leave encoding out' },
-      ['content'],
-    );
-  }
+  if (content === undefined || content === '') return;
+  if (contentFrom !== undefined) addWrong(context, ['contentFrom'], conflictsWith('content'));
+  if (decodeContent(new TextEncoder().encode(content), encoding) !== undefined) return;
+  addWrong(context, ['content'], {
+    message: `is not encoded as ${encoding}`,
+    expected: 'encode it again, or write plain text and leave encoding out',
+  });
 });
 
-const checkUserName: Check<string> = (name) => {
-  if (name === 'root') {
-    return {
-      reason: 'Forbidden',
-      message: 'Slipway itself logs in to the machines as root',
-      expected: 'add a user with another name and sudo',
-    };
-  }
-  return /^[a-z_][a-z0-9_-]{0,31}$/.test(name)
-    ? undefined
-    : {
-        message: 'is not the name of a Linux user',
-        expected: 'use at most 32 lower case letters, digits, "-" and "_"',
-      };
-};
+const checkUserName = checkThat(/^[a-z_][a-z0-9_-]{0,31}$/, {
+  message: 'is not the name of a Linux user',
+  expected: 'use at most 32 lower case letters, digits, "-" and "_"',
+});
 
-const checkGroups: Check<string> = (groups) =>
-  /^[a-z_][a-z0-9_-]{0,31}( *, *[a-z_][a-z0-9_-]{0,31})*$/.test(groups)
-    ? undefined
-    : { message: 'is not a list of groups', expected: 'write "sudo,docker"' };
+const checkNotRoot = checkThat((name) => name !== 'root', {
+  reason: 'Forbidden',
+  message: 'Slipway itself logs in to the machines as root',
+  expected: 'add a user with another name and sudo',
+});
 
-const checkOneLine: Check<string> = (value) =>
-  value.length <= 256 && !/[\r\n\0]/.test(value)
-    ? undefined
-    : {
-        message: 'must be one line of at most 256 characters',
-        expected: 'write "ALL=(ALL) NOPASSWD:ALL", for example',
-      };
+const checkGroups = checkThat(/^[a-z_][a-z0-9_-]{0,31}( *, *[a-z_][a-z0-9_-]{0,31})*$/, {
+  message: 'is not a list of groups',
+  expected: 'write "sudo,docker"',
+});
 
-const checkFullName: Check<string> = (name) =>
-  checkOneLine(name) ?? (name.includes(':') ? { message: 'must not contain ":"', expected: 'leave the colon out' } : undefined);
+const checkOneLine = checkThat((value) => value.length <= 256 && !/[\r\n\0]/.test(value), {
+  message: 'must be one line of at most 256 characters',
+  expected: 'write "ALL=(ALL) NOPASSWD:ALL", for example',
+});
 
-const checkGroup: Check<string> = (group) =>
-  checkGroups(group) ??
-  (group.includes(',') ? { message: 'is not one group', expected: 'write one group, and more under groups' } : undefined);
+const checkNoColon = checkThat(/^[^:]*$/, { message: 'must not contain ":"', expected: 'leave the colon out' });
+const checkOneGroup = checkThat(/^[^,]*$/, { message: 'is not one group', expected: 'write one group, and more under groups' });
 
 export const checkPasswordHash: Check<string> = (hash) =>
   /^\$[0-9a-z]+\$[^\s:]+$/.test(hash) && hash.length <= 256
@@ -90,19 +75,19 @@ export const checkPasswordHash: Check<string> = (hash) =>
     : { message: 'is not a hashed password', expected: 'write the output of "mkpasswd --method=sha-512"' };
 
 export const user = object({
-  name: text(checkUserName).describe('Not root.'),
+  name: text(checkNotRoot, checkUserName).describe('Not root.'),
   shell: text(checkAbsolutePath).optional(),
   groups: text(checkGroups).optional().describe('Groups of the user, such as "sudo,docker". Missing groups are created.'),
-  primaryGroup: text(checkGroup).optional(),
+  primaryGroup: text(checkGroups, checkOneGroup).optional(),
   sudo: text(checkOneLine).optional().describe('A rule such as "ALL=(ALL) NOPASSWD:ALL".'),
   passwd: text(checkPasswordHash).optional().describe('A hash, never a password. Stored encrypted.'),
   passwdFrom: secretSource.optional().describe('Takes the password hash from a Secret of the manifest.'),
   lockPassword: z.boolean().optional().meta({ description: 'A locked password cannot be used to log in.', default: true }),
   sshAuthorizedKeys: list(text(checkPublicKey), { max: 100 }).optional().describe('Public keys.'),
-  gecos: text(checkFullName).optional().describe('Full name.'),
+  gecos: text(checkOneLine, checkNoColon).optional().describe('Full name.'),
   homeDir: text(checkAbsolutePath).optional(),
   inactive: z.boolean().optional().describe('Marks the account as expired, so that it cannot log in.'),
 }).superRefine(({ passwd, passwdFrom }, context) => {
   if (passwd === undefined || passwd === '' || passwdFrom === undefined) return;
-  addWrong(context, { reason: 'Forbidden', message: 'passwd is set as well', expected: 'keep one of them' }, ['passwdFrom']);
+  addWrong(context, ['passwdFrom'], conflictsWith('passwd'));
 });

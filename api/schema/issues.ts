@@ -6,7 +6,7 @@ import { formatPath, isSecretPath, showKey } from '../validation/hidden.ts';
 import { findLookalike } from '../validation/lookalikes.ts';
 import { findOtherSpelling } from '../validation/renamed-fields.ts';
 import { findNearest } from '../validation/suggestions.ts';
-import type { Wrong } from '../validation/wrong.ts';
+import { joinWords, missing, type Wrong } from '../validation/wrong.ts';
 
 export type Issue = z.core.$ZodIssue;
 
@@ -42,15 +42,7 @@ const OTHER_FORMS: Readonly<Record<string, { readonly record: string; readonly a
   },
 };
 
-const findOtherForm = ({
-  expected,
-  value,
-  field,
-}: {
-  readonly expected: string;
-  readonly value: unknown;
-  readonly field: string;
-}): string | undefined => {
+const findOtherForm = (field: string, value: unknown, expected: string): string | undefined => {
   const forms = OTHER_FORMS[/[eE]xtraArgs$/.test(field) ? 'arguments' : field];
   const isOther = expected === 'record' ? isListOfNamed(value) : isMap(value);
   return isOther && (expected === 'record' || expected === 'array') ? forms?.[expected] : undefined;
@@ -59,21 +51,15 @@ const findOtherForm = ({
 const isListOfNamed = (value: unknown): boolean =>
   Array.isArray(value) && value.length > 0 && value.every((item) => isMap(item) && 'name' in item);
 
-/** Joins values for a message, for example `"a", "b" or "c"`. */
-const joinValues = (values: readonly string[]): string =>
-  values.length < 2 ? values.join('') : `${values.slice(0, -1).join(', ')} or ${values.at(-1)}`;
-
 /** Matches zod's own messages. They contain no advice, so they are replaced. */
 const builtInMessage = /^Invalid input/;
 
 const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, value: unknown, path: Path): Wrong => {
-  const example = EXAMPLES[String(path.at(-1))];
-  if (value === undefined || value === null) {
-    const add = example ?? `add it: ${TYPES[expected]?.[0] ?? expected}`;
-    return { reason: 'Required value', message: 'is missing', expected: add };
-  }
+  const field = String(path.at(-1));
+  const example = Object.hasOwn(EXAMPLES, field) ? EXAMPLES[field] : undefined;
+  if (value === undefined || value === null) return missing(example ?? `add it: ${TYPES[expected]?.[0] ?? expected}`);
   const [article, instruction] = TYPES[expected] ?? [expected, `write a value of type ${expected}`];
-  const otherForm = findOtherForm({ expected, value, field: String(path.at(-1)) });
+  const otherForm = findOtherForm(field, value, expected);
   if (otherForm !== undefined) return { message: `must be ${article}`, expected: otherForm };
   if (!builtInMessage.test(message)) return { message: `must be ${article}`, expected: message };
   const isUnquoted = expected === 'string' && (typeof value === 'number' || typeof value === 'boolean') && !isSecretPath(path);
@@ -86,23 +72,19 @@ const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, v
 /** Converts an issue of zod to problems with their position in the file. Quotes no value that may be secret. */
 export const toProblems = (document: ManifestDocument, issue: Issue): readonly ManifestProblem[] => {
   const path = toPath(issue.path);
-  const at = (wrong: Wrong, where: Path = path): ManifestProblem => problemAt(document, where, wrong);
+  const at = (wrong: Wrong): ManifestProblem => problemAt(document, path, wrong);
   switch (issue.code) {
     case 'unrecognized_keys':
-      return issue.keys.map((key) =>
-        describeUnknown(
-          document,
-          path,
-          key,
-          issue.message.split(' ').filter((name) => name !== ''),
-        ),
-      );
+      return issue.keys.map((key) => describeUnknown(document, path, key, issue.message.match(/\S+/g) ?? []));
     case 'invalid_type':
       return [at(describeType(issue, valueAt(document, path), path))];
     case 'invalid_value': {
-      const values = joinValues(issue.values.filter((value) => value !== '').map((value) => JSON.stringify(value)));
+      const values = joinWords(
+        issue.values.filter((value) => value !== '').map((value) => JSON.stringify(value)),
+        'or',
+      );
       if (valueAt(document, path) === undefined) {
-        return [at({ reason: 'Required value', message: 'is missing', expected: `add it: ${values}` })];
+        return [at(missing(`add it: ${values}`))];
       }
       return [at({ reason: 'Unsupported value', message: 'is not an allowed value', expected: `use ${values}` })];
     }

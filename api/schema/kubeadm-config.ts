@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { checkAbsolutePath, checkContainerPath } from '../validation/paths.ts';
-import type { Check, Wrong } from '../validation/wrong.ts';
+import { checkOneOf, type Wrong } from '../validation/wrong.ts';
 import { apiServerFields, clusterConfigurationFields, clusterConfigurationSchema, typeMeta } from './cluster-configuration.ts';
-import { addWrong, integer, list, notSupported, object, only, text } from './fields.ts';
+import { checked, integer, list, notSupported, object, only, text } from './fields.ts';
 import { file, user } from './files-and-users.ts';
 import { kubeletConfigurationSchema } from './kubelet-configuration.ts';
 import { makeNodeRegistration, nodeRegistrationSchema } from './node-registration.ts';
@@ -17,11 +17,7 @@ const FIELD = /^[^\s\0#"'\\]{1,512}$/;
 const EXPECTED = 'write two to six fields, such as [tmpfs, /scratch, tmpfs, "size=64m"]';
 
 /** Schema of a mount in the form of cloud-init: device, mount point, type, options, dump, pass. */
-const mount = z.array(z.string()).superRefine((fields, context) => {
-  const [, point = ''] = fields;
-  const wrong = checkFields(fields) ?? checkContainerPath(point);
-  if (wrong !== undefined) addWrong(context, wrong);
-});
+const mount = checked(z.array(z.string()), (fields) => checkFields(fields) ?? checkContainerPath(fields[1] ?? ''));
 
 const checkFields = (fields: readonly string[]): Wrong | undefined => {
   if (fields.length < 2 || fields.length > 6) return { message: `has ${fields.length} fields`, expected: EXPECTED };
@@ -61,16 +57,8 @@ const OPTIONAL_PHASES = {
 } as const;
 
 const phases = (verb: keyof typeof OPTIONAL_PHASES) => {
-  const optional: readonly string[] = OPTIONAL_PHASES[verb];
-  const check: Check<string> = (phase) =>
-    optional.includes(phase)
-      ? undefined
-      : {
-          reason: 'Unsupported value',
-          message: `is not a phase of kubeadm ${verb} that can be left out`,
-          expected: `use ${optional.join(', ')}`,
-        };
-  return list(text(check), { max: 50, key: (phase) => phase })
+  const optional = OPTIONAL_PHASES[verb];
+  return list(text(checkOneOf(optional, `a phase of kubeadm ${verb} that can be left out`)), { max: 50, key: (phase) => phase })
     .optional()
     .describe(`Of ${optional.join(', ')}.`);
 };
@@ -223,7 +211,7 @@ export const workerConfigV1Beta2 = object({
 
 /** Fields that the init and join configurations of all versions share. Only v1beta2 has timeouts. */
 export type CommandManifest = Pick<NonNullable<WorkerConfigManifest['joinConfiguration']>, 'skipPhases' | 'patches'> & {
-  readonly timeouts?: unknown;
+  readonly timeouts?: z.output<typeof timeouts>;
 };
 export type ControlPlaneConfigManifest = z.output<typeof controlPlaneConfigSchema>;
 export type WorkerConfigManifest = z.output<typeof workerConfigSchema>;

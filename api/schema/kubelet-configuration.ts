@@ -1,23 +1,12 @@
 import { z } from 'zod';
 import { parseQuantity } from '../quantity.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkOneOf, type Check } from '../validation/wrong.ts';
 import { addWrong, integer, object, text } from './fields.ts';
 import { textMap } from './metadata.ts';
 
-const oneOf =
-  (what: string, names: readonly string[]): Check<string> =>
-  (name) =>
-    names.includes(name) ? undefined : { reason: 'Unsupported value', message: `is not ${what}`, expected: `use ${names.join(', ')}` };
-
-const signal = oneOf('an eviction signal', [
-  'memory.available',
-  'nodefs.available',
-  'nodefs.inodesFree',
-  'imagefs.available',
-  'imagefs.inodesFree',
-  'pid.available',
-]);
+const SIGNALS = ['memory.available', 'nodefs.available', 'nodefs.inodesFree', 'imagefs.available', 'imagefs.inodesFree', 'pid.available'];
+const signal = checkOneOf(SIGNALS, 'an eviction signal');
 
 const quantity: Check<string> = (value) =>
   parseQuantity(value) === undefined ? { message: 'is not a quantity', expected: 'write a quantity such as "500Mi" or "100m"' } : undefined;
@@ -32,7 +21,7 @@ const imageAge: Check<string> = (value) =>
   (parseDuration(value) ?? 0) > 120_000 ? undefined : { message: 'must be longer than 2m', expected: 'write a duration such as "168h"' };
 
 const reserved = textMap({
-  key: oneOf('a resource that a kubelet can reserve', ['cpu', 'memory', 'ephemeral-storage', 'pid']),
+  key: checkOneOf(['cpu', 'memory', 'ephemeral-storage', 'pid'], 'a resource that a kubelet can reserve'),
   value: () => quantity,
 }).optional();
 const thresholds = textMap({ key: signal, value: () => threshold }).optional();
@@ -66,7 +55,7 @@ export const kubeletConfigurationSchema = object({
     .meta({ description: "Gives Pods the runtime's seccomp profile unless they name one.", default: false }),
 }).superRefine(({ imageGCHighThresholdPercent: high = 85, imageGCLowThresholdPercent: low = 80 }, context) => {
   if (low < high) return;
-  addWrong(context, {
+  addWrong(context, [], {
     message: `imageGCLowThresholdPercent (${low}) must be below imageGCHighThresholdPercent (${high})`,
     expected: 'set both',
   });

@@ -16,7 +16,7 @@ const requirement = object({
   const wrong = takesValues
     ? { reason: 'Required value' as const, message: 'must not be empty', expected: 'write the values, or use Exists' }
     : { reason: 'Forbidden' as const, message: `${operator} takes no values`, expected: 'leave it out' };
-  addWrong(context, wrong, ['values']);
+  addWrong(context, ['values'], wrong);
 });
 
 /** Schema of Kubernetes' LabelSelector. An empty selector is valid unless `whenEmpty` describes why it is not. */
@@ -26,5 +26,5 @@ export const labelSelector = (whenEmpty?: { readonly message: string; readonly e
     matchExpressions: list(requirement, { max: LIMITS.labels }).optional(),
   }).superRefine(({ matchLabels = {}, matchExpressions = [] }, context) => {
     if (whenEmpty === undefined || Object.keys(matchLabels).length + matchExpressions.length > 0) return;
-    addWrong(context, { reason: 'Required value', ...whenEmpty });
+    addWrong(context, [], { reason: 'Required value', ...whenEmpty });
   });

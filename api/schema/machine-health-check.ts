@@ -22,10 +22,8 @@ const healthCheckFields = {
 /** Fields of a Node condition, except its timeout. */
 const conditionFields = { type: text(checkConditionType), status: z.enum(['True', 'False', 'Unknown']) };
 
-const checkBadStatus = (condition: { readonly type: string; readonly status: string }, context: z.RefinementCtx): void => {
-  const wrong = checkConditionStatus(condition);
-  if (wrong !== undefined) addWrong(context, wrong, ['status']);
-};
+const checkBadStatus = (condition: { readonly type: string; readonly status: string }, context: z.RefinementCtx): void =>
+  addWrong(context, ['status'], checkConditionStatus(condition));
 
 const CONDITIONS = 'A Machine is unhealthy if its Node has one of these conditions for the given time.';
 
@@ -68,7 +66,7 @@ const unhealthyRange = z
     const [min, max] = [Number(from), Number(to)];
     if (min <= max) return { min, max };
     const message = min > max ? 'has a minimum that is larger than its maximum' : 'is not a range of numbers of Machines';
-    addWrong(context, { message, expected: `write ${min > max ? `"[${max}-${min}]"` : 'a range such as "[3-5]"'}` });
+    addWrong(context, [], { message, expected: `write ${min > max ? `"[${max}-${min}]"` : 'a range such as "[3-5]"'}` });
     return z.NEVER;
   })
   .optional()

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
-import { addWrong, asDuration, integer, list, notSupported, object, text, YEAR_SECONDS } from './fields.ts';
+import { addWrong, asDuration, checked, integer, list, notSupported, object, text, YEAR_SECONDS } from './fields.ts';
 import { taintFields } from './node-registration.ts';
 import { checkVersion } from '../validation/versions.ts';
 import type { Check } from '../validation/wrong.ts';
@@ -22,9 +22,11 @@ const machineTaint = object({
   propagation: z.enum(['Always', 'OnInitialization']),
 }).superRefine(({ key }, context) => {
   if (!OWN_TAINT.test(key)) return;
-  addWrong(context, { reason: 'Forbidden', message: "Cluster API's controllers set this taint themselves", expected: 'leave it out' }, [
-    'key',
-  ]);
+  addWrong(context, ['key'], {
+    reason: 'Forbidden',
+    message: "Cluster API's controllers set this taint themselves",
+    expected: 'leave it out',
+  });
 });
 
 /** Fields of a Machine template that are the same in all versions of Cluster API. */
@@ -54,16 +56,14 @@ export const machineFields = {
 };
 
 export const onlyNumber = (accepted: number, message: string) =>
-  z
-    .number()
-    .superRefine((value, context) => {
-      if (value === accepted) return;
-      const isWhole = Number.isInteger(value) && value >= 0;
-      const wrong = isWhole
-        ? { reason: 'Unsupported value' as const, message }
-        : { message: 'must be a whole number that is not negative' };
-      addWrong(context, { ...wrong, expected: `leave it out, or use ${accepted}` });
-    })
+  checked(z.number(), (value) => {
+    if (value === accepted) return undefined;
+    const expected = `leave it out, or use ${accepted}`;
+    const isWhole = Number.isInteger(value) && value >= 0;
+    return isWhole
+      ? { reason: 'Unsupported value', message, expected }
+      : { message: 'must be a whole number that is not negative', expected };
+  })
     .meta({ enum: [accepted], description: `Nothing else is taken: ${message}` })
     .optional();
 

@@ -13,13 +13,10 @@ export const textMap = ({
   value: checkValue,
 }: {
   readonly key: Check<string>;
-  readonly value?: (key: string) => Check<string>;
+  readonly value: (key: string) => Check<string>;
 }) =>
   z.record(z.string(), z.string()).superRefine((entries, context) => {
-    for (const [key, value] of Object.entries(entries)) {
-      const wrong = checkKey(key) ?? checkValue?.(key)(value);
-      if (wrong !== undefined) addWrong(context, wrong, [key]);
-    }
+    for (const [key, value] of Object.entries(entries)) addWrong(context, [key], checkKey(key) ?? checkValue(key)(value));
   });
 
 export const labels = checked(textMap({ key: checkLabelKey, value: () => checkLabelValue }), (entries) => {
@@ -42,6 +39,20 @@ const checkAnnotation =
 
 const annotations = checked(textMap({ key: checkLabelKey, value: checkAnnotation }), checkAnnotationsSize);
 
+/** Metadata that API servers and controllers add to objects. */
+export const writtenMetadata = {
+  uid: writtenByServer,
+  resourceVersion: writtenByServer,
+  generation: writtenByServer,
+  creationTimestamp: writtenByServer,
+  deletionTimestamp: writtenByServer,
+  deletionGracePeriodSeconds: writtenByServer,
+  selfLink: writtenByServer,
+  managedFields: writtenByServer,
+  ownerReferences: writtenByServer,
+  finalizers: writtenByServer,
+};
+
 const objectMeta = (checkOwnName: Check<string>) =>
   object({
     name: text(checkOwnName),
@@ -51,16 +62,7 @@ const objectMeta = (checkOwnName: Check<string>) =>
     labels: labels.optional(),
     annotations: annotations.optional(),
     generateName: notSupported('each object of a manifest needs a fixed name', 'set metadata.name'),
-    uid: writtenByServer(),
-    resourceVersion: writtenByServer(),
-    generation: writtenByServer(),
-    creationTimestamp: writtenByServer(),
-    deletionTimestamp: writtenByServer(),
-    deletionGracePeriodSeconds: writtenByServer(),
-    selfLink: writtenByServer(),
-    managedFields: writtenByServer(),
-    ownerReferences: writtenByServer(),
-    finalizers: writtenByServer(),
+    ...writtenMetadata,
   });
 
 const usualMeta = objectMeta(checkObjectName);
@@ -82,4 +84,4 @@ export const headOf = <K extends Kind>(kind: K, version?: Version<K>) => {
 export const templateMeta = object({ labels: labels.optional(), annotations: annotations.optional() });
 
 /** Schema of `status`, which objects contain that were saved from an API server. */
-export const status = writtenByServer();
+export const status = writtenByServer;

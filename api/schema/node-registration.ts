@@ -4,6 +4,7 @@ import { checkKubeletArgument, CLOUD_ARGUMENTS } from '../validation/arguments.t
 import { checkLabelKey, checkLabelValue } from '../validation/labels.ts';
 import { argumentMap, type ArgumentsSchema } from './arguments.ts';
 import { list, notSupported, object, only, text } from './fields.ts';
+import { checkThat } from '../validation/wrong.ts';
 
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] as const;
 
@@ -22,10 +23,10 @@ const CRI_SOCKETS = ['/run/containerd/containerd.sock', '/var/run/containerd/con
 /** Placeholders of cloud-init for the machine's host name. It is the Node's name anyway. */
 const MACHINE_NAMES = ['{{ ds.meta_data.local_hostname }}', '{{ ds.meta_data.hostname }}', '{{ local_hostname }}'];
 
-const checkPreflightError = (name: string) =>
-  /^[A-Za-z0-9][\w.-]{0,252}$/.test(name)
-    ? undefined
-    : { message: 'is not the name of a preflight check', expected: 'write a name such as "Swap" or "NumCPU"' };
+const checkPreflightError = checkThat(/^[A-Za-z0-9][\w.-]{0,252}$/, {
+  message: 'is not the name of a preflight check',
+  expected: 'write a name such as "Swap" or "NumCPU"',
+});
 
 export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
   object({

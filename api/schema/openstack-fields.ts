@@ -4,7 +4,7 @@ import type { OpenStackSelector } from '../openstack-parameters.ts';
 import { isMap, type Path } from '../read/manifest-document.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { notUsed, type Warning } from '../validation/warning.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkThat } from '../validation/wrong.ts';
 import { checked, isUnset, list, notSupported, object, only, text } from './fields.ts';
 
 /** Schemas that OpenStackCluster and OpenStackMachineTemplate share. */
@@ -33,10 +33,10 @@ export const listIgnored = (value: unknown, path: Path): readonly Warning[] => {
   return isMap(value) ? Object.entries(value).flatMap(([key, inner]) => listIgnored(inner, [...path, key])) : [];
 };
 
-const checkWord: Check<string> = (value) =>
-  /^[^\p{Cc}-]\P{Cc}{0,254}$/u.test(value)
-    ? undefined
-    : { message: 'must be one line of 1 to 255 characters that does not begin with "-"', expected: 'write it as OpenStack shows it' };
+const checkWord = checkThat(/^[^\p{Cc}-]\P{Cc}{0,254}$/u, {
+  message: 'must be one line of 1 to 255 characters that does not begin with "-"',
+  expected: 'write it as OpenStack shows it',
+});
 
 export const word = text(checkWord);
 

@@ -16,6 +16,7 @@ import {
   words,
 } from './openstack-fields.ts';
 import { providerID } from './machines.ts';
+import { checkThat } from '../validation/wrong.ts';
 
 const PLAIN_PORT = ['Slipway makes an ordinary port for each machine', 'leave it out'] as const;
 const PORT_NAMES = 'Slipway finds a port by the name and description that it gives it';
@@ -24,10 +25,8 @@ const SAME_TEMPLATE = 'all Machines of the template would have the same address'
 const securityGroups = list(resourceSelector, { max: 20 }).optional();
 const byName = selectorOf(object({ name: optionalWord }));
 
-const key = text((value) =>
-  /^[\w.: -]{1,255}$/.test(value)
-    ? undefined
-    : { message: 'is not a key that Nova accepts', expected: 'use letters, digits, "-", "_", "." and ":"' },
+const key = text(
+  checkThat(/^[\w.: -]{1,255}$/, { message: 'is not a key that Nova accepts', expected: 'use letters, digits, "-", "_", "." and ":"' }),
 );
 
 const port = object({

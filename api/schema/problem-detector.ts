@@ -5,15 +5,14 @@ import { checkGoPattern } from '../validation/go-patterns.ts';
 import { checkAbsolutePath } from '../validation/paths.ts';
 import { checkConditionType } from '../validation/signals.ts';
 import { addWrong, integer, list, object, text } from './fields.ts';
+import { checkThat, missing } from '../validation/wrong.ts';
 
 const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/;
 /** Matches a valid source name of a node-problem-detector monitor. It is restricted, because it becomes part of a file name. */
 const SOURCE = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const LONGEST = 1024;
 
-const reason = text((value) =>
-  REASON.test(value) ? undefined : { message: 'is not the reason of a condition', expected: 'write one word, such as "DiskIsFull"' },
-);
+const reason = text(checkThat(REASON, { message: 'is not the reason of a condition', expected: 'write one word, such as "DiskIsFull"' }));
 const line = text((value) =>
   value.length > LONGEST ? { reason: 'Too long', message: `has more than ${LONGEST} characters`, expected: 'shorten it' } : undefined,
 );
@@ -50,10 +49,11 @@ const FILELOG = ['timestamp', 'message', 'timestampFormat'] as const;
 const monitor = object({
   plugin: z.enum(['kmsg', 'filelog', 'custom']).describe('Reads a log (kmsg, filelog), or runs programs (custom).'),
   pluginConfig: pluginConfig.optional(),
-  source: text((value) =>
-    SOURCE.test(value)
-      ? undefined
-      : { message: 'is not the name of a monitor', expected: 'write lowercase letters, digits, "-" and ".", such as "disk-monitor"' },
+  source: text(
+    checkThat(SOURCE, {
+      message: 'is not the name of a monitor',
+      expected: 'write lowercase letters, digits, "-" and ".", such as "disk-monitor"',
+    }),
   ).describe('Name of the monitor. `kernel-monitor` and `service-monitor` replace the built-in ones.'),
   logPath: text(checkAbsolutePath).optional().describe('Of a log.'),
   lookback: text(checkDuration).optional().describe('How far back the monitor reads the log when it starts.'),
@@ -68,29 +68,24 @@ const monitor = object({
   rules: list(rule, { max: LIMITS.conditions }),
 }).superRefine(({ plugin, pluginConfig: config = {}, logPath, conditions, rules }, context) => {
   const isLog = plugin !== 'custom';
-  const missing = (path: (string | number)[], expected: string): void =>
-    addWrong(context, { reason: 'Required value', message: 'is missing', expected }, path);
-  if (isLog && logPath === undefined) missing(['logPath'], `add it: ${plugin === 'kmsg' ? '"/dev/kmsg"' : 'the path of the log'}`);
+  const demand = (path: (string | number)[], expected: string): void => addWrong(context, path, missing(expected));
+  if (isLog && logPath === undefined) demand(['logPath'], `add it: ${plugin === 'kmsg' ? '"/dev/kmsg"' : 'the path of the log'}`);
   if (plugin === 'filelog') {
     for (const field of FILELOG) {
-      if (config[field] === undefined) missing(['pluginConfig', field], 'add it: the monitor needs it to parse log lines');
+      if (config[field] === undefined) demand(['pluginConfig', field], 'add it: the monitor needs it to parse log lines');
     }
   }
   for (const [index, { type, condition, pattern, path }] of rules.entries()) {
-    if (isLog && pattern === undefined) missing(['rules', index, 'pattern'], 'add it: a regular expression');
-    if (!isLog && path === undefined) missing(['rules', index, 'path'], 'add it: the path of a program on the Machine');
+    if (isLog && pattern === undefined) demand(['rules', index, 'pattern'], 'add it: a regular expression');
+    if (!isLog && path === undefined) demand(['rules', index, 'path'], 'add it: the path of a program on the Machine');
     if (type === 'temporary' || conditions.some((one) => one.type === condition)) continue;
-    if (condition === undefined) missing(['rules', index, 'condition'], 'add it: the type of a condition');
+    if (condition === undefined) demand(['rules', index, 'condition'], 'add it: the type of a condition');
     else {
-      addWrong(
-        context,
-        {
-          reason: 'Not found',
-          message: 'is not among the conditions of this monitor',
-          expected: 'add it there, with reason and message for a healthy Node',
-        },
-        ['rules', index, 'condition'],
-      );
+      addWrong(context, ['rules', index, 'condition'], {
+        reason: 'Not found',
+        message: 'is not among the conditions of this monitor',
+        expected: 'add it there, with reason and message for a healthy Node',
+      });
     }
   }
 });

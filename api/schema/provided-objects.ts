@@ -23,9 +23,9 @@ const data = z.record(z.string(), z.unknown()).transform((entries, context) => {
   for (const [key, value] of Object.entries(entries)) {
     const isShown = DATA_KEY.test(key) && !looksSecret(key);
     if (!DATA_KEY.test(key)) {
-      addWrong(context, { message: 'a key is not valid', expected: 'use letters, digits, "-", "_" and "."' });
+      addWrong(context, [], { message: 'a key is not valid', expected: 'use letters, digits, "-", "_" and "."' });
     } else if (typeof value !== 'string') {
-      addWrong(context, { message: 'must be a string', expected: 'write a string' }, isShown ? [key] : []);
+      addWrong(context, isShown ? [key] : [], { message: 'must be a string', expected: 'write a string' });
     } else texts[key] = value;
   }
   return texts;

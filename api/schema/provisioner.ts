@@ -5,20 +5,19 @@ import { parseQuantity } from '../quantity.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
-import type { Check } from '../validation/wrong.ts';
+import { checkThat, type Check } from '../validation/wrong.ts';
 import { addWrong, checked, integer, list, object, text } from './fields.ts';
 import { labels } from './metadata.ts';
 
 export const checkArgument: Check<string> = (value) =>
   value === '' || value.includes('\0') ? { message: 'must be a word', expected: 'write an argument of the program' } : undefined;
 
-const checkCommand: Check<string> = (value) =>
-  /^(?:\/[^\0]+|\w[\w.+-]*)$/.test(value)
-    ? undefined
-    : { message: 'is not a program', expected: "write an absolute path, or a name from the worker's PATH; arguments go into args" };
+const checkCommand = checkThat(/^(?:\/[^\0]+|\w[\w.+-]*)$/, {
+  message: 'is not a program',
+  expected: "write an absolute path, or a name from the worker's PATH; arguments go into args",
+});
 
-const checkVariable: Check<string> = (name) =>
-  /^[A-Za-z_]\w*$/.test(name) ? undefined : { message: 'is not the name of a variable', expected: 'use letters, digits and "_"' };
+const checkVariable = checkThat(/^[A-Za-z_]\w*$/, { message: 'is not the name of a variable', expected: 'use letters, digits and "_"' });
 
 export const checkVariableValue: Check<string> = (value) =>
   value.includes('\0') || value.length > LIMITS.variableLength
@@ -59,7 +58,7 @@ const variable = object({
   }).optional(),
 }).superRefine(({ value, valueFrom }, context) => {
   if ((value === undefined) !== (valueFrom === undefined)) return;
-  addWrong(context, { message: 'needs exactly one of value and valueFrom', expected: 'write one of them' });
+  addWrong(context, [], { message: 'needs exactly one of value and valueFrom', expected: 'write one of them' });
 });
 
 const machines = (min: number) => integer({ min, max: LIMITS.hosts, expected: `use a number from ${min} to ${LIMITS.hosts}` });
@@ -85,5 +84,5 @@ export const provisioner = object({
     .meta({ description: 'For one call of the program, and for a new machine to answer SSH.', default: DEFAULT_PROVISIONER.timeout }),
 }).superRefine(({ minMachines = 0, maxMachines = DEFAULT_PROVISIONER.maxMachines }, context) => {
   if (minMachines <= maxMachines) return;
-  addWrong(context, { message: `is above maxMachines, ${maxMachines}`, expected: 'lower it, or raise maxMachines' }, ['minMachines']);
+  addWrong(context, ['minMachines'], { message: `is above maxMachines, ${maxMachines}`, expected: 'lower it, or raise maxMachines' });
 });

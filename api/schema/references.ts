@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { apiVersionOf, apiVersionsOf, KINDS, withArticle, type Kind } from '../kinds.ts';
-import { checkApiVersion, quoteAll } from '../validation/api-versions.ts';
+import { checkApiVersion } from '../validation/api-versions.ts';
 import { checkNamespace, checkObjectName } from '../validation/names.ts';
 import { checked, notSupported, object, text } from './fields.ts';
+import { quoteAll } from '../validation/wrong.ts';
 
 const NOT_PART = 'a reference names its object by kind and name';
 

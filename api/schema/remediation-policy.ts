@@ -3,7 +3,7 @@ import { LIMITS } from '../limits.ts';
 import { REMEDIATION_ACTIONS } from '../remediation.ts';
 import { checkDuration } from '../validation/durations.ts';
 import { checkSignal, checkTaint, normalizeSignal } from '../validation/signals.ts';
-import type { Wrong } from '../validation/wrong.ts';
+import { missing, type Wrong } from '../validation/wrong.ts';
 import { addWrong, list, object, olderName, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import { taintFields } from './node-registration.ts';
@@ -31,25 +31,18 @@ const rule = object({
   rung: olderName(ACTIONS.optional(), 'action'),
   after: text(checkDuration).optional().meta({ description: 'How long the signal must last before the action begins.', default: '0s' }),
   taint: object(taintFields)
-    .superRefine((taint, context) => {
-      const wrong = checkTaint(taint.key);
-      if (wrong !== undefined) addWrong(context, wrong, ['key']);
-    })
+    .superRefine(({ key }, context) => addWrong(context, ['key'], checkTaint(key)))
     .optional()
     .describe('Taint that the Node has while the signal lasts.'),
 })
   .transform(({ action, rung, ...others }, context) => {
     const refuse = (wrong: Wrong): never => {
-      addWrong(context, wrong, [rung === undefined ? 'action' : 'rung']);
+      addWrong(context, [rung === undefined ? 'action' : 'rung'], wrong);
       return z.NEVER;
     };
     const wanted = action ?? rung;
     if (wanted === undefined) {
-      return refuse({
-        reason: 'Required value',
-        message: 'is missing',
-        expected: 'add it: "restart", "reprovision", "breakfix" or "ignore"',
-      });
+      return refuse(missing('add it: "restart", "reprovision", "breakfix" or "ignore"'));
     }
     if (action !== undefined && rung !== undefined) {
       return refuse({ message: 'is the older name of action, and this rule has both', expected: 'leave it out' });
@@ -73,11 +66,10 @@ const checkTaintValues = (rules: readonly Tainting[], context: z.RefinementCtx):
     const [value, before = value] = [taint.value ?? '', values.get(id)];
     values.set(id, before);
     if (value !== before) {
-      addWrong(context, { message: 'another rule gives this taint another value', expected: `use "${before}", or another key` }, [
-        index,
-        'taint',
-        'value',
-      ]);
+      addWrong(context, [index, 'taint', 'value'], {
+        message: 'another rule gives this taint another value',
+        expected: `use "${before}", or another key`,
+      });
     }
   }
 };

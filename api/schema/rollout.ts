@@ -51,7 +51,7 @@ export const amount = z
   .transform((value, context): Amount => {
     const read = readAmount(value);
     if (read !== undefined) return read;
-    addWrong(context, {
+    addWrong(context, [], {
       message: 'must be a number of machines or a percentage',
       expected: `use a number from 0 to ${LIMITS.machines}, or a percentage from "0%" to "100%"`,
     });
@@ -100,7 +100,7 @@ export const checkAmounts = ({ type, rollingUpdate }: DeploymentStrategy, contex
     message: 'no machine could be replaced: maxUnavailable is 0 as well, which is its default',
     expected: 'use 1 for maxSurge or for maxUnavailable',
   };
-  addWrong(context, wrong, ['rollingUpdate', 'maxSurge']);
+  addWrong(context, ['rollingUpdate', 'maxSurge'], wrong);
 };
 
 export const minReadySeconds = seconds(0)

@@ -4,9 +4,10 @@ import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin } from '..
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkComponent, checkRepositoryUri, checkSigningKey, checkSuite } from '../validation/package-repository.ts';
-import { addWrong, integer, list, object, text } from './fields.ts';
+import { addWrong, checked, integer, list, notEmpty, object, text } from './fields.ts';
 import { headOf, labels, status } from './metadata.ts';
 import { checkArgument, provisioner } from './provisioner.ts';
+import { conflictsWith, missing } from '../validation/wrong.ts';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
 
@@ -26,20 +27,21 @@ const packageRepository = object({
 }).superRefine(({ suites = [], components }, context) => {
   const areFolders = suites.length > 0 && suites.every((suite) => suite.endsWith('/'));
   if (areFolders && components !== undefined) {
-    addWrong(context, { reason: 'Forbidden', message: 'a suite that is a folder has no components', expected: 'leave them out' }, [
-      'components',
-    ]);
+    addWrong(context, ['components'], {
+      reason: 'Forbidden',
+      message: 'a suite that is a folder has no components',
+      expected: 'leave them out',
+    });
   }
 });
 
 const port = integer({ min: 1, max: 65_535, expected: 'use a port such as 22' }).optional();
 const sshKeySecretRef = object({ name: text(checkObjectName) }).optional();
 
-const command = list(text(checkArgument), { max: LIMITS.powerArguments }).superRefine((words, context) => {
-  if (words.length === 0) {
-    addWrong(context, { reason: 'Required value', message: 'must not be empty', expected: 'name a program, and its arguments one by one' });
-  }
-});
+const command = checked(
+  list(text(checkArgument), { max: LIMITS.powerArguments }),
+  notEmpty('name a program, and its arguments one by one'),
+);
 const power = object({
   on: command.describe('Switches a host on, as in `[ipmitool, -H, "{name}-bmc", -f, /etc/slipway/bmc-password, power, "on"]`.'),
   off: command.optional().describe('Switches a host off. Slipway uses it to restart a host that does not answer.'),
@@ -67,7 +69,7 @@ const host = object({
   sshKeySecretRef: sshKeySecretRef.describe("Unless set: the pool's."),
 }).superRefine(({ hostKey, hostKeyFingerprint }, context) => {
   if (hostKey === undefined || hostKeyFingerprint === undefined) return;
-  addWrong(context, { reason: 'Forbidden', message: 'hostKey is set as well', expected: 'keep one of them' }, ['hostKeyFingerprint']);
+  addWrong(context, ['hostKeyFingerprint'], conflictsWith('hostKey'));
 });
 
 /** Slipway's own kind: hosts on which clusters can be created. They belong to the installation, not to one cluster. */
@@ -93,7 +95,7 @@ export const sshHostPoolSchema = object({
     hosts: list(host, { max: LIMITS.hosts }).optional(),
   }).superRefine((spec, context) => {
     if (spec.hosts !== undefined || spec.provisioner !== undefined) return;
-    addWrong(context, { reason: 'Required value', message: 'is missing', expected: 'list the hosts, or name a provisioner' }, ['hosts']);
+    addWrong(context, ['hosts'], missing('list the hosts, or name a provisioner'));
   }),
   status,
 });

@@ -4,11 +4,12 @@ import { LIMITS } from '../limits.ts';
 import { checkEndpointHost, checkSharedAddress } from '../validation/hosts.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { failureDomains, failureDomainsV1Beta2, preLoadImages } from './docker.ts';
-import { addWrong, integer, isUnset, list, object, text } from './fields.ts';
+import { addWrong, checked, integer, isUnset, list, notEmpty, object, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
 import { headOf, status, templateMeta } from './metadata.ts';
 import { parameters } from './provisioner.ts';
 import { providerID } from './machines.ts';
+import { conflictsWith, missing } from '../validation/wrong.ts';
 
 /** Treats an endpoint with an empty host and port 0 as not set, because Cluster API writes it that way. */
 const orUnset = <Schema extends z.ZodType>(schema: Schema) =>
@@ -24,16 +25,10 @@ const controlPlaneEndpoint = orUnset(
 ).describe('Where clients reach the API servers. Default: the address of the only control-plane Machine, which then cannot be replaced.');
 
 const loadBalancer = object({
-  hosts: list(text(checkObjectName), { max: LIMITS.loadBalancerHosts, key: (name) => name })
-    .superRefine((hosts, context) => {
-      if (hosts.length === 0) {
-        addWrong(context, {
-          reason: 'Required value',
-          message: 'must not be empty',
-          expected: 'name two hosts of the inventory; they are then not used for Machines',
-        });
-      }
-    })
+  hosts: checked(
+    list(text(checkObjectName), { max: LIMITS.loadBalancerHosts, key: (name) => name }),
+    notEmpty('name two hosts of the inventory; they are then not used for Machines'),
+  )
     .optional()
     .describe('Names of the inventory hosts that run HAProxy. If one fails, the address moves to another.'),
   pool: text(checkObjectName)
@@ -45,12 +40,11 @@ const loadBalancer = object({
 })
   .superRefine((given, context) => {
     if (given.pool === undefined && given.hosts === undefined) {
-      const expected = 'name two hosts of the inventory, or write pool with an SSHHostPool that has a provisioner';
-      addWrong(context, { reason: 'Required value', message: 'is missing', expected }, ['hosts']);
+      addWrong(context, ['hosts'], missing('name two hosts of the inventory, or write pool with an SSHHostPool that has a provisioner'));
     }
     for (const field of ['hosts', 'virtualRouterID'] as const) {
       if (given.pool === undefined || given[field] === undefined) continue;
-      addWrong(context, { reason: 'Forbidden', message: 'pool is set as well', expected: 'keep one of them' }, [field]);
+      addWrong(context, [field], conflictsWith('pool'));
     }
   })
   .optional();
@@ -60,8 +54,8 @@ const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1
     ...headOf('SSHCluster', version),
     spec: object({ controlPlaneEndpoint, loadBalancer, failureDomains: domains.optional() })
       .superRefine((spec, context) => {
-        const wrong = spec.loadBalancer?.hosts === undefined ? undefined : checkSharedAddress(spec.controlPlaneEndpoint?.host ?? '');
-        if (wrong !== undefined) addWrong(context, wrong, ['controlPlaneEndpoint', 'host']);
+        if (spec.loadBalancer?.hosts === undefined) return;
+        addWrong(context, ['controlPlaneEndpoint', 'host'], checkSharedAddress(spec.controlPlaneEndpoint?.host ?? ''));
       })
       .optional(),
     status,
@@ -86,8 +80,7 @@ const sshMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
           providerID,
         }).superRefine((spec, context) => {
           if (spec.parameters === undefined || spec.pool !== undefined) return;
-          const expected = 'name the SSHHostPool whose provisioner gets the parameters';
-          addWrong(context, { reason: 'Required value', message: 'is missing', expected }, ['pool']);
+          addWrong(context, ['pool'], missing('name the SSHHostPool whose provisioner gets the parameters'));
         }),
       }),
     }),

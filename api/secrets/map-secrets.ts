@@ -1,5 +1,6 @@
 import type { BootstrapSpec, DesiredCluster, ProvidedKeyPair, ResourceSet, SecretValue } from '../desired-cluster.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
+import { defined } from '../defined.ts';
 
 type Convert = (value: SecretValue, path: string) => SecretValue;
 
@@ -15,11 +16,11 @@ export const mapSecrets = (cluster: DesiredCluster, fn: Convert): DesiredCluster
   ...cluster,
   controlPlane: {
     ...cluster.controlPlane,
-    bootstrap: mapBootstrap({ bootstrap: cluster.controlPlane.bootstrap, path: 'controlPlane.bootstrap', fn }),
+    bootstrap: mapBootstrap(cluster.controlPlane.bootstrap, 'controlPlane.bootstrap', fn),
   },
   machineDeployments: cluster.machineDeployments.map((deployment) => {
     const path = `machineDeployments[${deployment.name}].bootstrap`;
-    return { ...deployment, bootstrap: mapBootstrap({ bootstrap: deployment.bootstrap, path, fn }) };
+    return { ...deployment, bootstrap: mapBootstrap(deployment.bootstrap, path, fn) };
   }),
   ...(cluster.resourceSets === undefined ? {} : { resourceSets: cluster.resourceSets.map((set) => mapSet(set, fn)) }),
   ...(cluster.pki === undefined ? {} : { pki: mapPki(cluster.pki, fn) }),
@@ -54,15 +55,7 @@ const mapPki = (pki: NonNullable<DesiredCluster['pki']>, fn: Convert): NonNullab
   ),
 });
 
-const mapBootstrap = ({
-  bootstrap,
-  path,
-  fn,
-}: {
-  readonly bootstrap: BootstrapSpec;
-  readonly path: string;
-  readonly fn: Convert;
-}): BootstrapSpec => ({
+const mapBootstrap = (bootstrap: BootstrapSpec, path: string, fn: Convert): BootstrapSpec => ({
   ...bootstrap,
   files: bootstrap.files.map((file, index) => ({
     ...file,
@@ -73,9 +66,7 @@ const mapBootstrap = ({
   ),
   preKubeadmCommands: bootstrap.preKubeadmCommands.map((command, index) => fn(command, `${path}.preKubeadmCommands[${index}]`)),
   postKubeadmCommands: bootstrap.postKubeadmCommands.map((command, index) => fn(command, `${path}.postKubeadmCommands[${index}]`)),
-  ...(bootstrap.bootCommands === undefined
-    ? {}
-    : { bootCommands: bootstrap.bootCommands.map((command, index) => fn(command, `${path}.bootCommands[${index}]`)) }),
+  ...defined({ bootCommands: bootstrap.bootCommands?.map((command, index) => fn(command, `${path}.bootCommands[${index}]`)) }),
 });
 
 /** Returns all secrets of a cluster with their paths, in the order in which {@link mapSecrets} visits them. */

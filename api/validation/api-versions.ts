@@ -1,15 +1,12 @@
 import { apiVersionsOf, findVersion, KINDS, type Kind } from '../kinds.ts';
-import type { Wrong } from './wrong.ts';
-
-/** Quotes values and joins them for a message, for example `"a" or "b"`. */
-export const quoteAll = (values: readonly string[]): string => values.map((value) => JSON.stringify(value)).join(' or ');
+import { missing, quoteAll, type Wrong } from './wrong.ts';
 
 /** Returns what is wrong with the apiVersion of a kind; undefined if it is valid. */
 export const checkApiVersion = (kind: Kind, apiVersion: unknown): Wrong | undefined => {
   if (findVersion(kind, apiVersion) !== undefined) return undefined;
   const expected = `use ${quoteAll(apiVersionsOf(kind))}`;
   if (typeof apiVersion !== 'string' || apiVersion === '') {
-    return { reason: 'Required value', message: 'is missing', expected };
+    return missing(expected);
   }
   return { reason: 'Unsupported value', message: describe(kind, apiVersion), expected };
 };

@@ -1,6 +1,7 @@
 import { parseDuration } from './durations.ts';
 import { checkNodeLabels } from './labels.ts';
 import type { Check, Wrong } from './wrong.ts';
+import { CONTROL } from './paths.ts';
 
 /** Checks the name of an extra argument, which is a flag without its dashes. */
 export const checkArgumentName: Check<string> = (name) => {
@@ -17,7 +18,7 @@ const NETWORK = 'set spec.clusterNetwork of the Cluster';
 const LEAVE_OUT = 'leave it out';
 
 /** Flags that kubeadm or Slipway sets, by component, and what to do instead of setting them. */
-const OWNED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
   kubelet: {
     'hostname-override': LEAVE_OUT,
     'node-ip': LEAVE_OUT,
@@ -86,15 +87,12 @@ const OWNED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 export type Component = 'kubelet' | 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'etcd';
 
-// oxlint-disable-next-line no-control-regex -- refusing control characters is the point
-const CONTROL = /[\u0000-\u001f\u007f]/;
-
 /** Checks the value of a component's argument. Refuses arguments that kubeadm or Slipway sets. */
 export const checkArgument =
   (component: Component) =>
   (name: string): Check<string> =>
   (value): Wrong | undefined => {
-    const instead = OWNED[component]?.[name];
+    const instead = Object.hasOwn(OWNED[component], name) ? OWNED[component][name] : undefined;
     if (instead !== undefined) {
       return {
         reason: 'Forbidden',
@@ -138,7 +136,7 @@ export const checkControllerManagerArgument =
         expected: 'use a number from "16" to "30", such as "24"',
       };
     }
-    const isTime = name.endsWith('-period') || name.endsWith('-timeout') || name.endsWith('-grace-period');
+    const isTime = name.endsWith('-period') || name.endsWith('-timeout');
     return isTime && /^[\d.]/.test(value) && parseDuration(value) === undefined
       ? { message: 'is not a duration', expected: 'write a duration such as "40s"' }
       : undefined;

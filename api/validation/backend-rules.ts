@@ -1,12 +1,17 @@
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES } from '../kinds.ts';
-import { isMap, problemAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { problemAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import type { Resource } from '../read/read-resources.ts';
 
-type Backend = 'docker' | 'inMemory' | 'ssh' | 'openStack';
+const BACKENDS = {
+  docker: 'Docker containers',
+  inMemory: 'in memory',
+  SSH: 'hosts over SSH',
+  OpenStack: 'servers of OpenStack',
+};
 
-/** Beginning of the names of the kinds that only one backend uses. */
-const OWN_KINDS: Readonly<Partial<Record<Backend, string>>> = { ssh: 'SSH', openStack: 'OpenStack' };
+/** Backends that have kinds of their own, whose names begin with the backend's. */
+const WITH_OWN_KINDS = ['SSH', 'OpenStack'] as const;
 
 /**
  * Checks that all machines of a cluster have the same backend, because containers, hosts and simulated machines cannot
@@ -22,10 +27,10 @@ export const checkBackends = (resources: readonly Resource[]): readonly Manifest
       const path: Path = ['spec', 'template', 'spec', 'backend'];
       const found = backendOf(template, path);
       if (found === expected) return [];
-      const own = OWN_KINDS[expected] ?? OWN_KINDS[found];
+      const own = [expected, found].find((backend) => WITH_OWN_KINDS.some((one) => one === backend));
       return [
         problemAt(template.document, template.kind === 'DevMachineTemplate' && own === undefined ? [...path, found] : ['kind'], {
-          message: `its machines are ${descriptions[found]}, but ${cluster.kind} ${cluster.name} says ${descriptions[expected]}`,
+          message: `its machines are ${BACKENDS[found]}, but ${cluster.kind} ${cluster.name} says ${BACKENDS[expected]}`,
           expected:
             own === undefined
               ? 'use one backend for the whole cluster'
@@ -35,16 +40,7 @@ export const checkBackends = (resources: readonly Resource[]): readonly Manifest
     });
 };
 
-const backendOf = ({ kind, document }: Resource, path: Path): Backend => {
-  if (kind === 'SSHCluster' || kind === 'SSHMachineTemplate') return 'ssh';
-  if (kind === 'OpenStackCluster' || kind === 'OpenStackMachineTemplate') return 'openStack';
-  const backend = valueAt(document, path);
-  return isMap(backend) && backend['inMemory'] !== undefined && backend['inMemory'] !== null ? 'inMemory' : 'docker';
-};
-
-const descriptions: Readonly<Record<Backend, string>> = {
-  docker: 'Docker containers',
-  inMemory: 'in memory',
-  ssh: 'hosts over SSH',
-  openStack: 'servers of OpenStack',
+const backendOf = ({ kind, document }: Resource, path: Path): keyof typeof BACKENDS => {
+  const isInMemory = (valueAt(document, [...path, 'inMemory']) ?? undefined) !== undefined;
+  return WITH_OWN_KINDS.find((backend) => kind.startsWith(backend)) ?? (isInMemory ? 'inMemory' : 'docker');
 };

@@ -1,16 +1,16 @@
 import { AUTHORITY_DAYS, CERTIFICATE_DAYS } from '../defaults.ts';
-import { numberAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
+import { numberAt, problemsAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkDnsMigration } from './coredns.ts';
 import { parseVersion } from './versions.ts';
 import type { Wrong } from './wrong.ts';
+import { CLUSTER_CONFIGURATION } from '../read/secret-sources.ts';
 
-const CONFIGURATION: Path = ['spec', 'kubeadmConfigSpec', 'clusterConfiguration'];
-const VALIDITY: Path = [...CONFIGURATION, 'certificateValidityPeriodDays'];
-export const CA_VALIDITY: Path = [...CONFIGURATION, 'caCertificateValidityPeriodDays'];
-const ALGORITHM: Path = [...CONFIGURATION, 'encryptionAlgorithm'];
-const DNS_TAG: Path = [...CONFIGURATION, 'dns', 'imageTag'];
+const VALIDITY: Path = [...CLUSTER_CONFIGURATION, 'certificateValidityPeriodDays'];
+export const CA_VALIDITY: Path = [...CLUSTER_CONFIGURATION, 'caCertificateValidityPeriodDays'];
+const ALGORITHM: Path = [...CLUSTER_CONFIGURATION, 'encryptionAlgorithm'];
+const DNS_TAG: Path = [...CLUSTER_CONFIGURATION, 'dns', 'imageTag'];
 
 /** Paths in v1beta1 and v1beta2 of the number of days before the expiry of its certificates at which a Machine is replaced. */
 const EXPIRY_DAYS: readonly Path[] = [
@@ -24,14 +24,13 @@ const EXPIRY_DAYS: readonly Path[] = [
  */
 export const checkClusterConfiguration = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   ofKind(resources, 'KubeadmControlPlane').flatMap(({ document }) => {
-    const at = (path: Path, wrong: Wrong | undefined): readonly ManifestProblem[] =>
-      wrong === undefined ? [] : [problemAt(document, path, wrong)];
+    const at = (path: Path, wrong: Wrong | undefined) => problemsAt(document, path, wrong);
     const [version, tag] = [textAt(document, ['spec', 'version']) ?? '', textAt(document, DNS_TAG) ?? ''];
     const [days, authorityDays] = [numberAt(document, VALIDITY) ?? CERTIFICATE_DAYS, numberAt(document, CA_VALIDITY) ?? AUTHORITY_DAYS];
     return [
-      ...at(VALIDITY, checkValidity({ days, authorityDays })),
-      ...EXPIRY_DAYS.flatMap((path) => at(path, checkExpiry({ before: numberAt(document, path), days }))),
-      ...at(ALGORITHM, checkAlgorithm({ algorithm: textAt(document, ALGORITHM), version })),
+      ...at(VALIDITY, checkValidity(days, authorityDays)),
+      ...EXPIRY_DAYS.flatMap((path) => at(path, checkExpiry(numberAt(document, path), days))),
+      ...at(ALGORITHM, checkAlgorithm(textAt(document, ALGORITHM), version)),
       ...at(DNS_TAG, checkDnsMigration({ tag, version })),
     ];
   });
@@ -40,7 +39,7 @@ export const checkClusterConfiguration = (resources: readonly Resource[]): reado
  * Refuses certificates that are valid longer than their authority. kubeadm would issue them, but they would stop
  * working when the authority expires.
  */
-const checkValidity = ({ days, authorityDays }: { readonly days: number; readonly authorityDays: number }): Wrong | undefined =>
+const checkValidity = (days: number, authorityDays: number): Wrong | undefined =>
   days <= authorityDays
     ? undefined
     : {
@@ -48,7 +47,7 @@ const checkValidity = ({ days, authorityDays }: { readonly days: number; readonl
         expected: `use at most ${authorityDays}, or raise caCertificateValidityPeriodDays`,
       };
 
-const checkExpiry = ({ before, days }: { readonly before: number | undefined; readonly days: number }): Wrong | undefined =>
+const checkExpiry = (before: number | undefined, days: number): Wrong | undefined =>
   // A certificatesExpiryDays of 365 or more is not reported here, because the schema refuses it already.
   before === undefined || before < days || before >= CERTIFICATE_DAYS
     ? undefined
@@ -57,13 +56,7 @@ const checkExpiry = ({ before, days }: { readonly before: number | undefined; re
         expected: `use fewer than ${days}`,
       };
 
-const checkAlgorithm = ({
-  algorithm,
-  version,
-}: {
-  readonly algorithm: string | undefined;
-  readonly version: string;
-}): Wrong | undefined => {
+const checkAlgorithm = (algorithm: string | undefined, version: string): Wrong | undefined => {
   const { minor = 0 } = parseVersion(version) ?? {};
   if (algorithm !== 'ECDSA-P384' || minor >= 34) return undefined;
   return {

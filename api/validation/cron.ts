@@ -13,15 +13,15 @@ const FIELDS: readonly Field[] = [
 const EXPECTED = 'write five fields, minute hour day month weekday, such as "*/10 * * * *" or "0 3 * * 1-5"';
 
 /** Short forms of cron expressions that Kubernetes' CronJobs accept. */
-const SHORT_FORMS: Readonly<Record<string, string>> = {
-  '@hourly': '0 * * * *',
-  '@daily': '0 0 * * *',
-  '@midnight': '0 0 * * *',
-  '@weekly': '0 0 * * 0',
-  '@monthly': '0 0 1 * *',
-  '@yearly': '0 0 1 1 *',
-  '@annually': '0 0 1 1 *',
-};
+const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
+  ['@hourly', '0 * * * *'],
+  ['@daily', '0 0 * * *'],
+  ['@midnight', '0 0 * * *'],
+  ['@weekly', '0 0 * * 0'],
+  ['@monthly', '0 0 1 * *'],
+  ['@yearly', '0 0 1 1 *'],
+  ['@annually', '0 0 1 1 *'],
+]);
 
 /**
  * Splits a schedule into its five fields, separated by single spaces, and the time zone of an optional prefix such as
@@ -30,7 +30,7 @@ const SHORT_FORMS: Readonly<Record<string, string>> = {
 export const readCron = (text: string): { readonly cron: string; readonly timeZone?: string } => {
   const [, timeZone, fields = ''] = /^\s*(?:(?:CRON_)?TZ=(\S*))?\s*(.*)$/s.exec(text) ?? [];
   const cron = fields.trim().split(/\s+/).join(' ');
-  return { cron: SHORT_FORMS[cron] ?? cron, ...defined({ timeZone }) };
+  return { cron: SHORT_FORMS.get(cron) ?? cron, ...defined({ timeZone }) };
 };
 
 /** Checks the name of a time zone. Refuses offsets such as "+01:00", because Temporal accepts only names. */
@@ -63,65 +63,40 @@ export const checkCron: Check<string> = (text) => {
   if (parts.length !== FIELDS.length || cron === '') {
     return { message: `has ${cron === '' ? 0 : parts.length} fields`, expected: EXPECTED };
   }
-  for (const [index, field] of FIELDS.entries()) {
-    const message = findWrongField(parts[index] ?? '', field);
-    if (message !== undefined) return { message, expected: EXPECTED };
+  const values = readCronFields(cron);
+  for (const [index, { name, min, max }] of FIELDS.entries()) {
+    if (values[index] !== undefined) continue;
+    return { message: `the ${name} must be within ${min} and ${max}, and is ${JSON.stringify(parts[index])}`, expected: EXPECTED };
   }
-  return comesNever(parts) ? { message: 'never runs: none of its months has such a day', expected: EXPECTED } : undefined;
+  const [, , [firstDay = 1] = [], months = []] = values;
+  // An expression that names weekdays always runs, because they match as well.
+  const comesNever = parts[4] === '*' && months.every((month) => firstDay > (DAYS[month - 1] ?? 0));
+  return comesNever ? { message: 'never runs: none of its months has such a day', expected: EXPECTED } : undefined;
 };
 
 /** Longest length of each month in days. February has 29, because a day that exists only in leap years is valid. */
 const DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-/** Returns whether a cron expression never runs, as for 30 February. One that names weekdays always runs, because they match as well. */
-const comesNever = ([, , days = '', months = '', weekdays = '']: readonly string[]): boolean => {
-  if (weekdays !== '*') return false;
-  const [, , dayField, monthField] = FIELDS;
-  if (dayField === undefined || monthField === undefined) return false;
-  const first = Math.min(...firstValues(days, dayField));
-  return DAYS.every((length, index) => first > length || !includes(months, index + 1, monthField));
-};
-
-const firstValues = (text: string, field: Field): readonly number[] => text.split(',').map((part) => rangeOf(part, field).first);
-
-/** Returns the values that match a field of a valid cron expression. `index` is the position of the field: 0 for minutes. */
-export const valuesOf = (text: string, index: 0 | 1 | 2 | 3 | 4): readonly number[] => {
-  const field = FIELDS[index];
-  if (field === undefined) return [];
-  return Array.from({ length: field.max + 1 }, (_, value) => value).filter((value) => value >= field.min && includes(text, value, field));
-};
-
-const includes = (text: string, value: number, field: Field): boolean =>
-  text.split(',').some((part) => {
-    const { first, last, step } = rangeOf(part, field);
-    return value >= first && value <= last && (value - first) % step === 0;
+/** Returns the values that match each of the five fields of a cron expression, in ascending order; undefined for an invalid field. */
+export const readCronFields = (cron: string): readonly (readonly number[] | undefined)[] =>
+  FIELDS.map((field, index) => {
+    const parts = (cron.split(' ')[index] ?? '*').split(',').map((part) => readPart(part, field));
+    return parts.every((part) => part !== undefined) ? [...new Set(parts.flat())].toSorted((a, b) => a - b) : undefined;
   });
 
-/** Returns first value, last value and step of one part of a cron field. "5/10" runs from 5 to the field's largest value. */
-const rangeOf = (part: string, field: Field): { readonly first: number; readonly last: number; readonly step: number } => {
-  const [range = '', step] = part.split('/');
-  const [from = '', to] = range === '*' ? [String(field.min), String(field.max)] : range.split('-');
-  const first = valueOf(from, field) ?? field.min;
-  const last = to === undefined ? (step === undefined ? first : field.max) : (valueOf(to, field) ?? field.max);
-  return { first, last, step: step === undefined ? 1 : Number(step) };
-};
+/** Matches "*", a value or a range, each with an optional step. */
+const PART = /^(?:(\*)|(\w+)(?:-(\w+))?)(?:\/(\d{1,2}))?$/;
 
-const findWrongField = (text: string, field: Field): string | undefined => {
-  const wrong = text.split(',').find((part) => !isPart(part, field));
-  return wrong === undefined ? undefined : `the ${field.name} must be within ${field.min} and ${field.max}, and is ${JSON.stringify(text)}`;
+const readPart = (part: string, field: Field): readonly number[] | undefined => {
+  const [, star, from = '', to, writtenStep] = PART.exec(part) ?? [];
+  const first = star === undefined ? valueOf(from, field) : field.min;
+  // Like "*", "5/10" runs to the field's largest value.
+  const end = star === undefined && writtenStep === undefined ? first : field.max;
+  const last = to === undefined ? end : valueOf(to, field);
+  const step = Number(writtenStep ?? 1);
+  if (first === undefined || last === undefined || first > last || step < 1 || step > field.max) return undefined;
+  return Array.from({ length: Math.floor((last - first) / step) + 1 }, (_, count) => first + count * step);
 };
-
-const isPart = (part: string, field: Field): boolean => {
-  const [range = '', step, ...more] = part.split('/');
-  if (more.length > 0 || (step !== undefined && !isStep(step, field))) return false;
-  if (range === '*') return true;
-  const [from = '', to, ...rest] = range.split('-');
-  const [first, last] = [valueOf(from, field), to === undefined ? undefined : valueOf(to, field)];
-  if (rest.length > 0 || first === undefined || (to !== undefined && last === undefined)) return false;
-  return last === undefined || first <= last;
-};
-
-const isStep = (text: string, { max }: Field): boolean => /^\d{1,2}$/.test(text) && Number(text) >= 1 && Number(text) <= max;
 
 const valueOf = (text: string, { min, max, words = [] }: Field): number | undefined => {
   const word = words.indexOf(text.toLowerCase());

@@ -6,14 +6,12 @@ import { readNodeGroup } from '../node-group.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkFailureDomain } from './labels.ts';
 import { checkObjectName } from './names.ts';
-import type { Wrong } from './wrong.ts';
+import { quoteAll, type Wrong } from './wrong.ts';
 
 const CLUSTER_NAME: Path = ['spec', 'clusterName'];
 const CLUSTER_NAMES: readonly Path[] = [CLUSTER_NAME, ['spec', 'template', 'spec', 'clusterName']];
 const SELECTOR: Path = ['spec', 'selector', 'matchLabels'];
 const LABELS: Path = ['spec', 'template', 'metadata', 'labels'];
-/** Labels that every Machine of a MachineDeployment gets, whether its template names them or not. */
-const NAME_LABELS = [DEPLOYMENT_LABEL];
 
 /** Checks the autoscaler's annotations of MachineDeployments, which contain numbers, quantities and durations. */
 export const checkGroupAnnotations = (resources: readonly Resource[]): readonly ManifestProblem[] =>
@@ -63,14 +61,15 @@ const checkFailureDomains = ({ document }: Resource, domains: readonly string[])
   const wrong = checkFailureDomain(name);
   if (wrong !== undefined) return [problemAt(document, path, wrong)];
   if (domains.length === 0 || domains.includes(name)) return [];
-  const expected = `use ${domains.map((domain) => JSON.stringify(domain)).join(' or ')}`;
+  const expected = `use ${quoteAll(domains)}`;
   return [problemAt(document, path, { reason: 'Not found', message: 'the infrastructure has no failure domain of this name', expected })];
 };
 
 const checkSelector = ({ document, name }: Resource): readonly ManifestProblem[] => {
   const labels = textsAt(document, LABELS);
+  // Every Machine gets the labels with the names of its Cluster and MachineDeployment, whether the template has them or not.
   const matches = ([key, value]: readonly [string, string]): boolean =>
-    key === CLUSTER_LABEL || labels[key] === value || (NAME_LABELS.includes(key) && value === name);
+    key === CLUSTER_LABEL || labels[key] === value || (key === DEPLOYMENT_LABEL && value === name);
   return Object.entries(textsAt(document, SELECTOR))
     .filter((entry) => !matches(entry))
     .map(([key, value]) =>

@@ -1,36 +1,35 @@
-import { argumentsAt, isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import {
+  argumentsAt,
+  mapAt,
+  problemAt,
+  textAt,
+  type ManifestDocument,
+  type Path,
+  type WrittenArgument,
+} from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { findDropped } from './versions.ts';
+import { CLUSTER_CONFIGURATION, listKubeletArguments } from '../read/secret-sources.ts';
 
-const CONFIG: Path = ['spec', 'kubeadmConfigSpec'];
-const CLUSTER_CONFIG: Path = [...CONFIG, 'clusterConfiguration'];
-
-/** A program of Kubernetes, and the path of its arguments in a document. */
-type Arguments = { readonly program: string; readonly path: Path };
-
-const CONTROL_PLANE_ARGUMENTS: readonly Arguments[] = [
-  { program: 'kube-apiserver', path: [...CLUSTER_CONFIG, 'apiServer', 'extraArgs'] },
-  { program: 'kube-controller-manager', path: [...CLUSTER_CONFIG, 'controllerManager', 'extraArgs'] },
-  { program: 'kube-scheduler', path: [...CLUSTER_CONFIG, 'scheduler', 'extraArgs'] },
-  { program: 'kubelet', path: [...CONFIG, 'initConfiguration', 'nodeRegistration', 'kubeletExtraArgs'] },
-  { program: 'kubelet', path: [...CONFIG, 'joinConfiguration', 'nodeRegistration', 'kubeletExtraArgs'] },
-];
-const WORKER_ARGUMENTS: readonly Arguments[] = [
-  { program: 'kubelet', path: ['spec', 'template', 'spec', 'joinConfiguration', 'nodeRegistration', 'kubeletExtraArgs'] },
-];
+/** Programs of a control plane, by their field in a ClusterConfiguration. */
+const PROGRAMS = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler' };
 
 /**
  * Refuses feature gates, flags and releases of etcd that the wanted Kubernetes version has dropped. Its programs would
  * not start with them, and that would show only when the first Machine of an upgrade joins.
  */
 export const checkDroppedFeatures = (resources: readonly Resource[]): readonly ManifestProblem[] => [
-  ...ofKind(resources, 'KubeadmControlPlane').flatMap(({ document }) => {
+  ...ofKind(resources, 'KubeadmControlPlane').flatMap((controlPlane) => {
+    const { document } = controlPlane;
     const version = textAt(document, ['spec', 'version']) ?? '';
     return [
       ...checkKubeadmGates(document, version),
       ...checkEtcdTag(document, version),
-      ...CONTROL_PLANE_ARGUMENTS.flatMap((place) => checkArguments(document, version, place)),
+      ...Object.entries(PROGRAMS).flatMap(([field, program]) =>
+        checkArguments(document, version, program, argumentsAt(document, [...CLUSTER_CONFIGURATION, field, 'extraArgs'])),
+      ),
+      ...checkArguments(document, version, 'kubelet', listKubeletArguments(controlPlane)),
     ];
   }),
   ...ofKind(resources, 'MachineDeployment').flatMap(({ document }) => {
@@ -38,28 +37,27 @@ export const checkDroppedFeatures = (resources: readonly Resource[]): readonly M
     const template = textAt(document, ['spec', 'template', 'spec', 'bootstrap', 'configRef', 'name']);
     return ofKind(resources, 'KubeadmConfigTemplate')
       .filter(({ name }) => name === template)
-      .flatMap((config) => WORKER_ARGUMENTS.flatMap((place) => checkArguments(config.document, version, place)));
+      .flatMap((config) => checkArguments(config.document, version, 'kubelet', listKubeletArguments(config)));
   }),
 ];
 
 const checkKubeadmGates = (document: ManifestDocument, version: string): readonly ManifestProblem[] => {
-  const path: Path = [...CLUSTER_CONFIG, 'featureGates'];
-  const gates = valueAt(document, path);
-  return Object.keys(isMap(gates) ? gates : {}).flatMap((gate) => {
+  const path: Path = [...CLUSTER_CONFIGURATION, 'featureGates'];
+  return Object.keys(mapAt(document, path)).flatMap((gate) => {
     const since = findDropped(version, (dropped) => dropped.kubeadmFeatureGates, gate);
     return since === undefined ? [] : [gone(document, [...path, gate], `kubeadm ${since} dropped this feature gate`)];
   });
 };
 
 const checkEtcdTag = (document: ManifestDocument, version: string): readonly ManifestProblem[] => {
-  const path: Path = [...CLUSTER_CONFIG, 'etcd', 'local', 'imageTag'];
+  const path: Path = [...CLUSTER_CONFIGURATION, 'etcd', 'local', 'imageTag'];
   const minor = /^v?(3\.\d+)\./.exec(textAt(document, path) ?? '')?.[1];
   const since = minor === undefined ? undefined : findDropped(version, (dropped) => dropped.etcd, minor);
   return since === undefined ? [] : [gone(document, path, `Kubernetes ${since} dropped etcd ${minor}`)];
 };
 
-const checkArguments = (document: ManifestDocument, version: string, { program, path: at }: Arguments): readonly ManifestProblem[] =>
-  argumentsAt(document, at).flatMap(({ name, value, path }) => {
+const checkArguments = (document: ManifestDocument, version: string, program: string, written: readonly WrittenArgument[]) =>
+  written.flatMap(({ name, value, path }) => {
     const since = findDropped(version, (dropped) => dropped.flags?.[program], name);
     if (since !== undefined) return [gone(document, path, `${program} ${since} dropped the flag --${name}`)];
     const gates = name === 'feature-gates' ? value.split(',').map((gate) => gate.split('=')[0]?.trim() ?? '') : [];

@@ -1,4 +1,4 @@
-import type { Check } from './wrong.ts';
+import { checkThat, type Check } from './wrong.ts';
 
 const UNITS: Readonly<Record<string, number>> = {
   ns: 1e-6,
@@ -34,14 +34,12 @@ export const writeSeconds = (seconds: number): string => {
   return `${seconds / size}${unit}`;
 };
 
-/** Checks a timeout of kubeadm, which must be at least one second. */
-export const checkTimeout: Check<string> = (text) => {
-  const wrong = checkDuration(text);
-  if (wrong !== undefined) return wrong;
-  return (parseDuration(text) ?? 0) < 1000
-    ? { message: 'must be at least one second', expected: 'write a duration such as "4m"' }
-    : undefined;
-};
+/** Returns a check that refuses durations below `milliseconds`. `least` is that time in words. */
+export const checkAtLeast = (milliseconds: number, least: string, example: string): Check<string> =>
+  checkThat((text) => (parseDuration(text) ?? 0) >= milliseconds, {
+    message: `must be at least ${least}`,
+    expected: `write a duration such as "${example}"`,
+  });
 
 export const checkDuration: Check<string> = (text) => {
   const duration = parseDuration(text);

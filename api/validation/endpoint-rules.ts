@@ -2,7 +2,7 @@ import { DEFAULT_REPLICAS } from '../defaults.ts';
 import { numberAt, problemAt, valueAt } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { FAILS_WITH_MACHINE } from '../own-endpoint.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { isUnset } from '../schema/fields.ts';
 
 const hasNone = ({ document }: Resource): boolean =>
@@ -13,9 +13,7 @@ const hasNone = ({ document }: Resource): boolean =>
  * at its own address, and Slipway runs a load balancer for hosts only if the manifest asks for it.
  */
 export const checkEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const [controlPlane] = ofKind(resources, 'KubeadmControlPlane');
-  const replicas =
-    controlPlane === undefined ? DEFAULT_REPLICAS : (numberAt(controlPlane.document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS);
+  const replicas = numberAt(findResource(resources, 'KubeadmControlPlane')?.document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS;
   if (replicas <= 1) return [];
   return ofKind(resources, 'SSHCluster')
     .filter(hasNone)

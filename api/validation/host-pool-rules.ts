@@ -1,21 +1,19 @@
 import { DEFAULT_HOST } from '../defaults.ts';
 import { nameHost, SSH_KEY_SECRET } from '../host-pool.ts';
-import { problemAt, type Path } from '../read/manifest-document.ts';
+import { problemAt, problemsAt } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { decodeText, readSecretData } from '../read/provided-data.ts';
+import { readSecretData, readSecretText } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
-import { listKeyReferences, listVariableSources } from '../read/secret-sources.ts';
+import { listKeyReferences } from '../read/secret-sources.ts';
 import { isObjectName } from './names.ts';
-import { placeOf } from './provided-rules.ts';
+import { placeOf, wrongType } from './provided-rules.ts';
 import { checkPrivateKey } from './ssh-private-keys.ts';
-import type { Wrong } from './wrong.ts';
-import { checkVariableValue } from '../schema/provisioner.ts';
+import { missing, type Wrong } from './wrong.ts';
 
 /** Checks SSHHostPools: each host is listed once, and the Secrets that the pools name hold SSH keys. */
 export const checkHostPools = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...checkHosts(resources),
   ...checkKeys(resources),
-  ...checkVariables(resources),
 ];
 
 const NO_NAME: Wrong = {
@@ -52,37 +50,13 @@ const checkKeys = (resources: readonly Resource[]): readonly ManifestProblem[] =
   return ofKind(resources, 'Secret')
     .filter(({ name }) => named.has(name))
     .flatMap((secret) => {
-      const at = (path: Path, wrong: Wrong | undefined): readonly ManifestProblem[] =>
-        wrong === undefined ? [] : [problemAt(secret.document, path, wrong)];
-      if (secret.manifest === undefined) return [];
+      const { document, manifest } = secret;
       const { type, key } = SSH_KEY_SECRET;
-      if (secret.manifest.type !== type) {
-        return at(['type'], {
-          reason: 'Unsupported value',
-          message: 'is not the type of a Secret that holds an SSH key',
-          expected: `use "${type}"`,
-        });
-      }
-      const value = readSecretData(secret.manifest).get(key);
-      return at(
-        placeOf(secret, key),
-        value === undefined
-          ? { reason: 'Required value', message: 'is missing', expected: 'write the private key into it' }
-          : checkPrivateKey(decodeText(value) ?? ''),
-      );
+      if (manifest === undefined) return [];
+      if (manifest.type !== type) return [problemAt(document, ['type'], wrongType('a Secret that holds an SSH key', type))];
+      const wrong = readSecretData(manifest).has(key)
+        ? checkPrivateKey(readSecretText(manifest, key))
+        : missing('write the private key into it');
+      return problemsAt(document, placeOf(secret, key), wrong);
     });
 };
-
-const checkVariables = (resources: readonly Resource[]): readonly ManifestProblem[] =>
-  listVariableSources(resources).flatMap(({ document, path, secret: name, key }) => {
-    const secret = ofKind(resources, 'Secret').find((resource) => resource.name === name);
-    if (secret?.manifest === undefined || key === undefined) return [];
-    const data = readSecretData(secret.manifest);
-    const value = data.get(key);
-    if (value === undefined) {
-      const expected = data.size === 0 ? 'add it there' : `use one of ${[...data.keys()].join(', ')}`;
-      return [problemAt(document, [...path, 'key'], { reason: 'Not found', message: `Secret ${name} has no such key`, expected })];
-    }
-    const wrong = checkVariableValue(decodeText(value) ?? '\0');
-    return wrong === undefined ? [] : [problemAt(document, [...path, 'key'], wrong)];
-  });

@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
 import { isDnsSubdomain } from './names.ts';
 import { checkPublicKey } from './ssh-keys.ts';
-import type { Check, Wrong } from './wrong.ts';
+import { checkThat, type Check, type Wrong } from './wrong.ts';
 
 /** Checks for the addresses, users and keys of hosts, and for the endpoint of API servers. */
 
@@ -44,10 +44,10 @@ export const checkSharedAddress: Check<string> = (host) => {
 };
 
 /** Checks the name of a login user. Names from a company directory can contain capitals and dots. */
-export const checkLogin: Check<string> = (name) =>
-  /^[A-Za-z_][\w.@-]{0,63}$/.test(name)
-    ? undefined
-    : { message: 'is not the name of a user', expected: 'write a name such as "root" or "ubuntu"' };
+export const checkLogin = checkThat(/^[A-Za-z_][\w.@-]{0,63}$/, {
+  message: 'is not the name of a user',
+  expected: 'write a name such as "root" or "ubuntu"',
+});
 
 const KEY_EXPECTED = 'write the line of its /etc/ssh/ssh_host_ed25519_key.pub: "ssh-ed25519 AAAA…"';
 
@@ -72,10 +72,7 @@ export const checkHostKey: Check<string> = (line) => {
 /** Matches an SSH key's SHA256 fingerprint: 32 bytes in base64, whose last character encodes only four bits. */
 const FINGERPRINT = /^SHA256:[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=?$/;
 
-export const checkFingerprint: Check<string> = (text) =>
-  FINGERPRINT.test(text)
-    ? undefined
-    : {
-        message: 'is not a SHA-256 fingerprint',
-        expected: 'write "SHA256:…", as "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub" prints it on the host',
-      };
+export const checkFingerprint = checkThat(FINGERPRINT, {
+  message: 'is not a SHA-256 fingerprint',
+  expected: 'write "SHA256:…", as "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub" prints it on the host',
+});

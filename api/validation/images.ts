@@ -1,11 +1,9 @@
-import type { Check } from './wrong.ts';
+import { checkThat, type Check } from './wrong.ts';
 
 const HOST = /^(localhost|[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?)(:\d{1,5})?$/;
 const COMPONENT = /^[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*$/;
 const TAG = /^\w[\w.-]{0,127}$/;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
-
-const isImageTag = (tag: string): boolean => TAG.test(tag);
 
 /** Checks an image reference by Docker's rules: [host[:port]/]path[:tag][@digest] */
 const isImage = (image: string): boolean => {
@@ -21,8 +19,10 @@ const isImage = (image: string): boolean => {
   return (hasHost ? parts.slice(1) : parts).every((part) => COMPONENT.test(part));
 };
 
-export const checkImageReference: Check<string> = (image) =>
-  isImage(image) ? undefined : { message: 'is not an image reference', expected: 'write "registry.example.com/name:tag"' };
+export const checkImageReference = checkThat(isImage, {
+  message: 'is not an image reference',
+  expected: 'write "registry.example.com/name:tag"',
+});
 
 export const checkImage: Check<string> = (image) => {
   const wrong = checkImageReference(image);
@@ -44,4 +44,4 @@ export const checkImageRepository: Check<string> = (repository) =>
     : { message: 'is not an image repository', expected: 'write "registry.example.com/path", without a tag' };
 
 export const checkImageTag: Check<string> = (tag) =>
-  tag === '' || isImageTag(tag) ? undefined : { message: 'is not a valid image tag', expected: 'write a tag such as "3.5.26-0"' };
+  tag === '' || TAG.test(tag) ? undefined : { message: 'is not a valid image tag', expected: 'write a tag such as "3.5.26-0"' };

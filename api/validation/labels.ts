@@ -1,6 +1,6 @@
 import { isObjectName } from './names.ts';
 import { LIMITS } from '../limits.ts';
-import type { Check, Wrong } from './wrong.ts';
+import { checkThat, type Check, type Wrong } from './wrong.ts';
 
 const NAME = /^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/;
 
@@ -14,21 +14,15 @@ export const isQualifiedName = (key: string): boolean => {
 
 export const isLabelValue = (value: string): boolean => value === '' || (value.length <= 63 && NAME.test(value));
 
-export const checkLabelKey: Check<string> = (key) =>
-  isQualifiedName(key)
-    ? undefined
-    : {
-        message: 'the key is not valid',
-        expected: 'use "name" or "example.com/name" with at most 63 characters in the name',
-      };
+export const checkLabelKey = checkThat(isQualifiedName, {
+  message: 'the key is not valid',
+  expected: 'use "name" or "example.com/name" with at most 63 characters in the name',
+});
 
-export const checkLabelValue: Check<string> = (value) =>
-  isLabelValue(value)
-    ? undefined
-    : {
-        message: 'is not a valid label value',
-        expected: 'use at most 63 letters, digits, "-", "_" and ".", beginning and ending with a letter or digit',
-      };
+export const checkLabelValue = checkThat(isLabelValue, {
+  message: 'is not a valid label value',
+  expected: 'use at most 63 letters, digits, "-", "_" and ".", beginning and ending with a letter or digit',
+});
 
 /** Checks the name of a failure domain. It becomes the zone label of Nodes, so it must be a valid label value. */
 export const checkFailureDomain: Check<string> = (name) =>

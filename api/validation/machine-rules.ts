@@ -1,8 +1,8 @@
 import { DEFAULT_REPLICAS } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
-import { numberAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
+import { numberAt, problemAt, problemsAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { checkSkew } from './versions.ts';
 
 const REPLICAS: Path = ['spec', 'replicas'];
@@ -14,12 +14,14 @@ const countReplicas = ({ document }: Resource): number => {
   return replicas !== undefined && Number.isInteger(replicas) && replicas >= 0 && replicas <= LIMITS.machines ? replicas : DEFAULT_REPLICAS;
 };
 
+const listOwners = (resources: readonly Resource[]): readonly Resource[] => [
+  ...ofKind(resources, 'KubeadmControlPlane').slice(0, 1),
+  ...ofKind(resources, 'MachineDeployment'),
+];
+
 /** Returns how many Machines the control plane and all MachineDeployments ask for together. */
 export const countMachines = (resources: readonly Resource[]): number =>
-  [...ofKind(resources, 'KubeadmControlPlane').slice(0, 1), ...ofKind(resources, 'MachineDeployment')].reduce(
-    (sum, resource) => sum + countReplicas(resource),
-    0,
-  );
+  listOwners(resources).reduce((sum, owner) => sum + countReplicas(owner), 0);
 
 /** Checks the number, the versions and the names of all Machines of a cluster. */
 export const checkMachineRules = (resources: readonly Resource[]): readonly ManifestProblem[] => [
@@ -30,30 +32,22 @@ export const checkMachineRules = (resources: readonly Resource[]): readonly Mani
 
 /** Reports too many machines at the first MachineDeployment that exceeds the limit. */
 const checkCount = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  let total = ofKind(resources, 'KubeadmControlPlane')
-    .slice(0, 1)
-    .reduce((sum, resource) => sum + countReplicas(resource), 0);
-  for (const deployment of ofKind(resources, 'MachineDeployment')) {
-    total += countReplicas(deployment);
+  let total = 0;
+  for (const owner of listOwners(resources)) {
+    total += countReplicas(owner);
     if (total <= LIMITS.machines) continue;
-    const wrong = {
-      message: `brings the cluster to ${total} machines`,
-      expected: `use at most ${LIMITS.machines} in all`,
-    };
-    return [problemAt(deployment.document, REPLICAS, wrong)];
+    const wrong = { message: `brings the cluster to ${total} machines`, expected: `use at most ${LIMITS.machines} in all` };
+    return [problemAt(owner.document, REPLICAS, wrong)];
   }
   return [];
 };
 
 const checkVersions = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const [controlPlane] = ofKind(resources, 'KubeadmControlPlane');
-  const server = controlPlane === undefined ? undefined : textAt(controlPlane.document, ['spec', 'version']);
+  const server = textAt(findResource(resources, 'KubeadmControlPlane')?.document, ['spec', 'version']);
   if (server === undefined) return [];
-  return ofKind(resources, 'MachineDeployment').flatMap(({ document }) => {
-    const workers = textAt(document, WORKER_VERSION);
-    const wrong = workers === undefined ? undefined : checkSkew({ controlPlane: server, workers });
-    return wrong === undefined ? [] : [problemAt(document, WORKER_VERSION, wrong)];
-  });
+  return ofKind(resources, 'MachineDeployment').flatMap(({ document }) =>
+    problemsAt(document, WORKER_VERSION, checkSkew({ controlPlane: server, workers: textAt(document, WORKER_VERSION) ?? '' })),
+  );
 };
 
 /**

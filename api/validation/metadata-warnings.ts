@@ -10,34 +10,13 @@ import { notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
 import { EXTENDED_RESOURCES_ANNOTATION } from '../extended-resources.ts';
 
-/** Kinds whose labels and annotations have no effect. */
-const UNREAD: ReadonlySet<Resource['kind']> = new Set<Resource['kind']>([
-  'DockerCluster',
-  'DevCluster',
-  'DockerMachineTemplate',
-  'DevMachineTemplate',
-  'SSHCluster',
-  'SSHMachineTemplate',
-  'OpenStackCluster',
-  'OpenStackMachineTemplate',
-  'KubeadmConfigTemplate',
-  'MachineHealthCheck',
-  'ClusterResourceSet',
-  'ConfigMap',
-  'Secret',
-  'BackupSchedule',
-  'RemediationPolicy',
-  'ClusterAutoscaler',
-  'ClusterSafeguards',
-  'SSHHostPool',
-]);
+/** Kinds whose labels and annotations have an effect. */
+const READ: readonly Resource['kind'][] = ['Cluster', 'KubeadmControlPlane', 'MachineDeployment'];
 
 const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 
-/** Slipway's own annotations, by the kind on which they have an effect. */
-const OWN_ANNOTATIONS: Readonly<Partial<Record<Resource['kind'], readonly string[]>>> = {
-  Cluster: [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION],
-};
+/** Slipway's own annotations of a Cluster. */
+const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION];
 
 /**
  * Returns why an annotation has no effect; undefined if it is fine. Without this warning, a misspelt approval gate
@@ -46,22 +25,18 @@ const OWN_ANNOTATIONS: Readonly<Partial<Record<Resource['kind'], readonly string
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
   if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
   if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations that steer Cluster API's controllers have no effect");
-  if (!key.startsWith('slipway.dev/') || OWN_ANNOTATIONS[kind]?.includes(key)) return undefined;
+  if (!key.startsWith('slipway.dev/') || (kind === 'Cluster' && OF_CLUSTER.includes(key))) return undefined;
   if (key === EXTENDED_RESOURCES_ANNOTATION) {
     return notUsed('Slipway reads this annotation only on a template of Machines', 'put it into the metadata of the template');
   }
-  const [place] = Object.entries(OWN_ANNOTATIONS).find(([, known]) => known.includes(key)) ?? [];
-  if (place !== undefined) return notUsed(`Slipway reads this annotation only on a ${place}`, `put it on the ${place}`);
-  const names = OWN_ANNOTATIONS[kind] ?? [];
-  return notUsed(
-    'Slipway knows no annotation with this name on this kind',
-    names.length === 0 ? 'leave it out' : `use ${names.join(' or ')}`,
-  );
+  if (OF_CLUSTER.includes(key)) return notUsed('Slipway reads this annotation only on a Cluster', 'put it on the Cluster');
+  const expected = kind === 'Cluster' ? `use ${OF_CLUSTER.join(' or ')}` : 'leave it out';
+  return notUsed('Slipway knows no annotation with this name on this kind', expected);
 };
 
 /** Returns warnings for labels and annotations that have no effect. */
 export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warning[] => {
-  if (!UNREAD.has(kind)) {
+  if (READ.includes(kind)) {
     return Object.keys(textsAt(document, ['metadata', 'annotations'])).flatMap((key) => {
       const wrong = judgeAnnotation(kind, key);
       return wrong === undefined ? [] : [{ path: ['metadata', 'annotations', key], wrong }];

@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import type { Check } from './wrong.ts';
+import { checkThat, type Check } from './wrong.ts';
 
 const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 /** Matches a wildcard, which kubeadm allows in the first label of a subject alternative name. */
@@ -34,27 +34,21 @@ export const checkName =
     };
   };
 
-export const checkNamespace: Check<string> = (namespace) =>
-  isDnsLabel(namespace)
-    ? undefined
-    : { message: 'must be a DNS-1123 label', expected: 'use lower case letters, digits and "-", such as "default"' };
+export const checkNamespace = checkThat(isDnsLabel, {
+  message: 'must be a DNS-1123 label',
+  expected: 'use lower case letters, digits and "-", such as "default"',
+});
 
 /** Checks the name of an object after which no machine is named, such as a template. Kubernetes' rule is enough for it. */
-export const checkObjectName: Check<string> = (name) =>
-  isObjectName(name)
-    ? undefined
-    : {
-        message: 'must be a DNS-1123 subdomain of at most 253 characters',
-        expected: 'use lower case letters, digits, "-" and ".", beginning and ending with a letter or digit',
-      };
+export const checkObjectName = checkThat(isObjectName, {
+  message: 'must be a DNS-1123 subdomain of at most 253 characters',
+  expected: 'use lower case letters, digits, "-" and ".", beginning and ending with a letter or digit',
+});
 
-export const checkServiceDomain: Check<string> = (domain) =>
-  isDnsSubdomain(domain)
-    ? undefined
-    : {
-        message: 'must be a DNS domain in lower case without a final dot',
-        expected: 'use a domain such as "cluster.local"',
-      };
+export const checkServiceDomain = checkThat(isDnsSubdomain, {
+  message: 'must be a DNS domain in lower case without a final dot',
+  expected: 'use a domain such as "cluster.local"',
+});
 
 /**
  * Checks a subject alternative name by kubeadm's rules: an IP address or a DNS name, also with a wildcard as its first

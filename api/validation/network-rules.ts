@@ -1,18 +1,19 @@
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
-import { argumentsAt, numberAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
+import { argumentsAt, numberAt, problemsAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { readNodeMask } from './arguments.ts';
 import { countMachines } from './machine-rules.ts';
 import { checkPodNetworkSize, checkServiceNetworkSize, formatNetwork, overlaps, parseNetwork, type Network } from './networks.ts';
 import { listManagedAddresses } from './openstack-rules.ts';
 import type { Wrong } from './wrong.ts';
+import { CLUSTER_CONFIGURATION } from '../read/secret-sources.ts';
 
 const PODS: Path = ['spec', 'clusterNetwork', 'pods', 'cidrBlocks', 0];
 const SERVICES: Path = ['spec', 'clusterNetwork', 'services', 'cidrBlocks', 0];
 const PORT: Path = ['spec', 'clusterNetwork', 'apiServerPort'];
-const MANAGER_ARGUMENTS: Path = ['spec', 'kubeadmConfigSpec', 'clusterConfiguration', 'controllerManager', 'extraArgs'];
+const MANAGER_ARGUMENTS: Path = [...CLUSTER_CONFIGURATION, 'controllerManager', 'extraArgs'];
 
 /** Ports that other processes on a control-plane machine use. */
 const TAKEN_PORTS = new Map([
@@ -31,11 +32,10 @@ const TAKEN_PORTS = new Map([
 /** Checks that the networks of a cluster have a suitable size and do not overlap each other or the machines. */
 export const checkNetworkRules = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   ofKind(resources, 'Cluster').flatMap(({ document }) => {
-    const at = (path: Path, wrong: Wrong | undefined) => (wrong === undefined ? [] : [problemAt(document, path, wrong)]);
+    const at = (path: Path, wrong: Wrong | undefined) => problemsAt(document, path, wrong);
     const podText = textAt(document, PODS) ?? DEFAULT_NETWORK.podCIDR;
     const [pods, services] = [parseNetwork(podText), parseNetwork(textAt(document, SERVICES) ?? DEFAULT_NETWORK.serviceCIDR)];
-    const [controlPlane] = ofKind(resources, 'KubeadmControlPlane');
-    const managerArguments = controlPlane === undefined ? [] : argumentsAt(controlPlane.document, MANAGER_ARGUMENTS);
+    const managerArguments = argumentsAt(findResource(resources, 'KubeadmControlPlane')?.document, MANAGER_ARGUMENTS);
     // If the controller manager's node CIDR mask flag is given several times, the last value applies.
     const nodeMask = readNodeMask(Object.fromEntries(managerArguments.map(({ name, value }) => [name, value])));
     const counted = countMachines(resources);

@@ -49,7 +49,7 @@ export const checkNetwork: Check<string> = (text) => {
       expected: `write "${formatNetwork(network)}", or the prefix length that you mean`,
     };
   }
-  const first = ipaddr.IPv4.parse(formatNetwork(network).split('/')[0] ?? '');
+  const [first] = ipaddr.IPv4.parseCIDR(text);
   if (UNUSABLE_RANGES.has(first.range())) {
     return {
       message: `is in a reserved range (${first.range()})`,
@@ -64,19 +64,9 @@ export const checkNetwork: Check<string> = (text) => {
  * kube-apiserver refuses more than 2^20.
  */
 export const checkServiceNetworkSize: Check<Network> = ({ prefix }) => {
-  if (prefix < 12) {
-    return {
-      message: `/${prefix} is too large: kube-apiserver takes at most 2^20 service addresses`,
-      expected: 'use a prefix length from /12 to /28',
-    };
-  }
-  if (prefix > 28) {
-    return {
-      message: `/${prefix} is too small: kubeadm wants at least ten service addresses`,
-      expected: 'use a prefix length from /12 to /28',
-    };
-  }
-  return undefined;
+  const expected = 'use a prefix length from /12 to /28';
+  if (prefix < 12) return { message: `/${prefix} is too large: kube-apiserver takes at most 2^20 service addresses`, expected };
+  return prefix > 28 ? { message: `/${prefix} is too small: kubeadm wants at least ten service addresses`, expected } : undefined;
 };
 
 /**

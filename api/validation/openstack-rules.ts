@@ -1,31 +1,36 @@
 import { CLOUDS_SECRET, DEFAULT_OPENSTACK_CIDR, nameOpenStackPool } from '../openstack-parameters.ts';
 import { readCloud } from '../read/clouds-yaml.ts';
-import { argumentsAt, problemAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { problemAt, problemsAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { decodeText, readSecretData } from '../read/provided-data.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
-import { CONFIG_PATHS } from '../read/secret-sources.ts';
+import { readSecretData, readSecretText } from '../read/provided-data.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import { listKubeletArguments } from '../read/secret-sources.ts';
 import { checkKubeletArgument, CLOUD_ARGUMENTS } from './arguments.ts';
 import { placeOf } from './provided-rules.ts';
 import { notUsed } from './warning.ts';
+import { missing, type Wrong } from './wrong.ts';
 
 const TEMPLATE: Path = ['spec', 'template', 'spec'];
 
+const OTHER_CLOUD: Wrong = {
+  reason: 'Unsupported value',
+  message: "differs from the OpenStackCluster's; all machines of a cluster are in one project and region",
+  expected: 'leave it out',
+};
+
 /** Checks the Secret with clouds.yaml, and that each OpenStackMachineTemplate has what a server needs. */
 export const checkOpenStack = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const [cluster] = ofKind(resources, 'OpenStackCluster');
+  const cluster = findResource(resources, 'OpenStackCluster');
   if (cluster === undefined) {
-    return listCloudArguments(resources).flatMap(({ document, name, value, path }) => {
-      const wrong = checkKubeletArgument(name)(value);
-      return wrong === undefined ? [] : [problemAt(document, path, wrong)];
-    });
+    return listCloudArguments(resources).flatMap(({ document, name, value, path }) =>
+      problemsAt(document, path, checkKubeletArgument(name)(value)),
+    );
   }
   if (cluster.manifest === undefined) return [];
   const { identityRef } = cluster.manifest.spec;
-  const poolName = nameOpenStackPool(ofKind(resources, 'Cluster')[0]?.name ?? '');
-  const pool = ofKind(resources, 'SSHHostPool').find(({ name }) => name === poolName);
-  const isInPool = (field: string): boolean =>
-    pool !== undefined && valueAt(pool.document, ['spec', 'provisioner', 'parameters', field]) !== undefined;
+  const poolName = nameOpenStackPool(findResource(resources, 'Cluster')?.name ?? '');
+  const pool = findResource(resources, 'SSHHostPool', poolName);
+  const isInPool = (field: string): boolean => valueAt(pool?.document, ['spec', 'provisioner', 'parameters', field]) !== undefined;
   const needsProvisioner = {
     reason: 'Required value',
     message: 'is missing: the OpenStackCluster uses this pool',
@@ -41,26 +46,13 @@ export const checkOpenStack = (resources: readonly Resource[]): readonly Manifes
     ...ofKind(resources, 'OpenStackMachineTemplate').flatMap(({ document, manifest }) => {
       if (manifest === undefined) return [];
       const { parameters, identityRef: own = identityRef } = manifest.spec.template.spec;
-      const missing = (['flavor', 'image'] as const)
-        .filter((field) => parameters[field] === undefined && !isInPool(field))
-        .map((field) =>
-          problemAt(document, [...TEMPLATE, field], {
-            reason: 'Required value',
-            message: 'is missing',
-            expected: `name it here, or in the parameters of an SSHHostPool called "${poolName}"`,
-          }),
-        );
-      if (
-        own.name === identityRef.name &&
-        own.cloudName === identityRef.cloudName &&
-        (own.region || identityRef.region) === identityRef.region
-      ) {
-        return missing;
-      }
-      const message = "differs from the OpenStackCluster's; all machines of a cluster are in one project and region";
+      const lacking = (['flavor', 'image'] as const).filter((field) => parameters[field] === undefined && !isInPool(field));
+      const unnamed = missing(`name it here, or in the parameters of an SSHHostPool called "${poolName}"`);
+      const { name, cloudName, region } = identityRef;
+      const isSameCloud = own.name === name && own.cloudName === cloudName && (own.region || region) === region;
       return [
-        ...missing,
-        problemAt(document, [...TEMPLATE, 'identityRef'], { reason: 'Unsupported value', message, expected: 'leave it out' }),
+        ...lacking.map((field) => problemAt(document, [...TEMPLATE, field], unnamed)),
+        ...problemsAt(document, [...TEMPLATE, 'identityRef'], isSameCloud ? undefined : OTHER_CLOUD),
       ];
     }),
   ];
@@ -68,23 +60,20 @@ export const checkOpenStack = (resources: readonly Resource[]): readonly Manifes
 
 const checkSecret = (secret: Resource<'Secret'>, cloudName: string): readonly ManifestProblem[] => {
   if (secret.manifest === undefined) return [];
-  const bytes = readSecretData(secret.manifest).get(CLOUDS_SECRET.clouds);
-  const wrong =
-    bytes === undefined
-      ? ({ reason: 'Required value', message: 'is missing', expected: "write OpenStack's clouds.yaml into it" } as const)
-      : readCloud(decodeText(bytes) ?? '', cloudName).wrong;
-  return wrong === undefined ? [] : [problemAt(secret.document, placeOf(secret, CLOUDS_SECRET.clouds), wrong)];
+  const key = CLOUDS_SECRET.clouds;
+  const wrong = readSecretData(secret.manifest).has(key)
+    ? readCloud(readSecretText(secret.manifest, key), cloudName).wrong
+    : missing("write OpenStack's clouds.yaml into it");
+  return problemsAt(secret.document, placeOf(secret, key), wrong);
 };
 
 /** Returns the kubelet's arguments for a cloud controller manager, which Cluster API's templates for OpenStack set. */
 const listCloudArguments = (resources: readonly Resource[]) =>
-  resources.flatMap(({ kind, document }) => {
-    const config = CONFIG_PATHS[kind];
-    return (config === undefined ? [] : ['initConfiguration', 'joinConfiguration'])
-      .flatMap((command) => argumentsAt(document, [...(config ?? []), command, 'nodeRegistration', 'kubeletExtraArgs']))
+  resources.flatMap((resource) =>
+    listKubeletArguments(resource)
       .filter(({ name }) => CLOUD_ARGUMENTS.includes(name))
-      .map((argument) => ({ document, ...argument }));
-  });
+      .map((argument) => ({ document: resource.document, ...argument })),
+  );
 
 /** Returns a warning for each field of a manifest for OpenStack that has no effect. */
 export const findOpenStackWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [

@@ -1,6 +1,6 @@
 import { LIMITS } from '../limits.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
-import type { Check } from './wrong.ts';
+import { checkThat, type Check } from './wrong.ts';
 
 /** Checks for the package repository of hosts, which is an apt source. */
 
@@ -27,13 +27,12 @@ export const checkRepositoryUri: Check<string> = (uri) => {
 };
 
 /** Checks a suite: a name, or a folder such as "./". */
-export const checkSuite: Check<string> = (suite) =>
-  /^[\w.][\w.+~:/-]{0,127}$/.test(suite)
-    ? undefined
-    : { message: 'is not a suite', expected: 'write one such as "bookworm" or "noble-updates"; "./" for a repository without suites' };
+export const checkSuite = checkThat(/^[\w.][\w.+~:/-]{0,127}$/, {
+  message: 'is not a suite',
+  expected: 'write one such as "bookworm" or "noble-updates"; "./" for a repository without suites',
+});
 
-export const checkComponent: Check<string> = (component) =>
-  /^\w[\w.+~/-]{0,127}$/.test(component) ? undefined : { message: 'is not a component', expected: 'write one such as "main"' };
+export const checkComponent = checkThat(/^\w[\w.+~/-]{0,127}$/, { message: 'is not a component', expected: 'write one such as "main"' });
 
 export const checkSigningKey: Check<string> = (text) => {
   const expected = 'write what "gpg --armor --export KEY…" prints, from BEGIN to END: one block, also for several keys';

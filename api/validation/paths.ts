@@ -1,7 +1,7 @@
-import type { Check } from './wrong.ts';
+import { checkThat, type Check } from './wrong.ts';
 
 // oxlint-disable-next-line no-control-regex -- refusing control characters is the point
-const CONTROL = /[\u0000-\u001f\u007f]/;
+export const CONTROL = /[\u0000-\u001f\u007f]/;
 
 /** Checks that a path is absolute and has no "..", "." or empty parts, and no control characters. */
 export const checkAbsolutePath: Check<string> = (path) => {
@@ -51,26 +51,21 @@ const PKI =
   /^\/etc\/kubernetes\/(pki\/(ca|front-proxy-ca|etcd\/ca|apiserver[a-z-]*|front-proxy-client|etcd\/[a-z-]+)\.(crt|key)|pki\/sa\.(pub|key)|[a-z-]+\.conf|manifests\/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)\.yaml)$/;
 
 /** Checks the path of a user's file. Refuses files that kubeadm or Slipway writes. */
-export const checkFilePath: Check<string> = (path) =>
-  checkAbsolutePath(path) ??
-  (path.endsWith('/') ? { message: 'must name a file', expected: 'leave out the final "/"' } : undefined) ??
-  (SLIPWAY.test(path)
-    ? { reason: 'Forbidden', message: 'is where Slipway keeps its own files', expected: 'choose another path' }
-    : undefined) ??
-  (PKI.test(path)
-    ? {
-        reason: 'Forbidden',
-        message: 'is written by kubeadm',
-        expected: 'choose another path, or set what you need in clusterConfiguration',
-      }
-    : undefined);
+export const checkFilePath: Check<string> = (path) => {
+  const wrong = checkAbsolutePath(path);
+  if (wrong !== undefined) return wrong;
+  if (path.endsWith('/')) return { message: 'must name a file', expected: 'leave out the final "/"' };
+  if (SLIPWAY.test(path)) return { reason: 'Forbidden', message: 'is where Slipway keeps its own files', expected: 'choose another path' };
+  const expected = 'choose another path, or set what you need in clusterConfiguration';
+  return PKI.test(path) ? { reason: 'Forbidden', message: 'is written by kubeadm', expected } : undefined;
+};
 
-export const checkPermissions: Check<string> = (permissions) =>
-  /^0?[0-7]{3,4}$/.test(permissions) && permissions.length <= 4
-    ? undefined
-    : { message: 'must be octal digits', expected: 'write them as a string, such as "0640"' };
+export const checkPermissions = checkThat(/^[0-7]{3,4}$/, {
+  message: 'must be octal digits',
+  expected: 'write them as a string, such as "0640"',
+});
 
-export const checkOwner: Check<string> = (owner) =>
-  /^[a-z_][a-z0-9_-]{0,31}(:[a-z_][a-z0-9_-]{0,31})?$/.test(owner)
-    ? undefined
-    : { message: 'must be a user, or a user and a group', expected: 'write "root:root"' };
+export const checkOwner = checkThat(/^[a-z_][a-z0-9_-]{0,31}(:[a-z_][a-z0-9_-]{0,31})?$/, {
+  message: 'must be a user, or a user and a group',
+  expected: 'write "root:root"',
+});

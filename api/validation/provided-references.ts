@@ -1,9 +1,10 @@
-import { isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import { itemsAt, mapAt, problemAt, textAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
-import type { Resource } from '../read/read-resources.ts';
-import { listKeyReferences, listSecretSources, listVariableSources } from '../read/secret-sources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import { listKeyReferences, listSecretSources } from '../read/secret-sources.ts';
 import { findNearest } from './suggestions.ts';
+import { notFound } from './references.ts';
 
 type Reference = { readonly document: ManifestDocument; readonly path: Path; readonly kind: 'ConfigMap' | 'Secret'; readonly name: string };
 
@@ -11,28 +12,23 @@ const RESOURCES: Path = ['spec', 'resources'];
 const IDENTITY: Path = ['spec', 'identityRef', 'name'];
 
 /** Returns the references of a ClusterResourceSet to ConfigMaps and Secrets. */
-export const listNamed = (set: Resource): readonly Reference[] => {
-  const entries = valueAt(set.document, RESOURCES);
-  return (Array.isArray(entries) ? (entries as readonly unknown[]) : []).flatMap((entry, index): readonly Reference[] => {
-    const { kind, name } = isMap(entry) ? entry : {};
+export const listNamed = ({ document }: Resource): readonly Reference[] =>
+  itemsAt(document, RESOURCES).flatMap((_entry, index): readonly Reference[] => {
+    const { kind, name } = mapAt(document, [...RESOURCES, index]);
     if ((kind !== 'ConfigMap' && kind !== 'Secret') || typeof name !== 'string') return [];
-    return [{ document: set.document, path: [...RESOURCES, index, 'name'], kind, name }];
+    return [{ document, path: [...RESOURCES, index, 'name'], kind, name }];
   });
+
+const toSecret = (document: ManifestDocument, path: Path): readonly Reference[] => {
+  const name = textAt(document, path);
+  return name === undefined ? [] : [{ document, path, kind: 'Secret', name }];
 };
 
 const listReferences = (resources: readonly Resource[]): readonly Reference[] => [
-  ...resources.filter(({ kind }) => kind === 'ClusterResourceSet').flatMap(listNamed),
-  ...[...listSecretSources(resources), ...listVariableSources(resources)].map(({ document, path, secret }): Reference => ({
-    document,
-    path: [...path, 'name'],
-    kind: 'Secret',
-    name: secret,
-  })),
-  ...listKeyReferences(resources).map(({ secret, ...place }): Reference => ({ ...place, kind: 'Secret', name: secret })),
-  ...resources.flatMap(({ kind, document }): readonly Reference[] => {
-    const name = kind === 'OpenStackCluster' ? textAt(document, IDENTITY) : undefined;
-    return name === undefined ? [] : [{ document, path: IDENTITY, kind: 'Secret', name }];
-  }),
+  ...ofKind(resources, 'ClusterResourceSet').flatMap(listNamed),
+  ...listSecretSources(resources).flatMap(({ document, path }) => toSecret(document, [...path, 'name'])),
+  ...listKeyReferences(resources).flatMap(({ document, path }) => toSecret(document, path)),
+  ...ofKind(resources, 'OpenStackCluster').flatMap(({ document }) => toSecret(document, IDENTITY)),
 ];
 
 /**
@@ -43,17 +39,9 @@ const listReferences = (resources: readonly Resource[]): readonly Reference[] =>
 export const checkProvidedReferences = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const references = listReferences(resources);
   const namesOf = (kind: string): readonly string[] => resources.filter((resource) => resource.kind === kind).map(({ name }) => name);
-  const missing = references
+  const dangling = references
     .filter(({ kind, name }) => !namesOf(kind).includes(name))
-    .map(({ document, path, kind, name }) => {
-      const nearest = findNearest(name, namesOf(kind));
-      const add = `add a document of kind ${kind} and this name`;
-      return problemAt(document, path, {
-        reason: 'Not found',
-        message: `there is no ${kind} of this name in the manifest`,
-        expected: nearest === undefined ? add : `use "${nearest}", or ${add}`,
-      });
-    });
+    .map(({ document, path, kind, name }) => problemAt(document, path, notFound(kind, findNearest(name, namesOf(kind)))));
   const used = new Set(references.map(({ kind, name }) => `${kind}/${name}`));
   const certificates = new Set(namesOf('Cluster').flatMap((cluster) => PKI_PURPOSES.map((purpose) => `${cluster}-${purpose}`)));
   const unused = resources
@@ -69,16 +57,16 @@ export const checkProvidedReferences = (resources: readonly Resource[]): readonl
             : "name it in a ClusterResourceSet, a contentFrom, a passwdFrom or an SSHHostPool, or remove it; a cluster's certificates are called CLUSTER-ca, -etcd, -proxy and -sa",
       }),
     );
-  return [...missing, ...unused];
+  return [...dangling, ...unused];
 };
 
 /** Returns the Secrets that hold the cluster's certificates, by their names. */
 export const findCertificateSecrets = (resources: readonly Resource[]) => {
-  const cluster = resources.find(({ kind }) => kind === 'Cluster');
-  return PKI_PURPOSES.flatMap((purpose) => {
-    const name = cluster === undefined ? undefined : `${textAt(cluster.document, ['metadata', 'name']) ?? ''}-${purpose}`;
-    return resources
-      .filter((resource): resource is Resource<'Secret'> => resource.kind === 'Secret' && resource.name === name)
-      .map((secret) => ({ purpose, secret }));
-  });
+  const cluster = findResource(resources, 'Cluster');
+  if (cluster === undefined) return [];
+  return PKI_PURPOSES.flatMap((purpose) =>
+    ofKind(resources, 'Secret')
+      .filter(({ name }) => name === `${cluster.name}-${purpose}`)
+      .map((secret) => ({ purpose, secret })),
+  );
 };

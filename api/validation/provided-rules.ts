@@ -1,17 +1,18 @@
 import { readObjects } from '../delivered-objects.ts';
 import { decodeContent } from '../read/file-content.ts';
 import { NETWORK_ADDON_ANNOTATION, NETWORK_ADDON_VALUES } from '../network-addon.ts';
-import { isMap, problemAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { mapAt, problemAt, problemsAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { decodeBase64, decodeText, listTexts, readSecretData } from '../read/provided-data.ts';
+import { decodeBase64, decodeText, listTexts, readSecretData, readSecretText } from '../read/provided-data.ts';
 import { CERTIFICATE_KEY, checkKeyPair, PRIVATE_KEY_KEY, readCertificateEnd } from '../read/provided-pki.ts';
 import type { PkiPurpose } from '../pki-purposes.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { checkPasswordHash } from '../schema/files-and-users.ts';
-import { listSecretSources } from '../read/secret-sources.ts';
+import { listSecretSources, type SecretSource } from '../read/secret-sources.ts';
 import { describeDate } from './dates.ts';
 import { findCertificateSecrets, listNamed } from './provided-references.ts';
-import type { Wrong } from './wrong.ts';
+import { quoteAll, type Wrong } from './wrong.ts';
+import { checkVariableValue } from '../schema/provisioner.ts';
 
 /** Type that Cluster API requires for Secrets that a ClusterResourceSet delivers. */
 const SET_TYPE = 'addons.cluster.x-k8s.io/resource-set';
@@ -21,19 +22,19 @@ const CERTIFICATE_TYPES = ['', 'Opaque', 'cluster.x-k8s.io/secret', 'kubernetes.
  * Checks the contents of ConfigMaps and Secrets against the needs of the objects that refer to them. Never quotes the
  * contents.
  */
-export const checkProvidedRules = (resources: readonly Resource[], now: number = Date.now()): readonly ManifestProblem[] => [
+export const checkProvidedRules = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...ofKind(resources, 'Secret').flatMap(checkBase64),
   ...checkDelivered(resources),
   ...ofKind(resources, 'Cluster').flatMap(checkNetworkAddon),
   ...checkSources(resources),
-  ...findCertificateSecrets(resources).flatMap(({ purpose, secret }) => checkCertificates(purpose, secret, now)),
+  ...findCertificateSecrets(resources).flatMap(({ purpose, secret }) => checkCertificates(purpose, secret)),
 ];
 
 const checkNetworkAddon = ({ document }: Resource<'Cluster'>): readonly ManifestProblem[] => {
   const path: Path = ['metadata', 'annotations', NETWORK_ADDON_ANNOTATION];
   const value = textAt(document, path);
   if (value === undefined || NETWORK_ADDON_VALUES.some((known) => known === value)) return [];
-  const expected = `use ${NETWORK_ADDON_VALUES.map((known) => `"${known}"`).join(' or ')}, or leave it out`;
+  const expected = `use ${quoteAll(NETWORK_ADDON_VALUES)}, or leave it out`;
   return [
     problemAt(document, path, { reason: 'Unsupported value', message: 'is not a valid choice of who installs the Pod network', expected }),
   ];
@@ -47,12 +48,12 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const AUTHORITY_WARNING_DAYS = 365;
 
 /** Returns warnings for certificate authorities that are valid but expire soon. */
-export const findEndingAuthorities = (resources: readonly Resource[], now: number = Date.now()): readonly ManifestProblem[] =>
+export const findEndingAuthorities = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   findCertificateSecrets(resources).flatMap(({ purpose, secret }) => {
-    const pem = secret.manifest === undefined ? undefined : readSecretData(secret.manifest).get(CERTIFICATE_KEY);
-    const endsAt = purpose === 'sa' || pem === undefined ? undefined : readCertificateEnd(decodeText(pem) ?? '');
-    if (endsAt === undefined || endsAt - now >= AUTHORITY_WARNING_DAYS * DAY_MS) return [];
-    const days = Math.floor((endsAt - now) / DAY_MS);
+    if (purpose === 'sa' || secret.manifest === undefined) return [];
+    const endsAt = readCertificateEnd(readSecretText(secret.manifest, CERTIFICATE_KEY)) ?? Infinity;
+    const days = Math.floor((endsAt - Date.now()) / DAY_MS);
+    if (days >= AUTHORITY_WARNING_DAYS) return [];
     return [
       problemAt(secret.document, placeOf(secret, CERTIFICATE_KEY), {
         reason: 'Ends soon',
@@ -63,10 +64,17 @@ export const findEndingAuthorities = (resources: readonly Resource[], now: numbe
   });
 
 /** Returns the path of a value in a Secret. As in the API server, stringData overrides data. */
-export const placeOf = ({ document }: Resource, key: string): Path => {
-  const stringData = valueAt(document, ['stringData']);
-  return [isMap(stringData) && Object.hasOwn(stringData, key) ? 'stringData' : 'data', key];
-};
+export const placeOf = ({ document }: Resource, key: string): Path => [
+  Object.hasOwn(mapAt(document, ['stringData']), key) ? 'stringData' : 'data',
+  key,
+];
+
+/** Returns the problem of a Secret that must have the type `right`, because it is `what`. */
+export const wrongType = (what: string, right: string): Wrong => ({
+  reason: 'Unsupported value',
+  message: `is not the type of ${what}`,
+  expected: `use "${right}"`,
+});
 
 const checkBase64 = ({ document, manifest }: Resource<'Secret'>): readonly ManifestProblem[] =>
   Object.entries(manifest?.data ?? {})
@@ -88,16 +96,8 @@ const checkDelivered = (resources: readonly Resource[]): readonly ManifestProble
     const { document, manifest, kind } = resource;
     if (manifest === undefined) return [];
     const at = (path: Path, wrong: Wrong): ManifestProblem => problemAt(document, path, wrong);
-    const type = manifest.kind === 'Secret' ? (manifest.type ?? '') : SET_TYPE;
-    if (type !== SET_TYPE) {
-      return [
-        at(['type'], {
-          reason: 'Unsupported value',
-          message: 'is not the type of Secrets that a ClusterResourceSet delivers',
-          expected: `use "${SET_TYPE}"`,
-        }),
-      ];
-    }
+    if (manifest.kind === 'Secret' && manifest.type !== SET_TYPE)
+      return [at(['type'], wrongType('Secrets that a ClusterResourceSet delivers', SET_TYPE))];
     const texts = listTexts(manifest);
     if (texts.length === 0) {
       return [
@@ -111,7 +111,7 @@ const checkDelivered = (resources: readonly Resource[]): readonly ManifestProble
     return texts
       .filter(([, text]) => readObjects(text) === undefined)
       .map(([key]) =>
-        at(manifest.kind === 'Secret' ? placeOf(resource, key) : ['data', key], {
+        at(placeOf(resource, key), {
           message: 'is not a list of Kubernetes objects',
           expected: 'write YAML documents, each with apiVersion, kind and metadata.name',
         }),
@@ -121,43 +121,37 @@ const checkDelivered = (resources: readonly Resource[]): readonly ManifestProble
 
 const checkSources = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   listSecretSources(resources).flatMap(({ document, path, secret, key, use }) => {
-    const manifest = ofKind(resources, 'Secret').find(({ name }) => name === secret)?.manifest;
+    const manifest = findResource(resources, 'Secret', secret)?.manifest;
     if (manifest === undefined || key === undefined) return [];
     const data = readSecretData(manifest);
-    const at = (wrong: Wrong): readonly ManifestProblem[] => [problemAt(document, [...path, 'key'], wrong)];
+    const at = (wrong: Wrong | undefined) => problemsAt(document, [...path, 'key'], wrong);
     const value = data.get(key);
     if (value === undefined) {
-      const keys = [...data.keys()].map((known) => JSON.stringify(known));
-      const expected = keys.length === 0 ? 'add it to the Secret' : `use ${keys.slice(0, 10).join(' or ')}`;
+      const expected = data.size === 0 ? 'add it to the Secret' : `use ${quoteAll([...data.keys()].slice(0, 10))}`;
       return at({ reason: 'Not found', message: `the Secret ${secret} has no such key`, expected });
     }
-    if (use === 'passwd') {
-      const wrong = checkPasswordHash(decodeText(value)?.trimEnd() ?? '');
-      return wrong === undefined ? [] : at({ ...wrong, message: `the value of the Secret ${secret} ${wrong.message}` });
-    }
-    if (decodeContent(value, use) !== undefined) return [];
-    return at({
-      message: `the value of the Secret ${secret} is not encoded as ${use}`,
-      expected: 'encode it again, or leave encoding out',
-    });
+    const wrong = checkSecretValue(value, use);
+    return at(wrong && { ...wrong, message: `the value of the Secret ${secret} ${wrong.message}` });
   });
 
-const checkCertificates = (purpose: PkiPurpose, resource: Resource<'Secret'>, now: number): readonly ManifestProblem[] => {
+const checkSecretValue = (value: Uint8Array, use: SecretSource['use']): Wrong | undefined => {
+  if (use === 'passwd') return checkPasswordHash(decodeText(value)?.trimEnd() ?? '');
+  // Bytes that are not UTF-8 are refused like a NUL character.
+  if (use === 'variable') return checkVariableValue(decodeText(value) ?? '\0');
+  return decodeContent(value, use) === undefined
+    ? { message: `is not encoded as ${use}`, expected: 'encode it again, or leave encoding out' }
+    : undefined;
+};
+
+const checkCertificates = (purpose: PkiPurpose, resource: Resource<'Secret'>): readonly ManifestProblem[] => {
   const { document, manifest } = resource;
   if (manifest === undefined) return [];
   if (!CERTIFICATE_TYPES.includes(manifest.type ?? '')) {
-    return [
-      problemAt(document, ['type'], {
-        reason: 'Unsupported value',
-        message: "is not the type of a cluster's certificates",
-        expected: 'use "cluster.x-k8s.io/secret"',
-      }),
-    ];
+    return [problemAt(document, ['type'], wrongType("a cluster's certificates", 'cluster.x-k8s.io/secret'))];
   }
   const data = readSecretData(manifest);
-  const missing = [CERTIFICATE_KEY, PRIVATE_KEY_KEY].filter((key) => (data.get(key)?.length ?? 0) === 0);
-  if (missing.length > 0) {
-    const [key = ''] = missing;
+  const key = [CERTIFICATE_KEY, PRIVATE_KEY_KEY].find((one) => (data.get(one)?.length ?? 0) === 0);
+  if (key !== undefined) {
     const message = key === PRIVATE_KEY_KEY ? "is missing: Slipway needs it to sign the machines' certificates" : 'is missing';
     return [
       problemAt(document, ['data', key], {
@@ -167,7 +161,6 @@ const checkCertificates = (purpose: PkiPurpose, resource: Resource<'Secret'>, no
       }),
     ];
   }
-  const read = (key: string): string => decodeText(data.get(key) ?? new Uint8Array()) ?? '';
-  const found = checkKeyPair({ purpose, certificate: read(CERTIFICATE_KEY), privateKey: read(PRIVATE_KEY_KEY), now });
+  const found = checkKeyPair(purpose, readSecretText(manifest, CERTIFICATE_KEY), readSecretText(manifest, PRIVATE_KEY_KEY));
   return found === undefined ? [] : [problemAt(document, placeOf(resource, found.key), found)];
 };

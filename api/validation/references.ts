@@ -1,9 +1,10 @@
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES, withArticle, type Kind } from '../kinds.ts';
-import { isMap, problemAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { mapAt, problemAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import type { Resource } from '../read/read-resources.ts';
-import { checkObjectName } from './names.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import { isObjectName } from './names.ts';
 import { findNearest } from './suggestions.ts';
+import type { Wrong } from './wrong.ts';
 
 type Reference = {
   readonly from: Kind;
@@ -34,20 +35,8 @@ const REFERENCES: readonly Reference[] = [
   { from: 'MachineDeployment', path: ['spec', 'template', 'spec', 'infrastructureRef'], to: MACHINE_TEMPLATES },
 ];
 
-/** Kinds to which no other document has to refer, because they name or select their cluster, or belong to none. */
-const OWNERS: ReadonlySet<Kind> = new Set<Kind>([
-  'Cluster',
-  'MachineDeployment',
-  'MachineHealthCheck',
-  'ClusterResourceSet',
-  'BackupSchedule',
-  'RemediationPolicy',
-  'ClusterAutoscaler',
-  'ClusterSafeguards',
-  'SSHHostPool',
-]);
-/** Kinds that provided-references.ts checks, because references to them are not at fixed paths. */
-const PROVIDED: ReadonlySet<Kind> = new Set<Kind>(['ConfigMap', 'Secret']);
+/** Kinds whose objects are unused unless a document refers to them. The others name or select their cluster, or belong to none. */
+const REFERRED: ReadonlySet<Kind> = new Set(REFERENCES.flatMap(({ to }) => to));
 
 /**
  * Checks that the documents of a manifest belong together: one cluster, no duplicates, one namespace, and no missing or
@@ -74,8 +63,7 @@ export const checkReferences = ({
 ];
 
 const checkSingleCluster = (resources: readonly Resource[]): readonly ManifestProblem[] =>
-  resources
-    .filter(({ kind }) => kind === 'Cluster')
+  ofKind(resources, 'Cluster')
     .slice(1)
     .map(({ document }) =>
       problemAt(document, ['kind'], {
@@ -108,7 +96,7 @@ const checkDuplicates = (resources: readonly Resource[]): readonly ManifestProbl
 };
 
 const checkNamespaces = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const owner = resources.find(({ kind }) => kind === 'Cluster') ?? resources.find(({ kind }) => kind === 'SSHHostPool');
+  const owner = findResource(resources, 'Cluster') ?? findResource(resources, 'SSHHostPool');
   if (owner === undefined) return [];
   const objects = resources
     .filter(({ namespace }) => namespace !== owner.namespace)
@@ -144,13 +132,10 @@ type Target = { readonly kind: Kind; readonly name: string };
 
 /** Returns the kind and name that a field refers to; undefined if it has no name. */
 const readTarget = (resource: Resource, { path, to }: Pick<Reference, 'path' | 'to'>): Target | undefined => {
-  const reference = valueAt(resource.document, path);
-  const { name, kind } = isMap(reference) ? reference : {};
+  const { name, kind } = mapAt(resource.document, path);
   // If a reference has a wrong kind, which the schema reports, its name is still looked up among objects of the first allowed kind.
   return typeof name === 'string' ? { name, kind: to.find((known) => known === kind) ?? to[0] } : undefined;
 };
-
-const isWrongName = (name: string): boolean => checkObjectName(name) !== undefined;
 
 const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   resources.flatMap((resource) =>
@@ -159,19 +144,18 @@ const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[
       if (target === undefined) return [];
       const names = resources.filter(({ kind }) => kind === target.kind).map(({ name }) => name);
       // A reference is not reported as dangling if an object of its kind has an invalid name, because that may be the intended target.
-      if (names.includes(target.name) || names.some(isWrongName)) return [];
+      if (names.includes(target.name) || !names.every(isObjectName)) return [];
       const nearest = findNearest(target.name, names) ?? (names.length === 1 ? names[0] : undefined);
-      const add = `add a document of kind ${target.kind} and this name`;
-      const expected = nearest === undefined ? add : `use "${nearest}", or ${add}`;
-      return [
-        problemAt(resource.document, [...reference.path, 'name'], {
-          reason: 'Not found',
-          message: `there is no ${target.kind} of this name in the manifest`,
-          expected,
-        }),
-      ];
+      return [problemAt(resource.document, [...reference.path, 'name'], notFound(target.kind, nearest))];
     }),
   );
+
+/** Returns the problem of a reference to a missing object. `nearest` is the name that was probably meant. */
+export const notFound = (kind: Kind, nearest: string | undefined): Wrong => {
+  const add = `add a document of kind ${kind} and this name`;
+  const expected = nearest === undefined ? add : `use "${nearest}", or ${add}`;
+  return { reason: 'Not found', message: `there is no ${kind} of this name in the manifest`, expected };
+};
 
 const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const references = resources.flatMap((resource) =>
@@ -181,10 +165,7 @@ const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[]
   const open = new Set<Kind>(references.flatMap(({ to, target }) => (target === undefined ? to : [])));
   const targets = new Set(references.flatMap(({ target }) => (target === undefined ? [] : [`${target.kind}/${target.name}`])));
   return resources
-    .filter(
-      ({ kind, name }) =>
-        !OWNERS.has(kind) && !PROVIDED.has(kind) && !open.has(kind) && !isWrongName(name) && !targets.has(`${kind}/${name}`),
-    )
+    .filter(({ kind, name }) => REFERRED.has(kind) && !open.has(kind) && isObjectName(name) && !targets.has(`${kind}/${name}`))
     .map(({ kind, document }) =>
       problemAt(document, ['metadata', 'name'], {
         reason: 'Unused document',

@@ -1,19 +1,15 @@
 import { selects } from '../label-selector.ts';
 import { CLUSTER_LABEL, CONTROL_PLANE_LABEL, DEPLOYMENT_LABEL, listMachineOwners } from '../read/machine-owners.ts';
-import { problemAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { mapAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { checkClusterName } from './cluster-name-rules.ts';
+import { CONFIG_PATHS } from '../read/secret-sources.ts';
 
 const SELECTOR: Path = ['spec', 'selector'];
 
 /** Matches folders in which the operating system installs programs. */
 const OF_SYSTEM = /^(\/usr)?(\/local)?\/s?bin\//;
-
-const FILES: readonly (readonly [Resource['kind'], Path])[] = [
-  ['KubeadmControlPlane', ['spec', 'kubeadmConfigSpec']],
-  ['KubeadmConfigTemplate', ['spec', 'template', 'spec']],
-];
 
 /**
  * Returns warnings for programs that node-problem-detector's monitors run, but that no file in the manifest installs.
@@ -25,13 +21,10 @@ export const findMissingPrograms = (resources: readonly Resource[]): readonly Ma
       kind === 'SSHMachineTemplate' || kind === 'OpenStackMachineTemplate' || JSON.stringify(document).includes('"customImage"'),
   );
   if (bringsOwn) return [];
-  const owners = FILES.flatMap(([kind, path]) =>
+  const owners = Object.entries(CONFIG_PATHS).flatMap(([kind, path]) =>
     resources
       .filter((resource) => resource.kind === kind)
-      .map(({ document }) => ({
-        name: `${kind} ${textAt(document, ['metadata', 'name']) ?? ''}`,
-        config: JSON.stringify(valueAt(document, path) ?? {}),
-      })),
+      .map(({ name, document }) => ({ name: `${kind} ${name}`, config: JSON.stringify(mapAt(document, path)) })),
   );
   return ofKind(resources, 'RemediationPolicy').flatMap(({ document, manifest }) =>
     (manifest?.spec.nodeProblemDetector?.monitors ?? []).flatMap(({ source, rules }, monitor) =>

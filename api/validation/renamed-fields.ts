@@ -1,5 +1,6 @@
 import type { Kind } from '../kinds.ts';
 import { isMap, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import { joinWords } from './wrong.ts';
 
 /** A field that has another path or name in v1beta2. */
 export type RenamedField = { readonly kinds: readonly Kind[]; readonly v1beta1: string; readonly v1beta2: string };
@@ -128,10 +129,10 @@ export const findOtherSpelling = (document: ManifestDocument, path: Path): strin
   const below = renamed.filter(({ written }) => isWithin(written, field));
   const meant = new Set(listLeaves(valueAt(document, path), field).flatMap((leaf) => findLongest(below, leaf) ?? []));
   const right = below.filter((names) => meant.size === 0 || meant.has(names)).map((names) => names.right);
-  if (right.length > 0) return `in ${version} this is ${joinNames(right)}`;
+  if (right.length > 0) return `in ${version} this is ${joinWords(right, 'and')}`;
   const removed = version === 'v1beta2' ? REMOVED_FIELDS.filter(isOf).find(({ v1beta1 }) => v1beta1 === field) : undefined;
   if (removed !== undefined) return `${removed.instead}: v1beta2 has no such field`;
-  return describeReference({ document, path, version }) ?? describeBackend(kind, path);
+  return describeReference(document, path, version) ?? describeBackend(kind, path);
 };
 
 const isWithin = (field: string, parent: string): boolean => field === parent || field.startsWith(`${parent}.`);
@@ -148,18 +149,7 @@ const findLongest = <Names extends { readonly written: string }>(names: readonly
     .toSorted((a, b) => b.written.length - a.written.length)
     .at(0);
 
-const joinNames = (names: readonly string[]): string =>
-  names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-
-const describeReference = ({
-  document,
-  path,
-  version,
-}: {
-  readonly document: ManifestDocument;
-  readonly path: Path;
-  readonly version: 'v1beta1' | 'v1beta2';
-}): string | undefined => {
+const describeReference = (document: ManifestDocument, path: Path, version: 'v1beta1' | 'v1beta2'): string | undefined => {
   const [holder, key] = [path.at(-2), path.at(-1)];
   const isReference = typeof holder === 'string' && holder.endsWith('Ref') && typeof key === 'string';
   if (!isReference || (key === 'apiGroup') !== (version === 'v1beta1') || !Object.hasOwn(IN_REFERENCES, key)) return undefined;

@@ -1,46 +1,27 @@
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 
 const CONFIG: Path = ['spec', 'kubeadmConfigSpec'];
 const NETWORK: Path = ['spec', 'clusterNetwork'];
 
-type Setting = { readonly path: Path; readonly right: unknown; readonly source: string };
+/** A field of kubeadm's configuration, the value that it must have, and where that value is set. */
+type Setting = readonly [field: string, right: unknown, source: string];
 
 /** Lists the fields of kubeadm's configuration that repeat values of the Cluster or the KubeadmControlPlane. */
 const listSettings = (cluster: ManifestDocument, controlPlane: ManifestDocument): readonly Setting[] => {
-  const read = (path: Path, fallback: unknown): unknown => valueAt(cluster, [...NETWORK, ...path]) ?? fallback;
-  const port = { right: read(['apiServerPort'], DEFAULT_NETWORK.apiServerPort), source: "the Cluster's apiServerPort" };
-  const networking: Path = ['clusterConfiguration', 'networking'];
+  const read = (...path: Path): unknown => valueAt(cluster, [...NETWORK, ...path]);
+  const { serviceCIDR, podCIDR, serviceDomain, apiServerPort } = DEFAULT_NETWORK;
+  const port = [read('apiServerPort') ?? apiServerPort, "the Cluster's apiServerPort"] as const;
   return [
-    {
-      path: [...networking, 'serviceSubnet'],
-      right: read(['services', 'cidrBlocks', 0], DEFAULT_NETWORK.serviceCIDR),
-      source: "the Cluster's services",
-    },
-    {
-      path: [...networking, 'podSubnet'],
-      right: read(['pods', 'cidrBlocks', 0], DEFAULT_NETWORK.podCIDR),
-      source: "the Cluster's pods",
-    },
-    {
-      path: [...networking, 'dnsDomain'],
-      right: read(['serviceDomain'], DEFAULT_NETWORK.serviceDomain),
-      source: "the Cluster's serviceDomain",
-    },
-    {
-      path: ['clusterConfiguration', 'kubernetesVersion'],
-      right: textAt(controlPlane, ['spec', 'version']),
-      source: 'spec.version',
-    },
-    {
-      path: ['clusterConfiguration', 'clusterName'],
-      right: textAt(cluster, ['metadata', 'name']),
-      source: "the Cluster's name",
-    },
-    { path: ['initConfiguration', 'localAPIEndpoint', 'bindPort'], ...port },
-    { path: ['joinConfiguration', 'controlPlane', 'localAPIEndpoint', 'bindPort'], ...port },
+    ['clusterConfiguration.networking.serviceSubnet', read('services', 'cidrBlocks', 0) ?? serviceCIDR, "the Cluster's services"],
+    ['clusterConfiguration.networking.podSubnet', read('pods', 'cidrBlocks', 0) ?? podCIDR, "the Cluster's pods"],
+    ['clusterConfiguration.networking.dnsDomain', read('serviceDomain') ?? serviceDomain, "the Cluster's serviceDomain"],
+    ['clusterConfiguration.kubernetesVersion', textAt(controlPlane, ['spec', 'version']), 'spec.version'],
+    ['clusterConfiguration.clusterName', textAt(cluster, ['metadata', 'name']), "the Cluster's name"],
+    ['initConfiguration.localAPIEndpoint.bindPort', ...port],
+    ['joinConfiguration.controlPlane.localAPIEndpoint.bindPort', ...port],
   ];
 };
 
@@ -49,14 +30,15 @@ const listSettings = (cluster: ManifestDocument, controlPlane: ManifestDocument)
  * if they match and refused if they differ.
  */
 export const checkRepeatedSettings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const [cluster] = ofKind(resources, 'Cluster');
+  const cluster = findResource(resources, 'Cluster');
   if (cluster === undefined) return [];
   return ofKind(resources, 'KubeadmControlPlane').flatMap(({ document }) =>
-    listSettings(cluster.document, document).flatMap(({ path, right, source }) => {
-      const value = valueAt(document, [...CONFIG, ...path]);
+    listSettings(cluster.document, document).flatMap(([field, right, source]) => {
+      const path = [...CONFIG, ...field.split('.')];
+      const value = valueAt(document, path);
       if (value === undefined || value === null || value === '' || value === 0 || value === right) return [];
       const expected = right === undefined ? 'leave it out' : `leave it out, or use ${JSON.stringify(right)}`;
-      return [problemAt(document, [...CONFIG, ...path], { message: `differs from ${source}`, expected })];
+      return [problemAt(document, path, { message: `differs from ${source}`, expected })];
     }),
   );
 };

@@ -1,6 +1,6 @@
 import { APPROVE_BEFORE_ANNOTATION, checkApprovalGates } from '../approval-gates.ts';
 import { DEFAULT_REPLICAS } from '../defaults.ts';
-import { numberAt, problemAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { numberAt, problemAt, problemsAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 
@@ -13,8 +13,7 @@ export const checkRolloutRules = (resources: readonly Resource[]): readonly Mani
 
 const checkGates = ({ document }: Resource): readonly ManifestProblem[] => {
   const path: Path = ['metadata', 'annotations', APPROVE_BEFORE_ANNOTATION];
-  const wrong = checkApprovalGates(textAt(document, path) ?? '');
-  return wrong === undefined ? [] : [problemAt(document, path, wrong)];
+  return problemsAt(document, path, checkApprovalGates(textAt(document, path) ?? ''));
 };
 
 /** Paths of a KubeadmControlPlane's field maxSurge in v1beta1 and v1beta2. */

@@ -1,18 +1,32 @@
 import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
 import { selects } from '../label-selector.ts';
-import { argumentsAt, isMap, problemAt, valueAt, type ManifestDocument, type Path, textAt } from '../read/manifest-document.ts';
+import {
+  argumentsAt,
+  isMap,
+  itemsAt,
+  mapAt,
+  problemAt,
+  textAt,
+  valueAt,
+  type ManifestDocument,
+  type Path,
+} from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { ofKind, type Resource } from '../read/read-resources.ts';
-import { CONFIG_PATHS } from '../read/secret-sources.ts';
+import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import { CLUSTER_CONFIGURATION, CONFIG_PATHS, KUBEADM_COMMANDS, listKubeletArguments } from '../read/secret-sources.ts';
 import { parseDuration } from './durations.ts';
 import { findFixedControlPlanes } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
 import { findOpenStackWarnings } from './openstack-rules.ts';
 import { findMissingPrograms } from './remediation-rules.ts';
-import { isSet, notUsed, type Warning } from './warning.ts';
+import { notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
 import { labelsOfCluster } from '../read/machine-owners.ts';
+import { isUnset } from '../schema/fields.ts';
+
+/** Unlike in `isUnset`, 0 and a map with any field count as set, because a user has written them. */
+const isSet = (value: unknown): boolean => value === 0 || (isMap(value) ? Object.keys(value).length > 0 : !isUnset(value));
 
 /** Paths of a MachineDeployment's strategy in v1beta1 and v1beta2. */
 const STRATEGIES: readonly Path[] = [
@@ -44,7 +58,7 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
 
 /** Returns warnings for ClusterResourceSets whose selector does not match the labels of this Cluster. */
 const findUnselected = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const labels = labelsOfCluster(ofKind(resources, 'Cluster')[0]?.manifest?.metadata ?? { name: '' });
+  const labels = labelsOfCluster(findResource(resources, 'Cluster')?.manifest?.metadata ?? { name: '' });
   return ofKind(resources, 'ClusterResourceSet')
     .filter(({ manifest }) => manifest !== undefined && !selects(manifest.spec.clusterSelector, labels))
     .map(({ document }) =>
@@ -56,42 +70,44 @@ const findUnselected = (resources: readonly Resource[]): readonly ManifestProble
     );
 };
 
-const findUnused = ({ kind, document }: Resource): readonly Warning[] => {
-  const found: Warning[] = [];
-  const look = (path: Path, wrong: Wrong): void => {
-    if (isSet(valueAt(document, path))) found.push({ path, wrong });
-  };
+const WITHOUT_EFFECT = {
+  ntp: notUsed('machines use the clock of their host'),
+  useExperimentalRetryJoin: notUsed('Slipway retries a failed join itself'),
+};
+
+const findUnused = (resource: Resource): readonly Warning[] => {
+  const { kind, document } = resource;
   if (kind === 'MachineDeployment') return findUnusedAmounts(document);
   const config = CONFIG_PATHS[kind];
-  if (config === undefined) return found;
-  look([...config, 'ntp'], notUsed('machines use the clock of their host'));
-  look([...config, 'useExperimentalRetryJoin'], notUsed('Slipway retries a failed join itself'));
-  for (const configuration of ['initConfiguration', 'joinConfiguration']) {
-    const written = argumentsAt(document, [...config, configuration, 'nodeRegistration', 'kubeletExtraArgs']);
-    const ignored = written.filter(({ name }) => MACHINE_ARGUMENTS.includes(name));
-    const wrong = notUsed("the machine's container runtime decides it");
-    found.push(...ignored.map(({ path }) => ({ path, wrong })));
-  }
-  const users = valueAt(document, [...config, 'users']);
-  for (const [index, user] of (Array.isArray(users) ? (users as readonly unknown[]) : []).entries()) {
+  if (config === undefined) return [];
+  return [
+    ...Object.entries(WITHOUT_EFFECT)
+      .map(([field, wrong]) => ({ path: [...config, field], wrong }))
+      .filter(({ path }) => isSet(valueAt(document, path))),
+    ...listKubeletArguments(resource)
+      .filter(({ name }) => MACHINE_ARGUMENTS.includes(name))
+      .map(({ path }) => ({ path, wrong: notUsed("the machine's container runtime decides it") })),
+    ...findLockedPasswords(document, [...config, 'users']),
+    ...findLongTimeouts(document, config),
+  ];
+};
+
+const findLockedPasswords = (document: ManifestDocument, users: Path): readonly Warning[] =>
+  itemsAt(document, users).flatMap((user, index) => {
     const field =
       isMap(user) && user['lockPassword'] === undefined ? ['passwd', 'passwdFrom'].find((name) => isSet(user[name])) : undefined;
     const wrong = notUsed('the password is locked by default, as with cloud-init', 'set lockPassword: false, or leave it out');
-    if (field !== undefined) found.push({ path: [...config, 'users', index, field], wrong });
-  }
-  found.push(...findLongTimeouts(document, config));
-  return found;
-};
+    return field === undefined ? [] : [{ path: [...users, index, field], wrong }];
+  });
 
 /** Slipway ends a run of kubeadm after this time, so longer timeouts of kubeadm have no effect. */
 const LONGEST_MS = 8 * 60_000;
 
 const findLongTimeouts = (document: ManifestDocument, config: Path): readonly Warning[] => {
   const older: Path = [...config, 'clusterConfiguration', 'apiServer', 'timeoutForControlPlane'];
-  const newer = ['initConfiguration', 'joinConfiguration'].flatMap((command): readonly Path[] => {
-    const timeouts = valueAt(document, [...config, command, 'timeouts']);
-    return Object.keys(isMap(timeouts) ? timeouts : {}).map((name) => [...config, command, 'timeouts', name]);
-  });
+  const newer = KUBEADM_COMMANDS.flatMap((command) =>
+    Object.keys(mapAt(document, [...config, command, 'timeouts'])).map((name) => [...config, command, 'timeouts', name]),
+  );
   return [older, ...newer]
     .filter((path) => {
       const value = valueAt(document, path);
@@ -103,38 +119,21 @@ const findLongTimeouts = (document: ManifestDocument, config: Path): readonly Wa
     }));
 };
 
+const METADATA: readonly Path[] = [['metadata'], ['spec', 'machineTemplate', 'metadata'], ['spec', 'template', 'metadata']];
+const COMPONENTS: readonly Path[] = [['apiServer'], ['controllerManager'], ['scheduler'], ['etcd', 'local']];
 const LABELS_AND_ARGUMENTS: readonly Path[] = [
-  ['metadata', 'labels'],
-  ['metadata', 'annotations'],
-  ['spec', 'machineTemplate', 'metadata', 'labels'],
-  ['spec', 'machineTemplate', 'metadata', 'annotations'],
-  ['spec', 'template', 'metadata', 'labels'],
-  ['spec', 'template', 'metadata', 'annotations'],
-  ...['apiServer', 'controllerManager', 'scheduler'].map((name) => [
-    'spec',
-    'kubeadmConfigSpec',
-    'clusterConfiguration',
-    name,
-    'extraArgs',
-  ]),
-  ['spec', 'kubeadmConfigSpec', 'clusterConfiguration', 'etcd', 'local', 'extraArgs'],
-  ...Object.values(CONFIG_PATHS).flatMap((config) =>
-    ['initConfiguration', 'joinConfiguration'].map((name) => [...config, name, 'nodeRegistration', 'kubeletExtraArgs']),
-  ),
+  ...METADATA.flatMap((metadata) => ['labels', 'annotations'].map((field) => [...metadata, field])),
+  ...COMPONENTS.map((component) => [...CLUSTER_CONFIGURATION, ...component, 'extraArgs']),
 ];
 
-const findSecrets = ({ document }: Resource): readonly Warning[] =>
-  LABELS_AND_ARGUMENTS.flatMap((path) =>
-    argumentsAt(document, path)
-      // Paths, booleans and durations are no secrets, even if the argument's name suggests it: `token-auth-file:
-      // /etc/…`
-      .filter(({ name, value }) => looksSecret(value) || (isSecretName(name) && !/^(|true|false|\d+[smh]?|\/.*)$/.test(value)))
-      .map(({ path: place }) => ({
-        path: place,
-        wrong: {
-          reason: 'Insecure' as const,
-          message: 'looks like a secret; labels, annotations and arguments are recorded in clear text',
-          expected: 'put it into a file (files[].content), which is stored encrypted',
-        },
-      })),
-  );
+const INSECURE: Wrong = {
+  reason: 'Insecure',
+  message: 'looks like a secret; labels, annotations and arguments are recorded in clear text',
+  expected: 'put it into a file (files[].content), which is stored encrypted',
+};
+
+const findSecrets = (resource: Resource): readonly Warning[] =>
+  [...LABELS_AND_ARGUMENTS.flatMap((path) => argumentsAt(resource.document, path)), ...listKubeletArguments(resource)]
+    // Paths, booleans and durations are no secrets, even if the argument's name suggests it: `token-auth-file: /etc/…`
+    .filter(({ name, value }) => looksSecret(value) || (isSecretName(name) && !/^(|true|false|\d+[smh]?|\/.*)$/.test(value)))
+    .map(({ path }) => ({ path, wrong: INSECURE }));
