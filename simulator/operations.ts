@@ -1,49 +1,41 @@
 import { defined } from '../api/defined.ts';
 import { fixedAddresses, listSubnetCandidates, withoutOverlaps } from '../domain/network/allocation.ts';
 import { breakfixTaint } from '../domain/node/breakfix-taint.ts';
+import type { NodeTaint } from '../domain/node/node-update.ts';
 import { applyObject } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
 import { deletePod, evictPod } from './rules/evict.ts';
-import {
-  deleteMachine,
-  ensureMachine,
-  findMachine,
-  findUpdates,
-  installUpdates,
-  isReachable,
-  reachMachine,
-  replaceMachine,
-  restartMachine,
-  restartServices,
-  setPower,
-} from './rules/machines.ts';
+import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
 import { etcdVersionOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
 import { conditionsOf, describeNode, kubeletReports, replaceNode } from './rules/nodes.ts';
 import { cordonMarked, updateNode } from './rules/update-node.ts';
-import { refuse, type Outcome } from './rules/outcome.ts';
+import { refuse, type Outcome, answer, done } from './rules/outcome.ts';
 import { observeAddons } from './rules/addons.ts';
 import { observeComponents } from './rules/components.ts';
 import { podsOn, withWorkloads } from './rules/pods.ts';
 import { deliverSnapshot, discardSnapshot, readSnapshot, takeSnapshot } from './rules/snapshots.ts';
 import { moveLeader, readValue, removeMember, writeValue } from './rules/reconfigure.ts';
-import { hasBegun, runCommand, stopApiServer, stopControlPlane, writeFiles } from './rules/run-command.ts';
-import type { NodeTaint, SimulatedCluster, SimulatedMachine, SimulatedNode, SimulatedPod } from './rules/state.ts';
+import { hasBegun, runCommand } from './rules/run-command.ts';
+import type { SimulatedCluster, SimulatedMachine, SimulatedNode, SimulatedPod, LoadBalancerBackend } from './rules/state.ts';
 import { chooseTiming } from './rules/timing.ts';
-import type { Operation, RequestOf } from './protocol.ts';
+import type { Operation, RequestOf, AnswerOf } from './protocol.ts';
 
-type Handler<O extends Operation> = (cluster: SimulatedCluster, request: RequestOf<O>) => Outcome<unknown>;
+type Handler<Request, Answer> = (cluster: SimulatedCluster, request: Request) => Outcome<Answer>;
+/** A handler that also gets the Machine which the request names. */
+type MachineHandler<Request, Answer> = (cluster: SimulatedCluster, request: Request, machine: SimulatedMachine) => Outcome<Answer>;
+type OfMachine = { readonly machine: string };
 
 /** The simulator's operations on a single cluster. The others concern the whole process, and server.ts handles them. */
 export type ClusterOperation = Exclude<Operation, 'ping' | 'deleteCluster' | 'control/list' | 'control/advance'>;
 
 /** The handler of each operation: a pure function that applies it to a simulated cluster at that cluster's current time. */
-export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
+export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O>, AnswerOf<O>> } = {
   allocate: (cluster, { avoid }) => {
     // Subnets of different simulated clusters may overlap, because each cluster has its own simulated network.
     const [subnet = '10.250.0.0/24'] = withoutOverlaps(listSubnetCandidates(cluster.seed), avoid);
     const claimed = claimPorts(cluster, ['apiServer']);
-    return { cluster: claimed.cluster, value: { subnet, ...fixedAddresses(subnet), apiServerHostPort: claimed.value['apiServer'] } };
+    return { cluster: claimed.cluster, value: { subnet, ...fixedAddresses(subnet), apiServerHostPort: claimed.value['apiServer'] ?? 0 } };
   },
   claimPorts: (cluster, { names, others }) =>
     claimPorts(others === undefined ? cluster : releaseOtherPorts(cluster, [...names, ...others]), names),
@@ -54,7 +46,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
   setBackends: (cluster, { backends }) => {
     const { loadBalancer } = cluster;
     if (loadBalancer === undefined) {
-      return refuse(cluster, { name: 'LoadBalancerError', message: `cluster ${cluster.name} has no load balancer. Nothing was changed.` });
+      return refuse(cluster, 'LoadBalancerError', `cluster ${cluster.name} has no load balancer. Nothing was changed.`);
     }
     const next = backends.map((backend) => {
       const kept = loadBalancer.backends.find(
@@ -64,18 +56,11 @@ export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
     });
     return done({ ...cluster, loadBalancer: { ...loadBalancer, backends: next } });
   },
-  listBackends: (cluster) => {
-    const backends = cluster.loadBalancer?.backends ?? [];
-    return answer(
+  listBackends: (cluster) =>
+    answer(
       cluster,
-      backends.map(({ name, address, port, ...rest }) => ({
-        name,
-        address,
-        port,
-        state: backendIsUp(cluster, { name, address, port, ...rest }) ? 'up' : 'down',
-      })),
-    );
-  },
+      (cluster.loadBalancer?.backends ?? []).map((backend) => observeBackend(cluster, backend)),
+    ),
   ensureMachine: (cluster, { cluster: _cluster, machine: name, times, ...facts }) => {
     const timing = chooseTiming(times, `${cluster.seed}/${facts.uid}`);
     const made = ensureMachine({ ...cluster, network: true }, { name, ...facts, timing, earlierRuns: [] });
@@ -90,146 +75,125 @@ export const operations: { readonly [O in ClusterOperation]: Handler<O> } = {
     const isUp = machine !== undefined && isReachable(cluster, machine);
     return answer(cluster, isUp ? { done: true } : { done: false, waitingFor: `sshd of ${name}` });
   },
-  writeFiles: (cluster, request) => writeFiles(cluster, request),
-  restartServices: (cluster, { machine }) => restartServices(cluster, machine),
-  findUpdates: (cluster, { machine }) => findUpdates(cluster, machine),
-  installUpdates: (cluster, { machine }) => installUpdates(cluster, machine),
-  stopApiServer: (cluster, { machine }) => stopApiServer(cluster, machine),
-  stopControlPlane: (cluster, { machine }) => stopControlPlane(cluster, machine),
-  runCommand: (cluster, request) => runCommand(cluster, request),
-  hasBegun: (cluster, request) => hasBegun(cluster, request),
-  readCertificates: (cluster, { machine }) => {
-    const reached = reachMachine(cluster, machine);
-    if (reached.refused !== undefined) return reached;
-    const { certificatesExpireAt } = reached.value;
+  /** Records only the kind of bootstrap data, which stays until `kubeadm reset`. */
+  writeFiles: overSsh((cluster, { role }, machine) =>
+    done(role === undefined ? cluster : replaceMachine(cluster, { ...machine, bootstrapData: role })),
+  ),
+  /** Restarts containerd and the kubelet. Containers continue. */
+  restartServices: overSsh((cluster, _request, machine) =>
+    done(machine.kubelet === undefined ? cluster : replaceMachine(cluster, { ...machine, kubelet: { upAt: cluster.at } })),
+  ),
+  /** Each simulated Machine begins with one update, which needs a reboot. */
+  findUpdates: overSsh((cluster, _request, { update }) =>
+    answer(cluster, { packages: update === undefined ? ['kernel'] : [], needsReboot: update === 'installed' }),
+  ),
+  installUpdates: overSsh((cluster, _request, { update = 'installed', ...machine }) =>
+    answer(replaceMachine(cluster, { ...machine, update }), { packages: ['kernel'], needsReboot: update === 'installed' }),
+  ),
+  /** The API server stays stopped after a restart of the Machine, as do all components after stopControlPlane. */
+  stopApiServer: overSsh((cluster, _request, { apiServer: _apiServer, ...rest }) => done(replaceMachine(cluster, rest))),
+  stopControlPlane: overSsh((cluster, _request, { apiServer: _apiServer, etcd: _etcd, kubelet: _kubelet, ...rest }) =>
+    done(replaceMachine(cluster, rest)),
+  ),
+  runCommand: overSsh(runCommand),
+  hasBegun: overSsh((cluster, request, machine) => answer(cluster, hasBegun(machine, request))),
+  readCertificates: overSsh((cluster, _request, { name, certificatesExpireAt }) => {
     if (certificatesExpireAt !== undefined) return answer(cluster, { validForMs: certificatesExpireAt - cluster.at });
-    return refuse(cluster, {
-      name: 'CertificateUnreadableError',
-      message: `the API server's certificate on Machine ${machine} cannot be read: No such file or directory`,
-    });
-  },
+    const message = `the API server's certificate on Machine ${name} cannot be read: No such file or directory`;
+    return refuse(cluster, 'CertificateUnreadableError', message);
+  }),
 
-  listMembers: (cluster, { machine }) =>
-    throughEtcd(cluster, machine, (current) => {
-      const probe = readValue(current, 'health');
-      if (probe.refused !== undefined) return probe;
-      const members = current.etcd.members.map((member) => ({
-        id: member.id,
-        name: member.name,
-        peerUrls: [member.peerUrl],
-        learner: member.learner,
-        healthy: isHealthy(current, member),
-        leader: current.etcd.leader === member.id,
-        ...etcdVersionOf(current, member),
-        alarms: current.etcd.alarms.filter(({ memberId }) => memberId === member.id).map(({ alarm }) => alarm),
-      }));
-      return answer(current, members);
-    }),
-  removeMember: (cluster, { machine, memberId }) =>
-    throughEtcd(cluster, machine, (current) => {
-      const isListed = current.etcd.members.some(({ id }) => id === memberId);
-      return isListed ? orNull(removeMember(current, memberId)) : done(current);
-    }),
-  moveLeader: (cluster, { machine, memberId }) => throughEtcd(cluster, machine, (current) => orNull(moveLeader(current, memberId))),
-  takeSnapshot: (cluster, { machine, id }) => throughEtcd(cluster, machine, (current) => takeSnapshot(current, machine, id)),
-  readSnapshot: (cluster, { machine, id }) => readSnapshot(cluster, machine, id),
-  deliverSnapshot: (cluster, { machine, id, snapshot }) => deliverSnapshot(cluster, machine, { id, snapshot }),
-  discardSnapshot: (cluster, { machine, id }) => discardSnapshot(cluster, machine, id),
+  listMembers: throughEtcd((cluster) => {
+    const probe = readValue(cluster, 'health');
+    if (probe.refused !== undefined) return probe;
+    const members = cluster.etcd.members.map((member) => ({
+      id: member.id,
+      name: member.name,
+      peerUrls: [member.peerUrl],
+      learner: member.learner,
+      healthy: isHealthy(cluster, member),
+      leader: cluster.etcd.leader === member.id,
+      ...etcdVersionOf(cluster, member),
+      alarms: cluster.etcd.alarms.filter(({ memberId }) => memberId === member.id).map(({ alarm }) => alarm),
+    }));
+    return answer(cluster, members);
+  }),
+  removeMember: throughEtcd((cluster, { memberId }) =>
+    cluster.etcd.members.some(({ id }) => id === memberId) ? removeMember(cluster, memberId) : done(cluster),
+  ),
+  moveLeader: throughEtcd((cluster, { memberId }) => moveLeader(cluster, memberId)),
+  takeSnapshot: throughEtcd(takeSnapshot),
+  readSnapshot: overSsh(readSnapshot),
+  deliverSnapshot: overSsh(deliverSnapshot),
+  discardSnapshot,
 
   apiReady: (cluster) => answer(cluster, endpointAnswers(cluster)),
-  listNodes: (cluster) => throughApi(cluster, (current) => answer(current, current.nodes.map(observeNode))),
+  listNodes: readApi(({ nodes }) => nodes.map(observeNode)),
   waitForNode: (cluster, { node: name, reporting }) => {
     const node = endpointAnswers(cluster) ? cluster.nodes.find((candidate) => candidate.name === name) : undefined;
     const isHeard = node !== undefined && (reporting !== true || kubeletReports(cluster, node));
     if (node?.ready === 'True' && isHeard) return answer(cluster, { done: true, node: observeNode(node) });
     return answer(cluster, { done: false, waitingFor: node === undefined ? `Node ${name} to register` : explainNode(node) });
   },
-  readNodes: (cluster) =>
-    throughApi(cluster, (current) =>
-      answer(
-        current,
-        current.nodes.map((node) => ({
-          name: node.name,
-          labels: node.labels,
-          annotations: node.annotations,
-          taints: node.taints ?? [],
-          conditions: conditionsOf(node),
-        })),
-      ),
-    ),
-  hasNetworkAddon: (cluster) => throughApi(cluster, (current) => answer(current, current.workloads.networkAddon !== false)),
-  hasKubeadmConfig: (cluster) => throughApi(cluster, (current) => answer(current, current.workloads.kubeadmConfig !== false)),
-  listComponents: (cluster) => throughApi(cluster, (current) => answer(current, observeComponents(current))),
-  listAddonRollouts: (cluster) => throughApi(cluster, (current) => answer(current, observeAddons(current))),
-  updateNode: (cluster, { node: name, cluster: _cluster, ...wanted }) =>
-    throughApi(cluster, (current) => updateNode(current, name, wanted)),
-  cordonNode: (cluster, { node, unschedulable, marked }) =>
-    onNode(cluster, node, (found) =>
-      marked === true
-        ? cordonMarked(unschedulable ? found : { ...found, taints: withoutTaint(found.taints) }, unschedulable)
-        : { ...found, unschedulable },
-    ),
-  taintBreakfix: (cluster, { node }) =>
-    onNode(cluster, node, (found) => ({ ...found, taints: [...withoutTaint(found.taints), breakfixTaint] })),
-  declareOutOfService: (cluster, { node }) => onNode(cluster, node, (found) => ({ ...found, outOfService: true })),
-  deleteNode: (cluster, { node }) =>
-    throughApi(cluster, (current) => done({ ...current, nodes: current.nodes.filter(({ name }) => name !== node) })),
-  apply: (cluster, { objects, network }) =>
-    throughApi(cluster, (current) =>
-      done(objects.reduce(applyObject, network === true ? withWorkloads(current, { networkAddon: true }) : current)),
-    ),
-  moveEndpoint: (cluster, { to, keys }) => throughApi(cluster, (current) => done({ ...current, moved: { to, keys } })),
-  listPods: (cluster, { node }) => throughApi(cluster, (current) => answer(current, podsOn(current, node).map(observePod))),
-  evictPod: (cluster, request) => throughApi(cluster, (current) => evictPod(current, request)),
-  deletePod: (cluster, request) => throughApi(cluster, (current) => done(deletePod(current, request))),
+  readNodes: readApi(({ nodes }) => nodes.map(readNode)),
+  hasNetworkAddon: readApi(({ workloads }) => workloads.networkAddon !== false),
+  hasKubeadmConfig: readApi(({ workloads }) => workloads.kubeadmConfig !== false),
+  listComponents: readApi(observeComponents),
+  listAddonRollouts: readApi(observeAddons),
+  updateNode: throughApi((cluster, { node: name, cluster: _cluster, ...wanted }) => updateNode(cluster, name, wanted)),
+  cordonNode: onNode((node, { unschedulable, marked }) =>
+    marked === true
+      ? cordonMarked(unschedulable ? node : { ...node, taints: withoutTaint(node.taints) }, unschedulable)
+      : { ...node, unschedulable },
+  ),
+  taintBreakfix: onNode((node) => ({ ...node, taints: [...withoutTaint(node.taints), breakfixTaint] })),
+  declareOutOfService: onNode((node) => ({ ...node, outOfService: true })),
+  deleteNode: throughApi((cluster, { node }) => done({ ...cluster, nodes: cluster.nodes.filter(({ name }) => name !== node) })),
+  apply: throughApi((cluster, { objects, network }) =>
+    done(objects.reduce(applyObject, network === true ? withWorkloads(cluster, { networkAddon: true }) : cluster)),
+  ),
+  moveEndpoint: throughApi((cluster, { to, keys }) => done({ ...cluster, moved: { to, keys } })),
+  listPods: throughApi((cluster, { node }) => answer(cluster, podsOn(cluster, node).map(observePod))),
+  evictPod: throughApi(evictPod),
+  deletePod: throughApi((cluster, request) => done(deletePod(cluster, request))),
 
   'control/read': (cluster) => answer(cluster, cluster),
   'control/setPower': (cluster, { machine, on }) => done(setPower(cluster, machine, on)),
-  'control/setPartitioned': (cluster, { machine, partitioned }) => onMachine(cluster, machine, (found) => ({ ...found, partitioned })),
+  'control/setPartitioned': onMachine((machine, { partitioned }) => ({ ...machine, partitioned })),
   'control/removeNetworkAddon': (cluster) => done(withWorkloads(cluster, { networkAddon: false })),
   'control/removeKubeadmConfig': (cluster) => done(withWorkloads(cluster, { kubeadmConfig: false })),
   /** The kubelet stays stopped until the kubelet service or the Machine is restarted. */
-  'control/stopKubelet': (cluster, { machine }) =>
-    onMachine(cluster, machine, (found) => ({ ...found, kubelet: { upAt: Number.MAX_SAFE_INTEGER } })),
-  'control/setUnreachable': (cluster, { machine, unreachable }) => onMachine(cluster, machine, (found) => ({ ...found, unreachable })),
+  'control/stopKubelet': onMachine((machine) => ({ ...machine, kubelet: { upAt: Number.MAX_SAFE_INTEGER } })),
+  'control/setUnreachable': onMachine((machine, { unreachable }) => ({ ...machine, unreachable })),
   'control/setAlarm': (cluster, { machine: name, alarm, active }) => {
     const memberId = findMachine(cluster, name)?.etcd?.memberId;
-    if (memberId === undefined) return refuse(cluster, unknownMachine(name));
+    if (memberId === undefined) return unknownMachine(cluster, name);
     const others = cluster.etcd.alarms.filter((other) => other.memberId !== memberId || other.alarm !== alarm);
     return done({ ...cluster, etcd: { ...cluster.etcd, alarms: active ? [...others, { memberId, alarm }] : others } });
   },
   'control/setFreeMachines': (cluster, { count }) => done({ ...cluster, freeMachines: count }),
-  'control/setEtcdVersion': (cluster, { machine, version }) => onMachine(cluster, machine, (found) => ({ ...found, etcdVersion: version })),
-  'control/setCondition': (cluster, { node, cluster: _cluster, ...condition }) =>
-    onNode(cluster, node, (found) => ({
-      ...found,
-      conditions: [...(found.conditions ?? []).filter(({ type }) => type !== condition.type), condition],
-    })),
-  'control/setTimes': (cluster, { machine, times }) =>
-    onMachine(cluster, machine, (found) => ({ ...found, timing: { ...found.timing, ...times } })),
+  'control/setEtcdVersion': onMachine((machine, { version }) => ({ ...machine, etcdVersion: version })),
+  'control/setCondition': onNode((node, { node: _node, cluster: _cluster, ...condition }) => ({
+    ...node,
+    conditions: [...(node.conditions ?? []).filter(({ type }) => type !== condition.type), condition],
+  })),
+  'control/setTimes': onMachine((machine, { times }) => ({ ...machine, timing: { ...machine.timing, ...times } })),
   'control/addFault': (cluster, { cluster: _cluster, ...fault }) =>
     done({ ...cluster, faults: [...cluster.faults.filter(({ id }) => id !== fault.id), fault] }),
   'control/clearFaults': ({ chaos: _chaos, ...cluster }) => done({ ...cluster, faults: [] }),
   'control/setChaos': (cluster, { cluster: _cluster, ...chaos }) => done({ ...cluster, chaos }),
-  'control/write': (cluster, { key, value }) => throughApi(cluster, (current) => writeValue(current, key, value)),
-  'control/get': (cluster, { key }) => throughApi(cluster, (current) => readValue(current, key)),
+  'control/write': throughApi((cluster, { key, value }) => writeValue(cluster, key, value)),
+  'control/get': throughApi((cluster, { key }) => readValue(cluster, key)),
 };
 
-function answer<T>(cluster: SimulatedCluster, value: T): Outcome<T> {
-  return { cluster, value };
-}
-
-function done(cluster: SimulatedCluster): Outcome<null> {
-  return { cluster, value: null };
-}
-
-function orNull(outcome: Outcome<void>): Outcome<null> {
-  return outcome.refused === undefined ? done(outcome.cluster) : outcome;
+function observeBackend(cluster: SimulatedCluster, backend: LoadBalancerBackend) {
+  const { name, address, port } = backend;
+  return { name, address, port, state: backendIsUp(cluster, backend) ? 'up' : 'down' } as const;
 }
 
 function observe({ name, uid, role, owner, version, address, sshPort, failureDomain, power }: SimulatedMachine) {
   const facts = { machine: name, machineUid: uid, role, owner, version, address, sshPort, ...defined({ failureDomain }) };
-  return { ...facts, state: power.on ? 'running' : 'stopped' };
+  return { ...facts, state: power.on ? 'running' : 'stopped' } as const;
 }
 
 /** `deletingSince` is in simulated time here. server.ts converts it to real time. */
@@ -244,63 +208,70 @@ function explainNode(node: SimulatedNode): string {
 }
 
 function observeNode(node: SimulatedNode) {
-  return {
-    name: node.name,
-    ready: node.ready,
-    ...describeNode(node),
-    kubeletVersion: node.version,
-    readySince: node.since,
-    unschedulable: node.unschedulable,
-    labels: node.labels,
+  return { name: node.name, ready: node.ready, ...describeNode(node), kubeletVersion: node.version, readySince: node.since };
+}
+
+function readNode(node: SimulatedNode) {
+  const { name, labels, annotations, taints = [] } = node;
+  return { name, labels, annotations, taints, conditions: conditionsOf(node) };
+}
+
+/** Runs the handler if a command could be run on the Machine over SSH. */
+function overSsh<Request extends OfMachine, Answer>(handler: MachineHandler<Request, Answer>): Handler<Request, Answer> {
+  return (cluster, request) => {
+    const machine = findMachine(cluster, request.machine);
+    if (machine !== undefined && isReachable(cluster, machine)) return handler(cluster, request, machine);
+    const why = machine === undefined ? 'there is no such machine' : machine.power.on ? 'its sshd does not answer' : 'it is stopped';
+    const message = `Machine ${request.machine}: cannot be reached over SSH: ${why}. Nothing was changed there.`;
+    return refuse(cluster, 'SshUnreachableError', message);
   };
 }
 
-function throughApi<T>(cluster: SimulatedCluster, work: (cluster: SimulatedCluster) => Outcome<T>): Outcome<T> {
-  if (endpointAnswers(cluster)) return work(cluster);
-  return refuse(cluster, {
-    name: 'ApiUnreachableError',
-    message: `the API server of cluster ${cluster.name} does not answer. Nothing was changed.`,
+/** Runs the handler if etcdctl on the Machine would get an answer. A member that cannot reach its peers has no leader and refuses. */
+function throughEtcd<Request extends OfMachine, Answer>(handler: MachineHandler<Request, Answer>): Handler<Request, Answer> {
+  return overSsh<Request, Answer>((cluster, request, machine) => {
+    const fail = (why: string) => refuse(cluster, 'EtcdctlError', `etcdctl on Machine ${machine.name}: ${why}`);
+    if ((machine.etcd?.upAt ?? Infinity) > cluster.at) return fail('dial tcp 127.0.0.1:2379: connect: connection refused');
+    const member = memberOf(cluster, machine);
+    return member !== undefined && isConnected(cluster, member) ? handler(cluster, request, machine) : fail('context deadline exceeded');
   });
 }
 
-/**
- * Runs `work` if etcdctl on this Machine would get an answer. A member that cannot reach its peers has no leader and
- * refuses.
- */
-function throughEtcd<T>(cluster: SimulatedCluster, machine: string, work: (cluster: SimulatedCluster) => Outcome<T>): Outcome<T> {
-  const reached = reachMachine(cluster, machine);
-  if (reached.refused !== undefined) return reached;
-  const { etcd } = reached.value;
-  if (etcd === undefined || etcd.upAt > cluster.at) {
-    return refuse(cluster, {
-      name: 'EtcdctlError',
-      message: `etcdctl on Machine ${machine}: dial tcp 127.0.0.1:2379: connect: connection refused`,
-    });
-  }
-  const member = memberOf(cluster, reached.value);
-  if (member === undefined || !isConnected(cluster, member)) {
-    return refuse(cluster, { name: 'EtcdctlError', message: `etcdctl on Machine ${machine}: context deadline exceeded` });
-  }
-  return work(cluster);
+/** Runs the handler if an API server answers through the load balancer. */
+function throughApi<Request, Answer>(handler: Handler<Request, Answer>): Handler<Request, Answer> {
+  return (cluster, request) =>
+    endpointAnswers(cluster)
+      ? handler(cluster, request)
+      : refuse(cluster, 'ApiUnreachableError', `the API server of cluster ${cluster.name} does not answer. Nothing was changed.`);
 }
 
-function onNode(cluster: SimulatedCluster, name: string, change: (node: SimulatedNode) => SimulatedNode): Outcome<null> {
-  return throughApi(cluster, (current) => {
-    const node = current.nodes.find((candidate) => candidate.name === name);
-    if (node === undefined) return refuse(current, { name: 'NodeNotFoundError', message: `nodes "${name}" not found` });
-    return done(replaceNode(current, change(node)));
+function readApi<Answer>(read: (cluster: SimulatedCluster) => Answer): Handler<unknown, Answer> {
+  return throughApi((cluster) => answer(cluster, read(cluster)));
+}
+
+function onNode<Request extends { readonly node: string }>(
+  change: (node: SimulatedNode, request: Request) => SimulatedNode,
+): Handler<Request, null> {
+  return throughApi((cluster, request) => {
+    const node = cluster.nodes.find(({ name }) => name === request.node);
+    if (node === undefined) return refuse(cluster, 'NodeNotFoundError', `nodes "${request.node}" not found`);
+    return done(replaceNode(cluster, change(node, request)));
   });
 }
 
-function onMachine(cluster: SimulatedCluster, name: string, change: (machine: SimulatedMachine) => SimulatedMachine): Outcome<null> {
-  const machine = findMachine(cluster, name);
-  return machine === undefined ? refuse(cluster, unknownMachine(name)) : done(replaceMachine(cluster, change(machine)));
+function onMachine<Request extends OfMachine>(
+  change: (machine: SimulatedMachine, request: Request) => SimulatedMachine,
+): Handler<Request, null> {
+  return (cluster, request) => {
+    const machine = findMachine(cluster, request.machine);
+    return machine === undefined ? unknownMachine(cluster, request.machine) : done(replaceMachine(cluster, change(machine, request)));
+  };
 }
 
 function withoutTaint(taints: SimulatedNode['taints'] = []): readonly NodeTaint[] {
   return taints.filter(({ key }) => key !== breakfixTaint.key);
 }
 
-function unknownMachine(name: string) {
-  return { name: 'UnknownMachineError', message: `the simulator has no machine ${name}. Nothing was changed.` };
+function unknownMachine(cluster: SimulatedCluster, name: string): Outcome<never> {
+  return refuse(cluster, 'UnknownMachineError', `the simulator has no machine ${name}. Nothing was changed.`);
 }

@@ -1,9 +1,11 @@
 import { operations, type ClusterOperation } from './operations.ts';
 import type { RequestOf } from './protocol.ts';
 import { takeFault } from './rules/faults.ts';
-import type { Refusal } from './rules/outcome.ts';
+import type { Refusal, Outcome } from './rules/outcome.ts';
 import { settle } from './rules/settle.ts';
 import type { FaultEffect, SimulatedCluster } from './rules/state.ts';
+
+type Call<O extends ClusterOperation> = { readonly operation: O; readonly request: RequestOf<O>; readonly now: number };
 
 export type Performed = {
   readonly cluster: SimulatedCluster;
@@ -16,10 +18,7 @@ export type Performed = {
  * The simulator's reducer. Computes the new cluster and the answer from the old cluster, the call and the time. The
  * same input always gives the same result.
  */
-export function perform<O extends ClusterOperation>(
-  cluster: SimulatedCluster,
-  call: { readonly operation: O; readonly request: RequestOf<O>; readonly now: number },
-): Performed {
+export function perform<O extends ClusterOperation>(cluster: SimulatedCluster, call: Call<O>): Performed {
   const { operation, request, now } = call;
   const settled = settle(cluster, now);
   if (operation.startsWith('control/')) return evaluate(settled, call);
@@ -32,11 +31,8 @@ export function perform<O extends ClusterOperation>(
 }
 
 /** Runs a call on a simulated cluster without injecting faults. The simulator repeats this while the call waits for an event. */
-export function evaluate<O extends ClusterOperation>(
-  cluster: SimulatedCluster,
-  call: { readonly operation: O; readonly request: RequestOf<O>; readonly now: number },
-): Performed {
-  const outcome = operations[call.operation](settle(cluster, call.now), call.request);
+export function evaluate<O extends ClusterOperation>(cluster: SimulatedCluster, call: Call<O>): Performed {
+  const outcome: Outcome<unknown> = operations[call.operation](settle(cluster, call.now), call.request);
   const answer = outcome.refused === undefined ? { value: outcome.value } : { refused: outcome.refused };
   return { cluster: settle(outcome.cluster, call.now), answer, delivery: { kind: 'now' } };
 }

@@ -1,4 +1,11 @@
 import { z } from 'zod';
+import type { DrainPod } from '../domain/drain/drain-pod.ts';
+import type { WatchedNode } from '../domain/health/judge-nodes.ts';
+import type { SystemUpdates } from '../domain/hosts/update-scripts.ts';
+import type { AddonRollout } from '../domain/kubeadm/addon-rollout.ts';
+import type { ObservedComponent } from '../domain/plan/plan-facts.ts';
+import type { EtcdMember } from '../domain/quorum/etcd-member.ts';
+import type { ObservedNode } from '../domain/state/observation.ts';
 
 /**
  * HTTP protocol of the simulator's process. Clients send POST /v1/OPERATION to 127.0.0.1 with a bearer token and a JSON
@@ -15,7 +22,7 @@ const waitMs = z.number().min(0).max(60_000);
 const provisioning = z.object({ startupMilliseconds: milliseconds, startupJitter: z.number().min(0).max(100) });
 
 /** Kubernetes objects that the simulator understands. */
-export const workloadObject = z.discriminatedUnion('kind', [
+const workloadObject = z.discriminatedUnion('kind', [
   z.object({
     kind: z.enum(['Deployment', 'DaemonSet', 'Pod']),
     namespace: name,
@@ -38,6 +45,10 @@ export const workloadObject = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('Other'), namespace: z.string(), name, of: name }),
 ]);
 
+/**
+ * fail: the call returns an error. hang: the call gets no answer. With `after`, the operation takes effect nevertheless.
+ * late: the operation takes effect, but the answer is delayed.
+ */
 const effect = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('fail'), after: z.boolean().exactOptional(), message: z.string().max(1000).exactOptional() }),
   z.object({ kind: z.literal('hang'), after: z.boolean().exactOptional() }),
@@ -53,7 +64,7 @@ const stage = z.enum(['init', 'restore', 'join', 'prepare', 'etcd', 'serve', 're
 const taint = z.object({ key: name, value: z.string().exactOptional(), effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']) });
 const role = z.enum(['init', 'join-control-plane', 'join-worker']);
 
-export const requests = {
+const requests = {
   ping: z.object({}),
   allocate: z.object({ cluster, name, installation: name, avoid: z.array(z.string()) }),
   claimPorts: z.object({ cluster, names: z.array(name), others: z.array(name).exactOptional() }),
@@ -164,12 +175,16 @@ export const requests = {
   'control/addFault': z.object({
     cluster,
     id: name,
+    /** "ensureMachine", "runCommand", or "kubeadm/etcd-promote" for a phase within kubeadm. */
     operation: name,
+    /** Name of the only Machine that the fault affects. Undefined affects all. */
     machine: name.exactOptional(),
     effect,
+    /** Number of calls that the fault still affects. */
     times: z.union([z.number().int().min(1), z.literal('always')]),
   }),
   'control/clearFaults': z.object({ cluster }),
+  /** Causes random faults. Rates are shares of all calls. */
   'control/setChaos': z.object({
     cluster,
     seed: name,
@@ -184,6 +199,56 @@ export const requests = {
 
 export type Operation = keyof typeof requests;
 export type RequestOf<O extends Operation> = z.output<(typeof requests)[O]>;
+export type WorkloadObject = z.output<typeof workloadObject>;
+
+/** Answer of an operation that waits for an event. */
+export type Waited<Result> = { readonly done: false; readonly waitingFor: string } | ({ readonly done: true } & Result);
+
+/** Answer of the eviction API with its HTTP status. */
+export type Eviction = {
+  readonly status: 201 | 404 | 429 | 500;
+  readonly message: string;
+  /** Name of the PodDisruptionBudget that prevents the eviction. Only with status 429. */
+  readonly budget?: string;
+  /** Numbers of needed and existing healthy Pods, as the API's details state them. Only with status 429. */
+  readonly cause?: string;
+};
+
+type Snapshot = { readonly revision: number; readonly values: Readonly<Record<string, string>> };
+type ListedMachine = Omit<RequestOf<'ensureMachine'>, 'cluster' | 'uid' | 'times'> & { machineUid: string; state: 'running' | 'stopped' };
+type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
+
+/** The answers that workers read. The compiler checks the simulator's handlers and the workers' calls against them. */
+type Answers = {
+  allocate: { subnet: string; gateway: string; loadBalancerAddress: string; apiServerHostPort: number };
+  claimPorts: Readonly<Record<string, number>>;
+  countFree: number;
+  listBackends: readonly { name: string; address: string; port: number; state: 'up' | 'down' }[];
+  ensureMachine: ListedMachine;
+  listMachines: readonly ListedMachine[];
+  deleteCluster: { removed: readonly string[] };
+  waitForSsh: Waited<unknown>;
+  findUpdates: SystemUpdates;
+  installUpdates: SystemUpdates;
+  runCommand: Waited<{ exitCode: number; output: string }>;
+  hasBegun: boolean;
+  readCertificates: { validForMs: number };
+  listMembers: readonly (EtcdMember & Required<Pick<EtcdMember, 'alarms'>>)[];
+  takeSnapshot: Snapshot;
+  readSnapshot: Snapshot;
+  apiReady: boolean;
+  listNodes: readonly ObservedNode[];
+  waitForNode: Waited<{ node: ObservedNode }>;
+  readNodes: readonly WatchedNode[];
+  hasNetworkAddon: boolean;
+  hasKubeadmConfig: boolean;
+  listComponents: readonly ObservedComponent[];
+  listAddonRollouts: readonly AddonRollout[];
+  updateNode: boolean;
+  listPods: readonly ListedPod[];
+  evictPod: Eviction;
+};
+export type AnswerOf<O extends Operation> = O extends keyof Answers ? Answers[O] : unknown;
 
 /** Maps each operation to the schema of its request, so that parseRequest returns the right type. */
 const schemas: { readonly [O in Operation]: z.ZodType<RequestOf<O>> } = requests;
@@ -196,4 +261,3 @@ export function parseRequest<O extends Operation>(operation: O, body: unknown): 
 export function isOperation(text: string): text is Operation {
   return Object.hasOwn(requests, text);
 }
-export type WorkloadObject = z.output<typeof workloadObject>;

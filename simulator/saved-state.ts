@@ -25,7 +25,9 @@ export function readState(path: string): SavedState | undefined {
   }
   const parsed = savedState.safeParse(JSON.parse(text));
   if (parsed.success) return parsed.data;
-  throw new Error(`${path} is not what a simulator of this version saves. Nothing was started; move it away to start with no clusters.`);
+  throw new Error(
+    `${path} is not a state file of this simulator version. Nothing was started. Move the file away to start without simulated clusters.`,
+  );
 }
 
 /** Writes the file atomically, with access for its user only. */

@@ -5,6 +5,7 @@ import type { SimulatedClock } from './clock.ts';
 import { isOperation, parseRequest, type Operation } from './protocol.ts';
 import type { Answer, Simulator } from './simulator.ts';
 
+/** Fields of answers that are converted to real time. `changedAt` is not, because workers recognize a change by its exact value. */
 const moments: ReadonlySet<string> = new Set(['readySince', 'deletingSince']);
 const maxBodyCharacters = 2 * 1024 * 1024;
 
@@ -30,7 +31,8 @@ export function createSimulatorServer(deps: {
   return server;
 
   async function answer(request: IncomingMessage, signal: AbortSignal): Promise<{ readonly status: number; readonly body: unknown }> {
-    if (!isAuthorized(request.headers.authorization, token)) return failure(401, 'UnauthorizedError', 'no such token');
+    if (!isAuthorized(request.headers.authorization, token))
+      return failure(401, 'UnauthorizedError', 'the bearer token is missing or wrong');
     const operation = (request.url ?? '').replace(/^\/v1\//, '');
     if (request.method !== 'POST' || !isOperation(operation)) return failure(404, 'UnknownOperationError', `no operation ${operation}`);
     try {
@@ -55,7 +57,6 @@ export function createSimulatorServer(deps: {
 
   function send(response: ServerResponse, status: number, body: unknown): void {
     if (response.destroyed) return;
-    // Converts the simulated times in the answer to real time. `moments` names all fields that contain a time.
     const text = JSON.stringify(body, (key, value: unknown) =>
       moments.has(key) && typeof value === 'number' ? clock.toReal(value) : value,
     );

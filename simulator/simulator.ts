@@ -107,7 +107,7 @@ export class Simulator {
       const { name, installation } = request;
       return { cluster: newCluster({ uid, name, installation, now: this.#clock.now() }) };
     }
-    const message = `the simulator knows no cluster ${uid}: it was ended without saving what it held. Nothing was changed. Delete the cluster and create it again.`;
+    const message = `the simulator does not know cluster ${uid}, because an earlier simulator process ended without saving its state. Nothing was changed. Delete the cluster and create it again.`;
     return { refused: { name: 'UnknownClusterError', message } };
   }
 
@@ -162,7 +162,7 @@ function hasChanged(before: SimulatedCluster, after: SimulatedCluster): boolean 
 }
 
 function deletedRefusal(uid: string) {
-  return { name: 'ClusterDeletedError', message: `cluster ${uid} has been deleted: nothing of it is left or made again.` };
+  return { name: 'ClusterDeletedError', message: `cluster ${uid} has been deleted, so nothing was created for it.` };
 }
 
 async function aborted(signal: AbortSignal): Promise<never> {

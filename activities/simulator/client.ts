@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { Agent, request as httpRequest } from 'node:http';
 import { z } from 'zod';
-import type { Operation, RequestOf } from '../../simulator/protocol.ts';
+import type { Operation, RequestOf, AnswerOf, Waited } from '../../simulator/protocol.ts';
+import type { SshTarget } from '../seams/command-runner.ts';
 import { withinTime } from '../within-time.ts';
 import { SimulatedRefusalError, SimulatorUnreachableError } from './errors.ts';
 
@@ -16,10 +17,6 @@ const longPollMs = 20_000;
 /** Milliseconds of the first long poll to the simulator. It is shorter, so that the user soon sees what is being waited for. */
 const firstPollMs = 2000;
 
-// These schemas are created once and not per request, because zod compiles each schema at its first use.
-const answered = z.object({ value: z.unknown() });
-const progress = z.union([z.object({ done: z.literal(false), waitingFor: z.string() }), z.looseObject({ done: z.literal(true) })]);
-
 export type SimulatorClient = ReturnType<typeof createSimulatorClient>;
 
 /**
@@ -30,19 +27,17 @@ export function createSimulatorClient(deps: { readonly accessFile: string }) {
   const agent = new Agent({ keepAlive: true, maxSockets: Infinity });
   let access: z.output<typeof accessFile> | undefined;
 
-  async function call<O extends Operation, T>(
-    operation: O,
-    request: RequestOf<O>,
-    options: { readonly signal: AbortSignal; readonly answer: z.ZodType<T>; readonly waitMs?: number },
-  ): Promise<T> {
-    const parsed = await withinTime(options.signal, requestMs + (options.waitMs ?? 0), (signal) => ask(operation, request, signal));
-    return options.answer.parse(answered.parse(parsed).value);
+  async function send<O extends Operation>(operation: O, request: RequestOf<O>, signal: AbortSignal): Promise<AnswerOf<O>> {
+    const waitMs = 'waitMs' in request ? Number(request.waitMs) : 0;
+    const { status, text } = await withinTime(signal, requestMs + waitMs, (limited) => reach(operation, JSON.stringify(request), limited));
+    if (status !== 200) throw new SimulatedRefusalError(refusal.parse(JSON.parse(text)).error);
+    const { value }: { readonly value: AnswerOf<O> } = JSON.parse(text);
+    return value;
   }
 
-  async function ask<O extends Operation>(operation: O, request: RequestOf<O>, signal: AbortSignal): Promise<unknown> {
+  async function reach(operation: Operation, body: string, signal: AbortSignal) {
     const known = access;
     access ??= await readAccess(deps.accessFile);
-    const body = JSON.stringify(request);
     let sent = await post({ agent, access, operation, body, signal });
     if ((sent === undefined || sent.status === 401) && known !== undefined) {
       // The simulator has restarted and has a new address or token.
@@ -50,37 +45,47 @@ export function createSimulatorClient(deps: { readonly accessFile: string }) {
       sent = await post({ agent, access, operation, body, signal });
     }
     if (sent === undefined) throw unreachable(`nothing listens at ${access.address}`);
-    const parsed: unknown = JSON.parse(sent.text);
-    if (sent.status !== 200) throw new SimulatedRefusalError(refusal.parse(parsed).error);
-    return parsed;
+    return sent;
   }
 
   return {
-    call,
+    send,
 
-    /** Repeats a long poll until the simulator reports that it is done. Passes what it waits for to `onProgress`. */
-    async waitFor<O extends Operation, T>(
+    /** Sends a request and parses its answer. The answers of control operations have no types in the protocol. */
+    async call<O extends Operation, T>(
       operation: O,
-      request: (waitMs: number) => RequestOf<O>,
-      options: { readonly signal: AbortSignal; readonly done: z.ZodType<T>; readonly onProgress: (waitingFor: string) => void },
+      request: RequestOf<O>,
+      { signal, answer }: { readonly signal: AbortSignal; readonly answer: z.ZodType<T> },
     ): Promise<T> {
-      const { signal, done, onProgress } = options;
-      for (let waitMs = firstPollMs; ; waitMs = longPollMs) {
-        const answer = await call(operation, request(waitMs), { signal, answer: progress, waitMs });
-        if (answer.done) return done.parse(answer);
-        onProgress(answer.waitingFor);
-      }
+      return answer.parse(await send(operation, request, signal));
     },
 
     close: (): void => agent.destroy(),
   };
 }
 
+/** Repeats a long poll until the simulator reports that it is done. Passes what it waits for to `onProgress`. */
+export async function longPoll<Result>(
+  poll: (waitMs: number) => Promise<Waited<Result>>,
+  onProgress: (waitingFor: string) => void,
+): Promise<Result> {
+  for (let waitMs = firstPollMs; ; waitMs = longPollMs) {
+    const answer = await poll(waitMs);
+    if (answer.done) return answer;
+    onProgress(answer.waitingFor);
+  }
+}
+
+/** Returns the fields with which a request names the Machine of this target. */
+export function at(target: SshTarget) {
+  return { cluster: target.clusterUid, machine: target.machine };
+}
+
 async function readAccess(path: string): Promise<z.output<typeof accessFile>> {
   try {
     return accessFile.parse(JSON.parse(await readFile(path, 'utf8')));
   } catch (cause) {
-    throw unreachable(`it has not written ${path}`, cause);
+    throw unreachable(`its access file ${path} is missing or invalid`, cause);
   }
 }
 

@@ -24,3 +24,14 @@ export class NotSimulatedError extends Error {
     super(`Machine ${machine} is simulated: ${what}. Nothing was changed.`);
   }
 }
+
+/** Returns false if the simulator refuses the call with an error of this name. */
+export async function succeeds(call: Promise<unknown>, refusal: string): Promise<boolean> {
+  try {
+    await call;
+    return true;
+  } catch (error) {
+    if (error instanceof SimulatedRefusalError && error.name === refusal) return false;
+    throw error;
+  }
+}

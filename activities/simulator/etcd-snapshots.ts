@@ -1,16 +1,9 @@
 import { createHash } from 'node:crypto';
-import { z } from 'zod';
-import type { SshTarget } from '../seams/command-runner.ts';
+import { buffer } from 'node:stream/consumers';
 import type { EtcdSnapshots } from '../seams/etcd-snapshots.ts';
-import type { SimulatorClient } from './client.ts';
-import { SimulatedRefusalError } from './errors.ts';
+import { type SimulatorClient, at } from './client.ts';
+import { succeeds } from './errors.ts';
 
-const snapshot = z.looseObject({
-  revision: z.number(),
-  values: z.record(z.string(), z.string()),
-  nodes: z.array(z.unknown()),
-  workloads: z.unknown(),
-});
 const blockBytes = 512;
 /** Length in bytes of the SHA-256 at the end of an etcd snapshot. */
 const digestBytes = 32;
@@ -21,19 +14,10 @@ const noFiles = Buffer.alloc(2 * blockBytes);
 export const simulatedEtcdVersion = 'simulated';
 
 /** Snapshots of the simulated etcd. They are JSON, padded and followed by a SHA-256 as etcd's own snapshots are. */
-export function createSimulatedEtcdSnapshots(client: SimulatorClient): EtcdSnapshots {
-  const isThere = async (to: SshTarget, id: string, signal: AbortSignal): Promise<boolean> => {
-    try {
-      await client.call('readSnapshot', { ...at(to), id }, { signal, answer: snapshot });
-      return true;
-    } catch (error) {
-      if (error instanceof SimulatedRefusalError && error.name === 'SnapshotFailedError') return false;
-      throw error;
-    }
-  };
+export function createSimulatedEtcdSnapshots({ send }: SimulatorClient): EtcdSnapshots {
   return {
     async take(via, { id }, { signal }) {
-      const taken = await client.call('takeSnapshot', { ...at(via), id }, { signal, answer: snapshot });
+      const taken = await send('takeSnapshot', { ...at(via), id }, signal);
       const bytes = encode(taken);
       const sha256 = digest(bytes);
       const etcd = {
@@ -48,24 +32,22 @@ export function createSimulatedEtcdSnapshots(client: SimulatorClient): EtcdSnaps
       return { etcd, files: { bytes: noFiles.length, sha256: digest(noFiles) } };
     },
     async read(via, { id, part }, { signal, onChunk }) {
-      const taken = await client.call('readSnapshot', { ...at(via), id }, { signal, answer: snapshot });
+      const taken = await send('readSnapshot', { ...at(via), id }, signal);
       await onChunk(part === 'etcd-snapshot.db' ? encode(taken) : noFiles);
     },
     async deliver(to, { id, content }, signal) {
-      if (await isThere(to, id, signal)) return;
-      const pieces: Uint8Array[] = [];
-      for await (const piece of content()) pieces.push(piece);
-      const bytes = Buffer.concat(pieces);
+      if (await succeeds(send('readSnapshot', { ...at(to), id }, signal), 'SnapshotFailedError')) return;
+      const bytes = await buffer(content());
       const text = bytes.subarray(0, Math.max(0, bytes.length - digestBytes)).toString();
-      await client.call('deliverSnapshot', { ...at(to), id, snapshot: text }, { signal, answer: z.null() });
+      await send('deliverSnapshot', { ...at(to), id, snapshot: text }, signal);
     },
     async discard(via, { id }, signal) {
-      await client.call('discardSnapshot', { ...at(via), id }, { signal, answer: z.null() });
+      await send('discardSnapshot', { ...at(via), id }, signal);
     },
   };
 }
 
-function encode(value: z.output<typeof snapshot>): Buffer {
+function encode(value: object): Buffer {
   const json = Buffer.from(JSON.stringify(value));
   const padded = Buffer.concat([json, Buffer.alloc((blockBytes - (json.length % blockBytes)) % blockBytes, ' ')]);
   return Buffer.concat([padded, createHash('sha256').update(padded).digest()]);
@@ -73,8 +55,4 @@ function encode(value: z.output<typeof snapshot>): Buffer {
 
 function digest(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex');
-}
-
-function at(via: SshTarget) {
-  return { cluster: via.clusterUid, machine: via.machine };
 }

@@ -1,58 +1,34 @@
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
+import type { AnswerOf, Eviction } from '../../simulator/protocol.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { SimulatorClient } from './client.ts';
-
-const nothing = z.null();
-const pods = z.array(
-  z.object({
-    namespace: z.string(),
-    name: z.string(),
-    owner: z.enum(['ReplicaSet', 'DaemonSet', 'StaticPod', 'none']),
-    emptyDir: z.boolean(),
-    deletingSince: z.number().exactOptional(),
-  }),
-);
-const eviction = z.object({
-  status: z.union([z.literal(201), z.literal(404), z.literal(429), z.literal(500)]),
-  message: z.string(),
-  budget: z.string().optional(),
-});
+import { succeeds } from './errors.ts';
 
 /** Cordons, drains and deletes Nodes of the simulated API. */
-export function createSimulatedNodeMaintenance(client: SimulatorClient): NodeMaintenance {
+export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeMaintenance {
   return {
-    async cordon(access, node, signal) {
-      return found(client.call('cordonNode', { ...at(access, node), unschedulable: true, marked: true }, { signal, answer: nothing }));
-    },
-    async uncordon(access, node, signal) {
-      return found(client.call('cordonNode', { ...at(access, node), unschedulable: false, marked: true }, { signal, answer: nothing }));
-    },
-    async listPods(access, node, signal) {
-      return (await client.call('listPods', at(access, node), { signal, answer: pods })).map(toDrainPod);
-    },
+    cordon: (access, node, signal) => found(send('cordonNode', { ...at(access, node), unschedulable: true, marked: true }, signal)),
+    uncordon: (access, node, signal) => found(send('cordonNode', { ...at(access, node), unschedulable: false, marked: true }, signal)),
+    listPods: async (access, node, signal) => (await send('listPods', at(access, node), signal)).map(toDrainPod),
     async evict(access, { namespace, name }, signal, graceSeconds) {
-      const grace = graceSeconds === undefined ? {} : { graceSeconds };
-      const answer = await client.call('evictPod', { cluster: access.clusterUid, namespace, name, ...grace }, { signal, answer: eviction });
-      return toEvictionAnswer(answer);
+      const request = { cluster: access.clusterUid, namespace, name, ...defined({ graceSeconds }) };
+      return toEvictionAnswer(await send('evictPod', request, signal));
     },
     async deletePod(access, { namespace, name }, graceSeconds, signal) {
-      await client.call('deletePod', { cluster: access.clusterUid, namespace, name, graceSeconds }, { signal, answer: nothing });
+      await send('deletePod', { cluster: access.clusterUid, namespace, name, graceSeconds }, signal);
     },
     async taintBreakfix(access, node, signal) {
-      await found(client.call('taintBreakfix', at(access, node), { signal, answer: nothing }));
+      await found(send('taintBreakfix', at(access, node), signal));
     },
     async taintOutOfService(access, node, signal) {
-      await found(client.call('declareOutOfService', at(access, node), { signal, answer: nothing }));
+      await found(send('declareOutOfService', at(access, node), signal));
     },
-    async listAttachedVolumes() {
-      // The simulator has no volumes.
-      return [];
-    },
+    // The simulator has no volumes.
+    listAttachedVolumes: async () => [],
     async deleteNode(access, node, signal) {
-      await client.call('deleteNode', at(access, node), { signal, answer: nothing });
+      await send('deleteNode', at(access, node), signal);
     },
   };
 }
@@ -61,19 +37,12 @@ function at(access: ApiAccess, node: string) {
   return { cluster: access.clusterUid, node };
 }
 
-/** Runs a call of the simulator. Returns false if the Node does not exist. */
-async function found(call: Promise<unknown>): Promise<boolean> {
-  try {
-    await call;
-    return true;
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NodeNotFoundError') return false;
-    throw error;
-  }
+function found(call: Promise<unknown>): Promise<boolean> {
+  return succeeds(call, 'NodeNotFoundError');
 }
 
 /** Uses the name as UID, because simulated Pods never reuse a name. */
-function toDrainPod({ namespace, name, owner, emptyDir, deletingSince }: z.output<typeof pods>[number]): DrainPod {
+function toDrainPod({ namespace, name, owner, emptyDir, deletingSince }: AnswerOf<'listPods'>[number]): DrainPod {
   return {
     namespace,
     name,
@@ -86,7 +55,7 @@ function toDrainPod({ namespace, name, owner, emptyDir, deletingSince }: z.outpu
   };
 }
 
-function toEvictionAnswer({ status, message, budget }: z.output<typeof eviction>): EvictionAnswer {
+function toEvictionAnswer({ status, message, budget }: Eviction): EvictionAnswer {
   switch (status) {
     case 201:
     case 404:

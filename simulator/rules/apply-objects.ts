@@ -1,15 +1,10 @@
 import { defined } from '../../api/defined.ts';
+import type { WorkloadObject } from '../protocol.ts';
 import { key, withWorkloads } from './pods.ts';
-import type { Controller, DisruptionBudget, SimulatedCluster, SimulatedPod } from './state.ts';
-
-/** A Kubernetes object, reduced to what the simulator uses. Objects of kind 'Other' are only recorded. */
-export type AppliedObject =
-  | (Omit<Controller, 'kind'> & { readonly kind: 'Deployment' | 'DaemonSet' | 'Pod'; readonly node?: string })
-  | ({ readonly kind: 'PodDisruptionBudget' } & DisruptionBudget)
-  | { readonly kind: 'Other'; readonly namespace: string; readonly name: string; readonly of: string };
+import type { Controller, SimulatedCluster, SimulatedPod } from './state.ts';
 
 /** Adds or replaces a Kubernetes object in a simulated cluster. Applying the same object again changes nothing. */
-export function applyObject(cluster: SimulatedCluster, object: AppliedObject): SimulatedCluster {
+export function applyObject(cluster: SimulatedCluster, object: WorkloadObject): SimulatedCluster {
   const { workloads } = cluster;
   const kind = object.kind === 'Other' ? object.of : object.kind;
   const id = `${kind}/${object.namespace}/${object.name}`;
@@ -33,7 +28,7 @@ export function applyObject(cluster: SimulatedCluster, object: AppliedObject): S
   }
 }
 
-function barePod(object: AppliedObject & { readonly kind: 'Deployment' | 'DaemonSet' | 'Pod' }): SimulatedPod {
+function barePod(object: Extract<WorkloadObject, { readonly replicas: number }>): SimulatedPod {
   const { namespace, name, labels, emptyDir, graceSeconds, node } = object;
   return { namespace, name, labels, owner: 'none', emptyDir, graceSeconds, ...defined({ node }) };
 }

@@ -1,8 +1,7 @@
-import { hasQuorum, isConnected, voters } from './members.ts';
+import { hasQuorum, isConnected, voters, machineOf } from './members.ts';
 import { draw } from './random.ts';
 import { replaceMember } from './reconfigure.ts';
 import type { EtcdMemberState, SimulatedCluster } from './state.ts';
-import { machineOf } from './members.ts';
 import { protocolTimes } from './timing.ts';
 
 /** Updates which etcd members are connected, and how far learners have copied the log. */

@@ -1,26 +1,11 @@
+import type { Eviction, RequestOf } from '../protocol.ts';
+import type { Outcome } from './outcome.ts';
 import { isHealthyPod, withWorkloads } from './pods.ts';
 import type { DisruptionBudget, Labels, SimulatedCluster, SimulatedPod } from './state.ts';
 
-/** Answer of the eviction API with its HTTP status. */
-export type EvictionAnswer = {
-  readonly status: 201 | 404 | 429 | 500;
-  readonly message: string;
-  /** Name of the PodDisruptionBudget that prevents the eviction. Only with status 429. */
-  readonly budget?: string;
-  /** Numbers of needed and existing healthy Pods, as the API's details state them. Only with status 429. */
-  readonly cause?: string;
-};
+type EndOfPod = RequestOf<'evictPod'>;
 
-type EndOfPod = {
-  readonly namespace: string;
-  readonly name: string;
-  /** Grace period of the eviction. Undefined: the Pod's own. */ readonly graceSeconds?: number;
-};
-
-export function evictPod(
-  cluster: SimulatedCluster,
-  name: EndOfPod,
-): { readonly cluster: SimulatedCluster; readonly value: EvictionAnswer } {
+export function evictPod(cluster: SimulatedCluster, name: EndOfPod): Outcome<Eviction> {
   const pod = findPod(cluster, name);
   if (pod === undefined) return { cluster, value: { status: 404, message: `pods "${name.name}" not found` } };
   if (pod.terminatingSince !== undefined) return { cluster, value: { status: 201, message: 'is ending already' } };

@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import { applyObject } from './apply-objects.ts';
 import { endpointAnswers } from './endpoint.ts';
 import { takeFault } from './faults.ts';
@@ -7,7 +8,7 @@ import { addableFrom, memberOf, promotableFrom } from './members.ts';
 import { nameProblem, registerNode } from './nodes.ts';
 import { withWorkloads } from './pods.ts';
 import { addLearner, promoteLearner, startEtcd } from './reconfigure.ts';
-import type { BootstrapRole, KubeadmPhase, KubeadmRun, KubeadmStage, SimulatedCluster, SimulatedMachine } from './state.ts';
+import type { KubeadmPhase, KubeadmRun, KubeadmStage, SimulatedCluster, SimulatedMachine } from './state.ts';
 import { certificateLifetime, protocolTimes } from './timing.ts';
 import { notUpgraded, refusedConfiguration, configurationProblem } from './versions.ts';
 
@@ -29,9 +30,8 @@ function isRunning(machine: SimulatedMachine | undefined): machine is Running {
 
 function advance(cluster: SimulatedCluster, machine: Running): SimulatedCluster {
   const { run } = machine;
-  if (run.phaseSince + patience(run.phase) <= cluster.at) {
-    return end(cluster, machine, { exitCode: 1, output: `error execution phase ${run.phase}: timed out waiting for the condition` });
-  }
+  if (run.phaseSince + patience(run.phase) <= cluster.at)
+    return fail(cluster, machine, `error execution phase ${run.phase}: timed out waiting for the condition`);
   if (run.held !== undefined && (run.held.until ?? Infinity) > cluster.at) return cluster;
   return work[run.phase](cluster, machine);
 }
@@ -69,28 +69,18 @@ const revisionBump = 1_000_000_000;
 const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) => SimulatedCluster> = {
   preflight: (cluster, machine) => {
     const problem = findProblem(cluster, machine);
-    return problem === undefined
-      ? proceed(cluster, machine)
-      : end(cluster, machine, { exitCode: 1, output: `error execution phase preflight: ${problem}` });
+    return problem === undefined ? proceed(cluster, machine) : fail(cluster, machine, `error execution phase preflight: ${problem}`);
   },
   discovery: (cluster, machine) => (endpointAnswers(cluster) ? proceed(cluster, machine) : cluster),
   'kubelet-start': (cluster, machine) => {
     const begun = { ...machine, joinBegun: true } as const;
     const taken = nameProblem(cluster, machine);
-    return taken === undefined
-      ? proceed(cluster, begun)
-      : end(cluster, begun, { exitCode: 1, output: `error execution phase kubelet-start: ${taken}` });
+    return taken === undefined ? proceed(cluster, begun) : fail(cluster, begun, `error execution phase kubelet-start: ${taken}`);
   },
-  'etcd-start': (cluster, machine) => {
-    // Drops the etcd members of an earlier `kubeadm init`, because their data directory was deleted.
-    const started = startEtcd({ ...cluster, etcd: { ...cluster.etcd, members: [], alarms: [] } }, machine);
-    return proceed(started, { ...machine, etcd: { memberId: started.etcd.members[0]?.id ?? '', upAt: cluster.at + machine.timing.etcd } });
-  },
+  'etcd-start': startNewEtcd,
   'etcd-restore': (cluster, machine) => {
     const snapshot = machine.snapshots?.[machine.run.backup ?? ''];
-    if (snapshot === undefined) {
-      return end(cluster, machine, { exitCode: 1, output: 'Error: stat etcd-snapshot.db: no such file or directory' });
-    }
+    if (snapshot === undefined) return fail(cluster, machine, 'Error: stat etcd-snapshot.db: no such file or directory');
     const { leader: _leader, electionAt: _election, ...etcd } = cluster.etcd;
     const { nodes, workloads, values, revision, moved } = snapshot;
     const { moved: _before, ...rest } = cluster;
@@ -100,10 +90,9 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
       nodes,
       workloads,
       uploadedVersion: machine.version,
-      etcd: { ...etcd, members: [], alarms: [], values, revision: revision + revisionBump },
+      etcd: { ...etcd, values, revision: revision + revisionBump },
     };
-    const started = startEtcd(restored, machine);
-    return proceed(started, { ...machine, etcd: { memberId: started.etcd.members[0]?.id ?? '', upAt: cluster.at + machine.timing.etcd } });
+    return startNewEtcd(restored, machine);
   },
   'etcd-add': (cluster, machine) => {
     const peerUrl = `https://${machine.address}:2380`;
@@ -115,9 +104,7 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
   },
   'etcd-promote': (cluster, machine) => {
     const member = memberOf(cluster, machine);
-    if (member === undefined) {
-      return end(cluster, machine, { exitCode: 1, output: 'error execution phase etcd-join: etcdserver: member not found' });
-    }
+    if (member === undefined) return fail(cluster, machine, 'error execution phase etcd-join: etcdserver: member not found');
     const promoted = member.learner ? promoteLearner(cluster, member.id) : { cluster, value: undefined };
     return promoted.refused === undefined ? proceed(promoted.cluster, machine) : cluster;
   },
@@ -151,15 +138,13 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
   'upload-config': (cluster, machine) => {
     const { version = machine.version } = machine.run;
     const refused = refusedConfiguration(machine.version, version);
-    if (refused !== undefined) return end(cluster, machine, { exitCode: 1, output: refused });
+    if (refused !== undefined) return fail(cluster, machine, refused);
     if (!endpointAnswers(cluster)) return cluster;
     return proceed({ ...withWorkloads(cluster, { kubeadmConfig: true }), uploadedVersion: version }, machine);
   },
   addons: (cluster, machine) => {
     const { version = machine.version } = machine.run;
-    if (machine.apiServer === undefined) {
-      return end(cluster, machine, { exitCode: 1, output: 'open /etc/kubernetes/admin.conf: no such file or directory' });
-    }
+    if (machine.apiServer === undefined) return fail(cluster, machine, 'open /etc/kubernetes/admin.conf: no such file or directory');
     if (!endpointAnswers(cluster)) return cluster;
     const others = notUpgraded(cluster, version);
     if (others.length === 0) {
@@ -169,12 +154,12 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
       );
     }
     const output = `[upgrade/addon] Skipping upgrade of addons because control plane instances [${others.join(' ')}] have not been upgraded`;
-    return end(cluster, machine, { exitCode: 3, output });
+    return end(cluster, machine, 3, output);
   },
   'node-preflight': (cluster, machine) => {
     if (!endpointAnswers(cluster)) return cluster;
     const problem = configurationProblem(cluster, { ...machine, version: machine.run.version ?? machine.version });
-    return problem === undefined ? proceed(cluster, machine) : end(cluster, machine, { exitCode: 1, output: problem });
+    return problem === undefined ? proceed(cluster, machine) : fail(cluster, machine, problem);
   },
   node: (cluster, { etcdVersion: _before, ...machine }) => {
     const { version = machine.version } = machine.run;
@@ -187,20 +172,27 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
   },
 };
 
+/** Makes the Machine etcd's only member. Drops the members of an earlier etcd, because their data is gone. */
+function startNewEtcd(cluster: SimulatedCluster, machine: Running): SimulatedCluster {
+  const started = startEtcd({ ...cluster, etcd: { ...cluster.etcd, members: [], alarms: [] } }, machine);
+  return proceed(started, { ...machine, etcd: { memberId: started.etcd.members[0]?.id ?? '', upAt: cluster.at + machine.timing.etcd } });
+}
+
 function finishInit(cluster: SimulatedCluster, { version }: SimulatedMachine): SimulatedCluster {
   return { ...applyObject(cluster, kubeProxy), uploadedVersion: version, addonsVersion: version };
 }
 
-const dataFor: readonly (readonly [KubeadmStage, BootstrapRole])[] = [
-  ['init', 'init'],
-  ['restore', 'init'],
-  ['join', 'join-worker'],
-  ['prepare', 'join-control-plane'],
-];
+/** The role whose bootstrap data each stage with a preflight check needs. */
+const dataFor: Partial<Record<KubeadmStage, BootstrapRole>> = {
+  init: 'init',
+  restore: 'init',
+  join: 'join-worker',
+  prepare: 'join-control-plane',
+};
 
 function findProblem(cluster: SimulatedCluster, machine: Running): string | undefined {
   const { run, bootstrapData, joinBegun, etcd } = machine;
-  const wanted = new Map<KubeadmStage, BootstrapRole>(dataFor).get(run.stage);
+  const wanted = dataFor[run.stage];
   if (bootstrapData !== wanted) return 'unable to read config from "/var/lib/slipway/bootstrap/kubeadm.yaml": no such file or directory';
   const problem = run.stage === 'init' || run.stage === 'restore' ? undefined : configurationProblem(cluster, machine);
   if (problem !== undefined) return problem;
@@ -209,16 +201,14 @@ function findProblem(cluster: SimulatedCluster, machine: Running): string | unde
   }
   if (etcd !== undefined) return '[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty';
   const others = cluster.machines.some((other) => other.name !== machine.name && other.etcd !== undefined);
-  return run.stage === 'init' && others ? 'the simulator has one etcd a cluster, and another Machine runs it already' : undefined;
+  return run.stage === 'init' && others ? 'another Machine of this cluster has started etcd already' : undefined;
 }
 
 /** Continues with the next phase of a simulated kubeadm command, or ends the command successfully. */
 function proceed(cluster: SimulatedCluster, machine: Running): SimulatedCluster {
   const phases = phasesOf[machine.run.stage];
   const next = phases[phases.indexOf(machine.run.phase) + 1];
-  return next === undefined
-    ? end(cluster, machine, { exitCode: 0, output: `${machine.run.operation}: done` })
-    : enter(cluster, machine, next);
+  return next === undefined ? end(cluster, machine, 0, `${machine.run.operation}: done`) : enter(cluster, machine, next);
 }
 
 /** Starts a phase of a simulated kubeadm command. Faults injected into the phase take effect here. */
@@ -230,10 +220,7 @@ export function enter(cluster: SimulatedCluster, machine: Running, phase: Kubead
     case undefined:
       return replaceMachine(taken.cluster, entered);
     case 'fail':
-      return end(taken.cluster, entered, {
-        exitCode: 1,
-        output: `error execution phase ${phase}: ${taken.effect.message ?? 'a fault was injected'}`,
-      });
+      return fail(taken.cluster, entered, `error execution phase ${phase}: ${taken.effect.message ?? 'a fault was injected'}`);
     case 'hang':
       return replaceMachine(taken.cluster, { ...entered, run: { ...entered.run, held: {} } });
     case 'late':
@@ -244,12 +231,12 @@ export function enter(cluster: SimulatedCluster, machine: Running, phase: Kubead
   }
 }
 
-function end(
-  cluster: SimulatedCluster,
-  machine: Running,
-  result: { readonly exitCode: number; readonly output: string },
-): SimulatedCluster {
-  return replaceMachine(cluster, { ...machine, run: { ...machine.run, ended: { at: cluster.at, ...result } } });
+function end(cluster: SimulatedCluster, machine: Running, exitCode: number, output: string): SimulatedCluster {
+  return replaceMachine(cluster, { ...machine, run: { ...machine.run, ended: { at: cluster.at, exitCode, output } } });
+}
+
+function fail(cluster: SimulatedCluster, machine: Running, output: string): SimulatedCluster {
+  return end(cluster, machine, 1, output);
 }
 
 function patience(phase: KubeadmPhase): number {

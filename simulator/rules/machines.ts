@@ -1,7 +1,5 @@
-import type { SystemUpdates } from '../../domain/hosts/update-scripts.ts';
 import { findByName } from './find-by-name.ts';
-import type { Outcome } from './outcome.ts';
-import { refuse } from './outcome.ts';
+import { refuse, type Outcome } from './outcome.ts';
 import type { SimulatedCluster, SimulatedMachine } from './state.ts';
 
 export function findMachine(cluster: SimulatedCluster, name: string): SimulatedMachine | undefined {
@@ -17,17 +15,6 @@ export function isReachable(cluster: SimulatedCluster, machine: SimulatedMachine
   return machine.power.on && !machine.unreachable && machine.power.since + machine.timing.vm <= cluster.at;
 }
 
-/** Returns the Machine if a command could be run on it over SSH, else a refusal. */
-export function reachMachine(cluster: SimulatedCluster, name: string): Outcome<SimulatedMachine> {
-  const machine = findMachine(cluster, name);
-  if (machine !== undefined && isReachable(cluster, machine)) return { cluster, value: machine };
-  const what = machine === undefined ? 'there is no such machine' : machine.power.on ? 'its sshd does not answer' : 'it is stopped';
-  return refuse(cluster, {
-    name: 'SshUnreachableError',
-    message: `Machine ${name}: cannot be reached over SSH: ${what}. Nothing was changed there.`,
-  });
-}
-
 export type WantedMachine = Omit<SimulatedMachine, 'power' | 'partitioned' | 'unreachable' | 'readyz'>;
 
 /** Returns the Machine. Creates it if it is missing and starts it if it is stopped, as a real provider does. */
@@ -39,8 +26,8 @@ export function ensureMachine(cluster: SimulatedCluster, wanted: WantedMachine):
     return { cluster: { ...cluster, machines: [...cluster.machines, made] }, value: made };
   }
   if (found.uid !== wanted.uid) {
-    const message = `machine ${wanted.name} exists with UID ${found.uid}, not ${wanted.uid}: it is somebody else's. It was not touched.`;
-    return refuse(cluster, { name: 'OwnedByAnotherError', message });
+    const message = `machine ${wanted.name} exists with UID ${found.uid}, not ${wanted.uid}, so it belongs to another Machine. Nothing was changed.`;
+    return refuse(cluster, 'OwnedByAnotherError', message);
   }
   const started = setPower(cluster, wanted.name, true);
   return { cluster: started, value: findMachine(started, wanted.name) ?? found };
@@ -84,35 +71,6 @@ export function restartMachine(
   if (machine === undefined || machine.uid !== uid || machine.restartedFor === since) return cluster;
   const marked = replaceMachine(cluster, { ...machine, restartedFor: since });
   return setPower(setPower(marked, name, false), name, true);
-}
-
-/** Restarts containerd and the kubelet. Containers continue. */
-export function restartServices(cluster: SimulatedCluster, name: string): Outcome<null> {
-  const reached = reachMachine(cluster, name);
-  if (reached.refused !== undefined) return reached;
-  const { kubelet } = reached.value;
-  return {
-    cluster: kubelet === undefined ? cluster : replaceMachine(cluster, { ...reached.value, kubelet: { upAt: cluster.at } }),
-    value: null,
-  };
-}
-
-/** Each simulated Machine begins with one update, which needs a reboot. */
-export function findUpdates(cluster: SimulatedCluster, name: string): Outcome<SystemUpdates> {
-  const reached = reachMachine(cluster, name);
-  if (reached.refused !== undefined) return reached;
-  const { update } = reached.value;
-  return { cluster, value: { packages: update === undefined ? ['kernel'] : [], needsReboot: update === 'installed' } };
-}
-
-export function installUpdates(cluster: SimulatedCluster, name: string): Outcome<SystemUpdates> {
-  const reached = reachMachine(cluster, name);
-  if (reached.refused !== undefined) return reached;
-  const { update = 'installed' } = reached.value;
-  return {
-    cluster: replaceMachine(cluster, { ...reached.value, update }),
-    value: { packages: ['kernel'], needsReboot: update === 'installed' },
-  };
 }
 
 /** Deletes a Machine with its data. Its etcd member and Node remain listed until they are removed separately. */

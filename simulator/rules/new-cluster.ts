@@ -7,13 +7,12 @@ import type { SimulatedCluster } from './state.ts';
 const firstPort = 27_000;
 const portCount = 5000;
 
-export function newCluster(request: {
-  readonly uid: string;
-  readonly name: string;
-  readonly installation: string;
-  readonly now: number;
-}): SimulatedCluster {
-  const { uid, name, installation, now } = request;
+export function newCluster({
+  uid,
+  name,
+  installation,
+  now,
+}: Pick<SimulatedCluster, 'uid' | 'name' | 'installation'> & { readonly now: number }): SimulatedCluster {
   return {
     uid,
     name,

@@ -8,7 +8,15 @@ export type Outcome<T> =
   | { readonly cluster: SimulatedCluster; readonly value: T; readonly refused?: never }
   | { readonly cluster: SimulatedCluster; readonly refused: Refusal };
 
-/** Returns a refused operation's result, with the cluster unchanged. */
-export function refuse(cluster: SimulatedCluster, refused: Refusal): { readonly cluster: SimulatedCluster; readonly refused: Refusal } {
-  return { cluster, refused };
+export function answer<T>(cluster: SimulatedCluster, value: T): Outcome<T> {
+  return { cluster, value };
+}
+
+/** Returns the outcome of an operation without a result. */
+export function done(cluster: SimulatedCluster): Outcome<null> {
+  return { cluster, value: null };
+}
+
+export function refuse(cluster: SimulatedCluster, name: string, message: string): Outcome<never> {
+  return { cluster, refused: { name, message } };
 }

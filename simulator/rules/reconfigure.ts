@@ -1,6 +1,5 @@
 import { addableFrom, isConnected, promotableFrom, quorumOf, serves, voters } from './members.ts';
-import type { Outcome } from './outcome.ts';
-import { refuse } from './outcome.ts';
+import { done, refuse, type Outcome } from './outcome.ts';
 import type { EtcdMemberState, SimulatedCluster, SimulatedMachine } from './state.ts';
 
 /**
@@ -31,25 +30,23 @@ export function addLearner(cluster: SimulatedCluster, machine: SimulatedMachine)
   const member = newMember(cluster, machine, true);
   if (!serves(cluster)) return etcdError(cluster, refusals.unavailable);
   // etcd refuses a second member with the same peer URL. kubeadm avoids this by reusing the existing member (kubeadm#2095).
-  const existing = members.find(({ peerUrl }) => peerUrl === member.peerUrl);
-  if (existing !== undefined) return etcdError(cluster, refusals.exists);
+  if (members.some(({ peerUrl }) => peerUrl === member.peerUrl)) return etcdError(cluster, refusals.exists);
   if (members.some(({ learner }) => learner)) return etcdError(cluster, refusals.learners);
   if ((addableFrom(cluster) ?? Infinity) > cluster.at) return etcdError(cluster, refusals.unhealthy);
   return { cluster: withMember(cluster, member), value: member };
 }
 
-export function promoteLearner(cluster: SimulatedCluster, memberId: string): Outcome<void> {
+export function promoteLearner(cluster: SimulatedCluster, memberId: string): Outcome<null> {
   const member = cluster.etcd.members.find(({ id }) => id === memberId);
   if (!serves(cluster)) return etcdError(cluster, refusals.unavailable);
   if (member === undefined) return etcdError(cluster, refusals.notFound);
   if (!member.learner) return etcdError(cluster, refusals.notLearner);
-  const isConnectedNow = isConnected(cluster, member);
-  if (!isConnectedNow || (promotableFrom(member) ?? Infinity) > cluster.at) return etcdError(cluster, refusals.notReady);
+  if (!isConnected(cluster, member) || (promotableFrom(member) ?? Infinity) > cluster.at) return etcdError(cluster, refusals.notReady);
   const { catchUp: _catchUp, ...rest } = member;
-  return { cluster: replaceMember(cluster, { ...rest, learner: false }), value: undefined };
+  return done(replaceMember(cluster, { ...rest, learner: false }));
 }
 
-export function removeMember(cluster: SimulatedCluster, memberId: string): Outcome<void> {
+export function removeMember(cluster: SimulatedCluster, memberId: string): Outcome<null> {
   const member = cluster.etcd.members.find(({ id }) => id === memberId);
   if (!serves(cluster)) return etcdError(cluster, refusals.unavailable);
   if (member === undefined) return etcdError(cluster, refusals.notFound);
@@ -62,7 +59,7 @@ export function removeMember(cluster: SimulatedCluster, memberId: string): Outco
     members: etcd.members.filter(({ id }) => id !== memberId),
     alarms: etcd.alarms.filter((alarm) => alarm.memberId !== memberId),
   };
-  return { cluster: { ...cluster, etcd: without }, value: undefined };
+  return done({ ...cluster, etcd: without });
 }
 
 function mayNotRemove(cluster: SimulatedCluster, member: EtcdMemberState): string | undefined {
@@ -76,12 +73,12 @@ function mayNotRemove(cluster: SimulatedCluster, member: EtcdMemberState): strin
   return active - 1 < quorumOf(rest.length) ? refusals.unhealthy : undefined;
 }
 
-export function moveLeader(cluster: SimulatedCluster, memberId: string): Outcome<void> {
+export function moveLeader(cluster: SimulatedCluster, memberId: string): Outcome<null> {
   const member = voters(cluster).find(({ id }) => id === memberId);
   if (!serves(cluster)) return etcdError(cluster, refusals.unavailable);
   if (member === undefined || !isConnected(cluster, member)) return etcdError(cluster, refusals.badTransfer);
   const term = cluster.etcd.term + (cluster.etcd.leader === memberId ? 0 : 1);
-  return { cluster: { ...cluster, etcd: { ...cluster.etcd, leader: memberId, term } }, value: undefined };
+  return done({ ...cluster, etcd: { ...cluster.etcd, leader: memberId, term } });
 }
 
 export function writeValue(cluster: SimulatedCluster, key: string, value: string): Outcome<{ readonly revision: number }> {
@@ -101,7 +98,7 @@ export function readValue(cluster: SimulatedCluster, key: string): Outcome<{ rea
 }
 
 function etcdError(cluster: SimulatedCluster, message: string) {
-  return refuse(cluster, { name: 'EtcdctlError', message });
+  return refuse(cluster, 'EtcdctlError', message);
 }
 
 function newMember(cluster: SimulatedCluster, machine: SimulatedMachine, learner: boolean): EtcdMemberState {

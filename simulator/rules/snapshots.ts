@@ -1,54 +1,45 @@
 import { defined } from '../../api/defined.ts';
-import { findMachine, reachMachine, replaceMachine } from './machines.ts';
-import { refuse, type Outcome } from './outcome.ts';
-import type { EtcdSnapshot, SimulatedCluster } from './state.ts';
+import type { RequestOf } from '../protocol.ts';
+import { findMachine, replaceMachine } from './machines.ts';
+import { answer, done, refuse, type Outcome } from './outcome.ts';
+import type { EtcdSnapshot, SimulatedCluster, SimulatedMachine } from './state.ts';
 
 /** A snapshot is stored on the Machine whose member it was taken from, and is deleted with it. */
 
+type Request = RequestOf<'takeSnapshot'>;
+
 /** Takes a snapshot. A repeated call with the same ID returns the first one, without later changes. */
-export function takeSnapshot(cluster: SimulatedCluster, machineName: string, id: string): Outcome<EtcdSnapshot> {
-  const reached = reachMachine(cluster, machineName);
-  if (reached.refused !== undefined) return reached;
-  const machine = reached.value;
+export function takeSnapshot(cluster: SimulatedCluster, { id }: Request, machine: SimulatedMachine): Outcome<EtcdSnapshot> {
   const { etcd, nodes, workloads, moved } = cluster;
   const snapshot = machine.snapshots?.[id] ?? { revision: etcd.revision, values: etcd.values, nodes, workloads, ...defined({ moved }) };
-  return { cluster: replaceMachine(cluster, { ...machine, snapshots: { ...machine.snapshots, [id]: snapshot } }), value: snapshot };
+  return answer(replaceMachine(cluster, { ...machine, snapshots: { ...machine.snapshots, [id]: snapshot } }), snapshot);
 }
 
-export function readSnapshot(cluster: SimulatedCluster, machineName: string, id: string): Outcome<EtcdSnapshot> {
-  const reached = reachMachine(cluster, machineName);
-  if (reached.refused !== undefined) return reached;
-  const snapshot = reached.value.snapshots?.[id];
-  if (snapshot === undefined) {
-    return refuse(cluster, { name: 'SnapshotFailedError', message: `Machine ${machineName} has no snapshot ${id}. Nothing was changed.` });
-  }
-  return { cluster, value: snapshot };
+export function readSnapshot(cluster: SimulatedCluster, { id }: Request, machine: SimulatedMachine): Outcome<EtcdSnapshot> {
+  const snapshot = machine.snapshots?.[id];
+  if (snapshot !== undefined) return answer(cluster, snapshot);
+  return refuse(cluster, 'SnapshotFailedError', `Machine ${machine.name} has no snapshot ${id}. Nothing was changed.`);
 }
 
 /** Stores a snapshot on a Machine for a restore. Refuses anything but a snapshot of this simulator, as etcdutl would. */
 export function deliverSnapshot(
   cluster: SimulatedCluster,
-  machineName: string,
-  { id, snapshot }: { readonly id: string; readonly snapshot: string },
+  request: RequestOf<'deliverSnapshot'>,
+  machine: SimulatedMachine,
 ): Outcome<null> {
-  const reached = reachMachine(cluster, machineName);
-  if (reached.refused !== undefined) return reached;
-  const machine = reached.value;
-  const parsed = parseSnapshot(snapshot);
-  if (parsed === undefined) {
-    return refuse(cluster, {
-      name: 'SnapshotFailedError',
-      message: `What came to Machine ${machineName} is no snapshot of a simulated etcd. Nothing was changed.`,
-    });
+  const snapshot = parseSnapshot(request.snapshot);
+  if (snapshot === undefined) {
+    const message = `the file sent to Machine ${machine.name} is not a snapshot of a simulated etcd. Nothing was changed.`;
+    return refuse(cluster, 'SnapshotFailedError', message);
   }
-  return { cluster: replaceMachine(cluster, { ...machine, snapshots: { ...machine.snapshots, [id]: parsed } }), value: null };
+  return done(replaceMachine(cluster, { ...machine, snapshots: { ...machine.snapshots, [request.id]: snapshot } }));
 }
 
-export function discardSnapshot(cluster: SimulatedCluster, machineName: string, id: string): Outcome<null> {
-  const machine = findMachine(cluster, machineName);
-  if (machine?.snapshots === undefined) return { cluster, value: null };
-  const { [id]: _gone, ...snapshots } = machine.snapshots;
-  return { cluster: replaceMachine(cluster, { ...machine, snapshots }), value: null };
+export function discardSnapshot(cluster: SimulatedCluster, request: RequestOf<'discardSnapshot'>): Outcome<null> {
+  const machine = findMachine(cluster, request.machine);
+  if (machine?.snapshots === undefined) return done(cluster);
+  const { [request.id]: _gone, ...snapshots } = machine.snapshots;
+  return done(replaceMachine(cluster, { ...machine, snapshots }));
 }
 
 /** Parses a snapshot that takeSnapshot returned. Returns undefined for any other text. */

@@ -1,5 +1,8 @@
+import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
+import type { NodeTaint } from '../../domain/node/node-update.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { NodeCondition } from '../../domain/state/observation.ts';
+import type { RequestOf } from '../protocol.ts';
 
 /**
  * A simulated cluster as a plain JSON value. All times are simulated epoch milliseconds. The current state is computed
@@ -87,8 +90,6 @@ export type SimulatedMachine = {
   readonly snapshots?: Readonly<Record<string, EtcdSnapshot>>;
 };
 
-export type BootstrapRole = 'init' | 'join-control-plane' | 'join-worker';
-
 /** How long a simulated Machine's components take to start, in milliseconds. Chosen when the Machine is created. */
 export type Timing = {
   /** Milliseconds from the Machine's creation until its sshd answers. */
@@ -103,18 +104,7 @@ export type Timing = {
 };
 
 /** A kubeadm command. A control plane joins with three of them: prepare, etcd and serve. */
-export type KubeadmStage =
-  | 'init'
-  | 'restore'
-  | 'join'
-  | 'prepare'
-  | 'etcd'
-  | 'serve'
-  | 'reset'
-  | 'upload-config'
-  | 'addons'
-  | 'node-preflight'
-  | 'node';
+export type KubeadmStage = RequestOf<'runCommand'>['stage'];
 
 export type KubeadmPhase =
   | 'preflight'
@@ -209,8 +199,6 @@ export type SimulatedNode = {
   readonly conditions?: readonly NodeCondition[];
 };
 
-export type NodeTaint = { readonly key: string; readonly value?: string; readonly effect: string };
-
 export type Workloads = {
   readonly pods: readonly SimulatedPod[];
   readonly budgets: readonly DisruptionBudget[];
@@ -263,31 +251,7 @@ export type Controller = {
 };
 
 /** A fault injected into calls of one operation; see faults.ts. */
-export type Fault = {
-  readonly id: string;
-  /** "ensureMachine", "runCommand", or "kubeadm/etcd-promote" for a phase within kubeadm. */
-  readonly operation: string;
-  /** Name of the only Machine that the fault affects. Undefined affects all. */
-  readonly machine?: string;
-  readonly effect: FaultEffect;
-  /** Number of calls that the fault still affects; 'always' has no limit. */
-  readonly times: number | 'always';
-};
+export type Fault = Omit<RequestOf<'control/addFault'>, 'cluster'>;
+export type FaultEffect = Fault['effect'];
 
-/**
- * fail: the call returns an error. hang: the call gets no answer. With `after`, the operation takes effect
- * nevertheless.
- * late: the operation takes effect, but the answer is delayed.
- */
-export type FaultEffect =
-  | { readonly kind: 'fail'; readonly after?: boolean; readonly message?: string }
-  | { readonly kind: 'hang'; readonly after?: boolean }
-  | { readonly kind: 'late'; readonly milliseconds: number };
-
-/** Random faults. Rates are shares of all calls, from 0 to 1. */
-export type Chaos = {
-  readonly seed: string;
-  readonly failureRate: number;
-  readonly lateRate: number;
-  readonly lateMilliseconds: number;
-};
+export type Chaos = Omit<RequestOf<'control/setChaos'>, 'cluster'>;

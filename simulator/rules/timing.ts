@@ -1,15 +1,6 @@
+import type { InMemoryMachineSpec } from '../../api/desired-cluster.ts';
 import { draw } from './random.ts';
 import type { Timing } from './state.ts';
-
-/** A simulated start-up time and its random jitter as a fraction, as in Cluster API's CommonProvisioningSettings. */
-export type Provisioning = { readonly startupMilliseconds: number; readonly startupJitter: number };
-
-export type InMemoryTimes = {
-  readonly vm?: Provisioning;
-  readonly node?: Provisioning;
-  readonly apiServer?: Provisioning;
-  readonly etcd?: Provisioning;
-};
 
 /** Durations of the real components' protocols in milliseconds. The manifest does not change them. */
 export const protocolTimes = {
@@ -37,18 +28,11 @@ export const certificateLifetime = 365 * 24 * 60 * 60_000;
 export const promotableShare = 0.9;
 
 /** Chooses a Machine's durations. They are 0 unless the manifest sets them, as with Cluster API's in-memory provider. */
-export function chooseTiming(times: InMemoryTimes, seed: string): Timing {
-  const duration = (what: keyof InMemoryTimes): number => {
+export function chooseTiming(times: InMemoryMachineSpec, seed: string): Timing {
+  const duration = (what: keyof InMemoryMachineSpec): number => {
     const { startupMilliseconds = 0, startupJitter = 0 } = times[what] ?? {};
     return Math.round(startupMilliseconds * (1 + startupJitter * draw(seed, what)));
   };
   const etcd = duration('etcd');
-  return {
-    vm: duration('vm'),
-    etcd,
-    apiServer: duration('apiServer'),
-    node: duration('node'),
-    catchUp: etcd,
-    reset: 0,
-  };
+  return { vm: duration('vm'), etcd, apiServer: duration('apiServer'), node: duration('node'), catchUp: etcd, reset: 0 };
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { createSimulatorClient, type SimulatorClient } from '../../../activities/simulator/client.ts';
+import { createSimulatorClient, type SimulatorClient, longPoll } from '../../../activities/simulator/client.ts';
 
 const main = fileURLToPath(new URL('../../../simulator/main.ts', import.meta.url));
 const access = z.object({ address: z.string(), token: z.string(), pid: z.number() });
@@ -120,11 +120,8 @@ test('a hanging call to the simulator ends when its caller aborts, and a delayed
   const times = { vm: { startupMilliseconds: 60_000, startupJitter: 0 } };
   const facts = { role: 'worker', owner: 'o', version: 'v1.34.4', address: '10.0.0.10', sshPort: 1, times } as const;
   await home.client.call('ensureMachine', { cluster: uid, machine: 'w', uid: 'w', ...facts }, quick);
-  const wait = home.client.waitFor('waitForSsh', (waitMs) => ({ cluster: uid, machine: 'w', waitMs }), {
-    signal: quick.signal,
-    done: z.object({}),
-    onProgress: () => undefined,
-  });
+  const poll = (waitMs: number) => home.client.send('waitForSsh', { cluster: uid, machine: 'w', waitMs }, quick.signal);
+  const wait = longPoll(poll, () => undefined);
   await home.client.call('control/advance', { milliseconds: 60_000 }, quick);
   await wait;
 });
