@@ -3,24 +3,16 @@ import type { AdoptableCluster } from '../domain/recovery/adopt.ts';
 import { ClusterNotFoundError } from './request-errors.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { cancellationSignal } from './progress.ts';
-import type { Provider } from './seams/provider.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
+import type { Services } from './services.ts';
 
 /** Finds what is left of a cluster whose workflow is gone: its record, machines and Nodes. Reads only. */
-export function createAdoptActivities(deps: {
-  readonly host: string;
-  readonly records: ClusterRecords;
-  readonly provider: Pick<Provider, 'machines'>;
-  readonly workload: WorkloadCluster;
-}) {
-  const { records, provider, workload } = deps;
+export function createAdoptActivities({ host, records, provider, workload }: Services) {
   return {
     async findAdoptableCluster(request: { name: string }): Promise<AdoptableCluster> {
       const signal = cancellationSignal();
       const record = await records.findByName(request.name);
       if (record === undefined) {
-        throw new ClusterNotFoundError(`the store holds no cluster ${request.name} that could be adopted`);
+        throw new ClusterNotFoundError(`the store holds no cluster ${request.name} to adopt`);
       }
       const { identity, allocation } = record;
       const machines = await provider.machines.list(identity, signal);
@@ -30,7 +22,7 @@ export function createAdoptActivities(deps: {
       const nodes = answers ? await workload.listNodes(access, signal) : [];
       return {
         identity,
-        host: allocation?.host ?? deps.host,
+        host: allocation?.host ?? host,
         desired: record.desired,
         revision: record.revision,
         version: record.version,

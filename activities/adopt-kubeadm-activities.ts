@@ -1,3 +1,5 @@
+import { defined } from '../api/defined.ts';
+import { knownReleases } from '../api/kubernetes-releases.mjs';
 import { decideAdoption, nameOf, type KubeadmAdoption } from '../domain/recovery/adopt-kubeadm/decide-adoption.ts';
 import type { KubeadmFacts } from '../domain/recovery/adopt-kubeadm/facts.ts';
 import type { Obstacle } from '../domain/recovery/adopt-kubeadm/obstacles.ts';
@@ -6,7 +8,7 @@ import { VersionNotAvailableError } from './docker/errors.ts';
 import { lookAtKubeadm, type KubeadmLook } from './hosts/look-at-kubeadm.ts';
 import { takeOverKubeadm, type KubeadmTakeOver } from './hosts/take-over-kubeadm.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
+import type { Services } from './services.ts';
 
 export type KubeadmRequest = {
   /** Names or addresses of hosts in the inventory. */
@@ -17,30 +19,21 @@ export type KubeadmRequest = {
 
 /** Examines and takes over clusters that users created with kubeadm on hosts of the inventory. */
 export function createAdoptKubeadmActivities(
-  deps: KubeadmLook &
-    KubeadmTakeOver & {
-      readonly installation: string;
-      readonly records: ClusterRecords;
-      readonly isManaged: (cluster: string) => Promise<boolean>;
-      /** Kubernetes versions for which Slipway has Machine software, "v1.34.4". */
-      readonly versions: readonly string[];
-    },
+  deps: KubeadmLook & KubeadmTakeOver & Pick<Services, 'installation' | 'records' | 'isManaged'>,
 ) {
-  const { records, software, versions } = deps;
+  const { records, software } = deps;
 
-  const look = async ({
-    hosts,
-    name: wanted,
-  }: KubeadmRequest): Promise<{ readonly name: string; readonly facts: KubeadmFacts; readonly adoption: KubeadmAdoption }> => {
+  const look = async ({ hosts, name: wanted }: KubeadmRequest) => {
     const facts = await lookAtKubeadm(deps, hosts, cancellationSignal());
     const name = nameOf(facts, wanted);
     const claimedAs = facts.hosts.flatMap(({ claim }) => (claim?.cluster.name === name ? [claim.cluster.uid] : []))[0];
     const record = await records.findByName(name);
     const isManaged = await deps.isManaged(name);
     const isTaken = isManaged || (record !== undefined && record.identity.uid !== claimedAs);
-    const found = decideAdoption(facts, { name, versions, ...(isTaken || claimedAs === undefined ? {} : { uid: claimedAs }) });
+    const found = decideAdoption(facts, { name, versions: knownReleases, ...defined({ uid: isTaken ? undefined : claimedAs }) });
     const others = [...(isTaken ? [taken(name)] : []), ...(await findMissingSoftware(facts))];
-    return { name, facts, adoption: others.length === 0 ? found : { ...found, action: 'refuse', reasons: [...found.reasons, ...others] } };
+    const adoption: KubeadmAdoption = others.length === 0 ? found : { ...found, action: 'refuse', reasons: [...found.reasons, ...others] };
+    return { name, facts, adoption };
   };
 
   const findMissingSoftware = async ({ cluster }: KubeadmFacts): Promise<readonly Obstacle[]> => {
@@ -87,5 +80,5 @@ export function createAdoptKubeadmActivities(
 }
 
 function taken(name: string): Obstacle {
-  return { message: `there is a cluster ${name} here already`, next: 'Choose another name for the cluster: --name NAME' };
+  return { message: `this installation already has a cluster named ${name}`, next: 'Choose another name for the cluster: --name NAME' };
 }

@@ -13,14 +13,9 @@ import { DecisionNotFoundError } from './autoscaler/errors.ts';
 import { cancellationSignal } from './progress.ts';
 
 type Stored = { readonly cluster: ClusterIdentity; readonly decision: string };
+type Changes = { readonly changes: readonly GroupChange[] };
 
-export function createAutoscalerActivities({
-  autoscaler,
-  ledger,
-}: {
-  readonly autoscaler: Pick<Autoscaler, 'look'>;
-  readonly ledger: Omit<AutoscalerLedger, 'add'>;
-}) {
+export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: AutoscalerLedger) {
   const decideAgain = async (cluster: ClusterIdentity, id: string): Promise<LedgerEntry> => {
     const input = await ledger.load(cluster.uid, id);
     if (input === undefined) throw new DecisionNotFoundError(cluster.name, id);
@@ -32,22 +27,14 @@ export function createAutoscalerActivities({
      * Returns the node group changes of an autoscaler decision and records them in the ledger. Unless the decision is passed in, computes
      * it from the stored facts, so that a retry gives the same answer.
      */
-    async decideAutoscaling({
-      cluster,
-      decision: id,
-      decided,
-    }: Stored & { readonly decided?: LedgerEntry }): Promise<{ readonly changes: readonly GroupChange[] }> {
+    async decideAutoscaling({ cluster, decision: id, decided }: Stored & { readonly decided?: LedgerEntry }): Promise<Changes> {
       const entry = decided ?? (await decideAgain(cluster, id));
       await ledger.conclude(cluster.uid, entry);
       return { changes: entry.changes };
     },
 
     /** Repeats the autoscaler's decision with current facts, and keeps only the removals of Machines that are still unneeded. */
-    async confirmRemovals({
-      cluster,
-      decision: id,
-      changes,
-    }: Stored & { readonly changes: readonly GroupChange[] }): Promise<{ readonly changes: readonly GroupChange[] }> {
+    async confirmRemovals({ cluster, decision: id, changes }: Stored & Changes): Promise<Changes> {
       const decision = decideAutoscaling((await autoscaler.look(cluster.name, cancellationSignal())).input);
       const confirmed = confirmChanges(changes, decision);
       const entry = confirmed.length === changes.length ? undefined : await ledger.find(cluster.uid, id);

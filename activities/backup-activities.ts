@@ -1,63 +1,38 @@
 import { chooseSnapshotMember } from '../domain/backup/choose-member.ts';
-import type { BackupHeader, BackupOrigin } from '../domain/backup/backup-manifest.ts';
+import type { BackupOrigin } from '../domain/backup/backup-manifest.ts';
 import type { ListedBackup } from '../domain/backup/backup-view.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { backupKeyOf, toListed } from './backup/backup-catalog.ts';
-import type { BackupKeys } from './backup/backup-keys.ts';
 import { collectContents } from './backup/collect-contents.ts';
 import { NoSnapshotMemberError } from './backup/errors.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from './backup/object-header.ts';
 import { packBackup, type PackedBackup, type PartSource } from './backup/pack-backup.ts';
 import { askServing } from './etcd/ask-serving.ts';
 import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
-import type { BackupDestination } from './seams/backup-destination.ts';
-import type { EtcdMembers } from './seams/etcd-members.ts';
-import type { EtcdSnapshots, SnapshotPart, TakenSnapshot } from './seams/etcd-snapshots.ts';
+import type { SnapshotPart, TakenSnapshot } from './seams/etcd-snapshots.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
 
 export type SnapshotTask = { readonly cluster: ClusterIdentity; readonly machine: Machine; readonly id: string };
 export type UploadTask = SnapshotTask & { readonly taken: TakenSnapshot; readonly createdAt: number; readonly origin: BackupOrigin };
 
 /** Steps of a backup that need the Machines. Each is idempotent. */
-export function createBackupActivities(deps: {
-  readonly members: Pick<EtcdMembers, 'observe'>;
-  readonly snapshots: EtcdSnapshots;
-  readonly destination: BackupDestination;
-  readonly keys: Pick<BackupKeys, 'ensureCurrent'>;
-  readonly records: Pick<ClusterRecords, 'load' | 'listRevisions'>;
-  readonly secrets: ClusterSecrets;
-  readonly version: string;
-}) {
-  const { members, snapshots, destination } = deps;
-
-  const pack = async (
-    task: UploadTask,
-  ): Promise<PackedBackup & { readonly recipient: string; readonly header: Omit<BackupHeader, 'recipient'> }> => {
+export function createBackupActivities({ members, snapshots, destination, keys, records, secrets }: Services, workerVersion: string) {
+  const pack = async (task: UploadTask): Promise<PackedBackup> => {
     const { id, createdAt, taken, origin } = task;
-    const { manifest, revisions, secrets } = await collectContents({ ...deps, uid: task.cluster.uid, id, createdAt, taken });
+    const contents = await collectContents({ records, secrets, uid: task.cluster.uid, id, createdAt, taken });
+    const { manifest } = contents;
     const { formatVersion, cluster, kubernetesVersion, etcd } = manifest;
-    const header = {
-      formatVersion,
-      id,
-      origin,
-      cluster,
-      createdAt,
-      kubernetesVersion,
-      etcd,
-      writtenBy: deps.version,
-      compression: 'zstd',
-    } as const;
-    const recipient = await deps.keys.ensureCurrent();
+    const header = { formatVersion, id, origin, cluster, createdAt, kubernetesVersion, etcd, writtenBy: workerVersion };
+    const recipient = await keys.ensureCurrent();
     const sources = {
-      'revisions.json': whole(revisions),
-      'secrets.json': whole(secrets),
+      'revisions.json': whole(contents.revisions),
+      'secrets.json': whole(contents.secrets),
       'control-plane-files.tar': fromMachine(task, 'control-plane-files.tar'),
       'etcd-snapshot.db': fromMachine(task, 'etcd-snapshot.db'),
     };
-    return { ...packBackup({ header, recipient, manifest, sources }), recipient: recipient.keyId, header };
+    return packBackup({ header: { ...header, compression: 'zstd' }, recipient, manifest, sources });
   };
   const fromMachine =
     (task: SnapshotTask, part: SnapshotPart): PartSource =>

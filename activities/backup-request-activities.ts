@@ -9,19 +9,14 @@ import { leavingMachines } from '../domain/backup/choose-member.ts';
 import { decideRetention } from '../domain/backup/retention.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Machine } from '../domain/state/machine.ts';
-import type { BackupCatalog } from './backup/backup-catalog.ts';
 import { damageKeyOf, writeDamage } from './backup/damage-marks.ts';
 import { BackupDamagedError, BackupTruncatedError } from './backup/errors.ts';
-import { parseExportedKeys, type BackupKey } from './backup/backup-key.ts';
-import type { BackupKeys } from './backup/backup-keys.ts';
+import { unsealKeys } from './backup/backup-key.ts';
 import { verifyBackup } from './backup/verify-backup.ts';
 import type { EtcdTools } from './backup/throwaway-etcd.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
 import { AdmissionRefusedError, ClusterNotFoundError } from './request-errors.ts';
-import type { BackupDestination } from './seams/backup-destination.ts';
-import type { BackupSchedules } from './seams/backup-schedules.ts';
-import type { ClusterLookup } from './seams/cluster-lookup.ts';
-import type { SecretBox } from './store/secret-box.ts';
+import type { Services } from './services.ts';
 import { findManaged } from './find-managed.ts';
 import { servingHost } from '../domain/state/serving-host.ts';
 
@@ -41,27 +36,24 @@ export type BackupSource = {
 const abandonedMs = 24 * 3_600_000;
 
 /** Backup activities that need the destination, keys and schedules, but no Machine. */
-export function createBackupRequestActivities(deps: {
-  readonly clusters: ClusterLookup;
-  readonly catalog: BackupCatalog;
-  readonly destination: BackupDestination;
-  readonly keys: BackupKeys;
-  readonly schedules: BackupSchedules;
-  readonly box: Pick<SecretBox, 'unseal'>;
-  readonly etcdTools: (kubernetesVersion: string) => EtcdTools;
-  readonly now: () => number;
-}) {
-  const { clusters, catalog, destination, keys, schedules } = deps;
-
-  const keysFrom = async (sealed: string | undefined): Promise<readonly BackupKey[]> =>
-    sealed === undefined ? keys.list() : parseExportedKeys(Buffer.from(deps.box.unseal(sealed, 'backup-key')).toString('utf8')).keys;
-
+export function createBackupRequestActivities(
+  {
+    clusters,
+    catalog,
+    destination,
+    keys,
+    schedules,
+    box,
+    now,
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'box' | 'now'>,
+  etcdTools: (kubernetesVersion: string) => EtcdTools,
+) {
   /**
    * Marks a backup as damaged at its destination. A failure to write the mark, for example on a read-only disk, does not throw, so that the
    * caller still throws the error about the damage.
    */
   const markDamaged = async (backupKey: string, error: Error): Promise<void> => {
-    const damage = { at: deps.now(), reason: error.message };
+    const damage = { at: now(), reason: error.message };
     await writeDamage(destination, { backupKey, damage, signal: cancellationSignal() }).catch((problem: unknown) => {
       reportProgress({ phase: `the backup could not be marked as damaged: ${String(problem)}` });
     });
@@ -105,20 +97,16 @@ export function createBackupRequestActivities(deps: {
     async observeBackups(request: { cluster: string; uid: string }): Promise<BackupFacts> {
       const { cluster, uid } = request;
       const [[own], schedule, failure] = await Promise.all([keys.view(), schedules.find(cluster), schedules.findFailure(cluster)]);
-      const common = {
-        ...(own === undefined ? {} : { key: { keyId: own.keyId, ...(own.exported === undefined ? {} : { exportedAt: own.exported.at }) } }),
-        ...defined({ failure }),
-        ...(schedule === undefined
-          ? {}
-          : {
-              schedule: {
-                ...defined({ cron: schedule.cron, timeZone: schedule.timeZone }),
-                maxAgeMs: schedule.maxAgeMs,
-                paused: schedule.pausedNow,
-                since: schedule.createdAt,
-              },
-            }),
-      };
+      const common = defined({
+        key: own && defined({ keyId: own.keyId, exportedAt: own.exported?.at }),
+        failure,
+        schedule: schedule && {
+          ...defined({ cron: schedule.cron, timeZone: schedule.timeZone }),
+          maxAgeMs: schedule.maxAgeMs,
+          paused: schedule.pausedNow,
+          since: schedule.createdAt,
+        },
+      });
       try {
         const { backups } = await catalog.list({ name: cluster, uid }, cancellationSignal());
         const good = backups.filter(({ damaged }) => damaged === undefined);
@@ -149,13 +137,11 @@ export function createBackupRequestActivities(deps: {
       const { cluster, id, restore } = request;
       const signal = cancellationSignal();
       const { key: backupKey, backup } = await catalog.find(cluster, id, signal);
+      const given = request.key === undefined ? await keys.list() : unsealKeys(box, request.key);
       const verified = await verifyBackup({
-        where: `backup ${id} of cluster ${cluster}`,
-        keys: await keysFrom(request.key),
-        object: await catalog.open(cluster, id, signal),
-        expected: { name: cluster, uid: backup.cluster.uid, id },
+        ...(await catalog.open({ name: cluster, uid: backup.cluster.uid, id }, given, signal)),
         bytes: backup.bytes,
-        restore: restore ? deps.etcdTools : undefined,
+        restore: restore ? etcdTools : undefined,
         signal,
         onPhase: (phase) => reportProgress({ phase }),
       }).catch(async (error: unknown) => {
@@ -196,7 +182,7 @@ export function createBackupRequestActivities(deps: {
         await removeBackup(key, signal);
       }
       // Removing incomplete uploads needs extra permissions and only frees space, so a failure is only logged.
-      await destination.removeAbandoned(deps.now() - abandonedMs, signal).catch((error: unknown) => {
+      await destination.removeAbandoned(now() - abandonedMs, signal).catch((error: unknown) => {
         signal.throwIfAborted();
         log.warn('unfinished uploads could not be removed from the backup destination', { error: String(error) });
       });

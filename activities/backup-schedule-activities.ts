@@ -7,9 +7,8 @@ import type { ClusterState } from '../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from './progress.ts';
 import { AdmissionRefusedError } from './request-errors.ts';
-import type { BackupSchedules } from './seams/backup-schedules.ts';
-import type { ClusterLookup } from './seams/cluster-lookup.ts';
 import { findManaged } from './find-managed.ts';
+import type { Services } from './services.ts';
 
 const pollMs = 200;
 /**
@@ -33,13 +32,7 @@ class ScheduleNotSettledError extends Error {
  * Manages Temporal's schedule of a cluster's backups. The cluster workflow decides what it should be; see
  * BackupScheduleKeeper.
  */
-export function createBackupScheduleActivities(deps: {
-  readonly clusters: ClusterLookup;
-  readonly schedules: BackupSchedules;
-  readonly now: () => number;
-}) {
-  const { clusters, schedules, now } = deps;
-
+export function createBackupScheduleActivities({ clusters, schedules, now }: Services) {
   const findSettled = async (cluster: string): Promise<BackupScheduleView | undefined> => {
     for (;;) {
       const [state, found] = await Promise.all([findManaged(clusters, cluster), schedules.find(cluster)]);
@@ -67,15 +60,12 @@ export function createBackupScheduleActivities(deps: {
     },
 
     /** Changes a cluster's backup schedule and returns the result. @throws AdmissionRefusedError if the cluster has no schedule */
-    async changeBackupSchedule({
-      cluster,
-      change,
-      actor,
-    }: {
+    async changeBackupSchedule(request: {
       cluster: string;
       change: ScheduleQuestion;
       actor: string;
     }): Promise<BackupScheduleView | undefined> {
+      const { cluster, change, actor } = request;
       const there = (done: boolean): void => {
         if (!done) {
           throw new AdmissionRefusedError(

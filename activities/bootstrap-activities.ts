@@ -8,7 +8,7 @@ import { createBootstrapDataWriter, credentialMinutes, type BootstrapData, type 
 import { KubeadmFailedError, SettingRefusedError } from './kubeadm/errors.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { lastLines } from './ssh/last-lines.ts';
-import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
+import { cancellationSignal, currentAttempt, reportProgress, attemptGeneration } from './progress.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 import { askKubelet, whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
@@ -26,6 +26,9 @@ type KubeadmRun = MachineTask & {
   readonly data?: Pick<BootstrapData, 'role' | 'desired'>;
   readonly backup?: string;
 };
+
+/** `failed` says whether the manifest's failed command runs before or after kubeadm. */
+type NothingUndone = { readonly undone: false; readonly failed: 'before' | 'after' };
 
 /** Writes kubeadm's input files to a Machine, runs kubeadm there and reports its result. */
 export function createBootstrapActivities(deps: BootstrapDataSources) {
@@ -50,12 +53,10 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      */
     async runKubeadm(task: KubeadmRun): Promise<void> {
       const { machine, stage, options, data, backup } = task;
-      const generation = task.generation * 1000 + currentAttempt();
+      const generation = attemptGeneration(task.generation);
       const command = stageNames[stage];
-      if (
-        data !== undefined &&
-        (currentAttempt() === 1 || !(await bootstrapper.hasBegun(sshTarget(task), { stage, generation }, cancellationSignal())))
-      ) {
+      const [target, signal] = [sshTarget(task), cancellationSignal()];
+      if (data !== undefined && (currentAttempt() === 1 || !(await bootstrapper.hasBegun(target, { stage, generation }, signal)))) {
         reportProgress({ phase: command, waitingFor: 'its files to be written' });
         await writeBootstrapData({ ...task, ...data });
       }
@@ -64,14 +65,11 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
       const withoutSecrets = createKnownSecretFilter(await secrets.listInterned(task.cluster.uid));
       let said = '';
       const tell = (line: string): void => reportProgress({ phase: command, waitingFor: withoutSecrets(line).slice(0, 300) });
-      const kubelet = { bootstrapper, target: sshTarget(task), signal: cancellationSignal() };
+      const onOutput = (line: string): void => tell((said = line));
+      const kubelet = { bootstrapper, target, signal };
       const onProblem = (problem: string): void => (waitsForKubelet.test(said) ? tell(problem) : undefined);
       const result = await whileWatchingKubelet({ ...kubelet, onProblem }, () =>
-        bootstrapper.run(
-          sshTarget(task),
-          { stage, machine, options, generation, ...defined({ backup }) },
-          { signal: cancellationSignal(), onOutput: (line) => tell((said = line)) },
-        ),
+        bootstrapper.run(target, { stage, machine, options, generation, ...defined({ backup }) }, { signal, onOutput }),
       );
       if (result.exitCode !== 0) {
         const words = judgeLastWords(withoutSecrets(result.stderr));
@@ -86,26 +84,14 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      * Resets the Machine to its state before kubeadm, so that the next bootstrap attempt starts clean. Resets nothing if only a command
      * that the manifest runs before or after kubeadm has failed.
      */
-    async resetMachine(
-      task: MachineTask & { readonly generation: number },
-    ): Promise<
-      | { readonly undone: false; /** Whether the failed command runs before or after kubeadm. */ readonly failed: 'before' | 'after' }
-      | undefined
-    > {
-      const result = await bootstrapper.reset(
+    async resetMachine(task: MachineTask & { readonly generation: number }): Promise<NothingUndone | undefined> {
+      const { exitCode, stdout, stderr } = await bootstrapper.reset(
         sshTarget(task),
-        { step: task.generation, generation: task.generation * 1000 + currentAttempt() },
+        { step: task.generation, generation: attemptGeneration(task.generation) },
         { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: 'kubeadm reset', waitingFor: line.slice(0, 200) }) },
       );
-      if (result.exitCode !== 0) {
-        throw new KubeadmFailedError({
-          machine: task.machine.name,
-          command: 'kubeadm reset',
-          exitCode: result.exitCode,
-          output: result.stderr,
-        });
-      }
-      const failed = (['before', 'after'] as const).find((when) => result.stdout.includes(nothingUndone[when]));
+      if (exitCode !== 0) throw new KubeadmFailedError({ machine: task.machine.name, command: 'kubeadm reset', exitCode, output: stderr });
+      const failed = (['before', 'after'] as const).find((when) => stdout.includes(nothingUndone[when]));
       return failed === undefined ? undefined : { undone: false, failed };
     },
   };

@@ -2,21 +2,14 @@ import type { ProblemDetector } from '../api/problem-monitors.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 import { untilAllEnded } from './until-all-ended.ts';
 
 const atOnce = 10;
 
-export function createDetectorActivities({
-  bootstrapper,
-  workload,
-}: {
-  readonly bootstrapper: Pick<Bootstrapper, 'configureDetector'>;
-  readonly workload: Pick<WorkloadCluster, 'forgetConditions'>;
-}) {
+export function createDetectorActivities({ bootstrapper, workload }: Services) {
   return {
     /**
      * Runs node-problem-detector with these monitors on each Machine, or stops it if `detector` is undefined. Leaves a

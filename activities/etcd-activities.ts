@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decideJoin } from '../domain/quorum/decide-join.ts';
 import { isMemberOf } from '../domain/quorum/etcd-member.ts';
-import type { EtcdMember } from '../domain/quorum/etcd-member.ts';
 import { hasJoined, type Machine } from '../domain/state/machine.ts';
 import { findMemberListDifferences } from '../domain/quorum/member-lists.ts';
 import { decideLeaderMove, decideMemberRemoval, decideStrayRemoval } from '../domain/quorum/remove-member.ts';
@@ -9,7 +8,8 @@ import { askServing } from './etcd/ask-serving.ts';
 import { MemberListsDifferError, MembershipRefusedError } from './etcd/errors.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { EtcdMembers } from './seams/etcd-members.ts';
+import type { SshTarget } from './seams/command-runner.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
 type MemberTask = MachineTask & { readonly machines: readonly Machine[] };
@@ -17,13 +17,13 @@ type MemberTask = MachineTask & { readonly machines: readonly Machine[] };
 const pollMs = 1000;
 
 /** Changes etcd's member list. Only the cluster workflow calls these activities, one at a time. */
-export function createEtcdActivities(deps: { readonly members: EtcdMembers }) {
-  const { members } = deps;
-
-  const observe = (task: MemberTask): Promise<readonly EtcdMember[]> => {
+export function createEtcdActivities({ members }: Services) {
+  /** Runs `ask` through a serving control plane other than the task's Machine. */
+  const askOthers = <T>(task: MemberTask, ask: (via: SshTarget, signal: AbortSignal) => Promise<T>): Promise<T> => {
     const signal = cancellationSignal();
-    return askServing({ ...task, except: task.machine.name, signal }, (via) => members.observe(via, signal));
+    return askServing({ ...task, except: task.machine.name, signal }, (via) => ask(via, signal));
   };
+  const observe = (task: MemberTask) => askOthers(task, (via, signal) => members.observe(via, signal));
 
   return {
     async waitForHealthyMembers(task: MemberTask): Promise<void> {
@@ -55,8 +55,7 @@ export function createEtcdActivities(deps: { readonly members: EtcdMembers }) {
 
     /** Removes the etcd member that a failed join of this Machine added, whether its etcd started or not. */
     async removeStaleEtcdMember(task: MemberTask): Promise<{ readonly removed: readonly string[] }> {
-      const signal = cancellationSignal();
-      return askServing({ ...task, except: task.machine.name, signal }, async (via) => {
+      return askOthers(task, async (via, signal) => {
         const stale = (await members.list(via, signal)).filter((member) => isMemberOf(member, task.machine));
         for (const member of stale) await members.remove(via, member.id, signal);
         return { removed: stale.map((member) => member.id) };
@@ -68,11 +67,10 @@ export function createEtcdActivities(deps: { readonly members: EtcdMembers }) {
      * election.
      */
     async moveEtcdLeader(task: MemberTask): Promise<{ readonly movedTo?: string }> {
-      const signal = cancellationSignal();
       const move = decideLeaderMove(await observe(task), task);
       if (move.action === 'stay') return {};
       reportProgress({ phase: 'etcd leader', waitingFor: `${move.name} to lead` });
-      await askServing({ ...task, except: task.machine.name, signal }, (via) => members.moveLeader(via, move.memberId, signal));
+      await askOthers(task, (via, signal) => members.moveLeader(via, move.memberId, signal));
       return { movedTo: move.name };
     },
 
@@ -82,11 +80,10 @@ export function createEtcdActivities(deps: { readonly members: EtcdMembers }) {
      * @throws MembershipRefusedError
      */
     async removeEtcdMember(task: MemberTask & { readonly expected: readonly string[] }): Promise<{ readonly removed: readonly string[] }> {
-      const signal = cancellationSignal();
       const decision = decideMemberRemoval(await observe(task), task);
       if (decision.action === 'gone') return { removed: [] };
-      if (decision.action === 'refuse') throw new MembershipRefusedError(task.machine.name, decision.reasons);
-      await askServing({ ...task, except: task.machine.name, signal }, (via) => members.remove(via, decision.memberId, signal));
+      if (decision.action === 'refuse') throw new MembershipRefusedError(`of Machine ${task.machine.name}`, decision.reasons);
+      await askOthers(task, (via, signal) => members.remove(via, decision.memberId, signal));
       return { removed: [decision.memberId] };
     },
 
@@ -100,7 +97,9 @@ export function createEtcdActivities(deps: { readonly members: EtcdMembers }) {
       const signal = cancellationSignal();
       await askServing({ ...task, signal }, async (via) => {
         const decision = decideStrayRemoval(await members.observe(via, signal), task);
-        if (decision.action === 'refuse') throw new MembershipRefusedError(`(none, ${task.memberId})`, decision.reasons);
+        if (decision.action === 'refuse') {
+          throw new MembershipRefusedError(`${task.memberId}, which belongs to no Machine,`, decision.reasons);
+        }
         if (decision.action === 'remove') await members.remove(via, decision.memberId, signal);
       });
     },

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../domain/state/cluster-state.ts';
 import { ClusterNotFoundError } from './request-errors.ts';
-import type { ClusterLookup } from './seams/cluster-lookup.ts';
+import type { ClusterLookup } from './temporal/lookups.ts';
 
 /** @throws ClusterNotFoundError if no workflow manages a cluster of this name */
 export async function findManaged(clusters: ClusterLookup, name: string): Promise<ClusterState> {

@@ -1,6 +1,5 @@
 import { defined } from '../api/defined.ts';
-import type { ClusterIncarnation, JournalPage } from '../domain/journal/journal-page.ts';
-import { pageOf } from '../domain/journal/journal-page.ts';
+import { pageOf, type ClusterIncarnation, type JournalPage } from '../domain/journal/journal-page.ts';
 import type { Owner } from '../domain/state/owner.ts';
 import type { UndoTarget } from '../domain/commands/undo.ts';
 import { chooseUndoTarget, revisionHistory } from '../domain/commands/revision-history.ts';
@@ -10,14 +9,11 @@ import type { ClusterRecords } from './store/cluster-records.ts';
 /** Reads a cluster's history from the store, which keeps it longer than the cluster exists and Temporal remembers it. */
 export function createHistoryActivities(deps: { readonly records: Pick<ClusterRecords, 'listByName' | 'readJournal' | 'listRevisions'> }) {
   const { records } = deps;
-  const findIncarnation = async (
-    name: string,
-    wanted: string | undefined,
-  ): Promise<{ readonly uid: string; readonly clusters: readonly ClusterIncarnation[] }> => {
+  const findIncarnation = async (name: string, wanted: string | undefined) => {
     const clusters = await records.listByName(name);
     const found = wanted === undefined ? clusters[0] : clusters.find(({ uid }) => uid === wanted);
-    if (found === undefined) throw notFound(name, wanted);
-    return { uid: found.uid, clusters };
+    if (found !== undefined) return { uid: found.uid, clusters };
+    throw new ClusterNotFoundError(`the store has no record of cluster ${name}${wanted === undefined ? '' : ` with the UID ${wanted}`}`);
   };
   return {
     /** @throws ClusterNotFoundError if the store has no cluster of this name, or none with this UID */
@@ -53,9 +49,4 @@ export function createHistoryActivities(deps: { readonly records: Pick<ClusterRe
       return { ...answer, undo: choice.target };
     },
   };
-}
-
-function notFound(name: string, uid: string | undefined): ClusterNotFoundError {
-  const which = uid === undefined ? `cluster ${name}` : `cluster ${name} with the UID ${uid}`;
-  return new ClusterNotFoundError(`the store has no record of ${which}`);
 }

@@ -5,15 +5,13 @@ import { sshReach, type MachinePlaces } from '../domain/network/reach.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { Infrastructure } from './seams/provider.ts';
 import type { AllocationRequest, PlacesRequest } from './seams/addresses.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { Backend } from './seams/endpoint.ts';
 import type { MachineReference } from './seams/machines.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
-import type { CommandRunner, WaitForSsh } from './seams/command-runner.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
-import { untilAllEnded } from './until-all-ended.ts';
+import { untilAllEnded, inBatches } from './until-all-ended.ts';
 
 export type MachineTask = ClusterScope & { readonly machine: Machine };
 type InfrastructureRequest = ClusterScope & {
@@ -28,24 +26,14 @@ type ProvisionedMachine = MachineTask & { readonly serviceSubnets: readonly stri
 const firstStartMs = 180_000;
 
 /** Creates, changes and deletes machines, networks and load balancers. Each activity is idempotent. */
-export function createInfrastructureActivities(deps: {
-  readonly provider: Infrastructure;
-  readonly secrets: ClusterSecrets;
-  readonly waitForSsh: WaitForSsh;
-  readonly runner: Pick<CommandRunner, 'forget'>;
-}) {
-  const { provider, secrets } = deps;
-
+export function createInfrastructureActivities({ provider, secrets, runner, waitForSsh }: Services) {
   const ensureMachine = async (task: ProvisionedMachine): Promise<void> => {
-    const { cluster, allocation, machine, serviceSubnets } = task;
+    const { cluster, machine, serviceSubnets } = task;
     // Creates only SSH keys. The certificate authorities are left to ensureInfrastructure, which knows whether the manifest provides them.
     const [sshAuthorizedKey, hostKey] = await Promise.all([secrets.ensureSshKey(cluster), secrets.ensureHostKey(cluster.uid, machine.uid)]);
     await provider.machines.ensure(
       {
-        cluster,
-        allocation,
-        machine: machine.name,
-        machineUid: machine.uid,
+        ...machineOf(task),
         role: machine.role,
         owner: machine.owner,
         version: machine.version,
@@ -61,8 +49,8 @@ export function createInfrastructureActivities(deps: {
     );
   };
 
-  const waitForSsh = async (task: MachineTask, timeoutMs: number): Promise<void> => {
-    await deps.waitForSsh(sshTarget(task), {
+  const untilReachable = async (task: MachineTask, timeoutMs: number): Promise<void> => {
+    await waitForSsh(sshTarget(task), {
       signal: cancellationSignal(),
       timeoutMs,
       onProgress: (waitingFor) => reportProgress({ phase: 'waiting for the Machine', waitingFor }),
@@ -107,29 +95,22 @@ export function createInfrastructureActivities(deps: {
     async provisionMachine(task: ProvisionedMachine): Promise<void> {
       await ensureMachine(task);
       // Waits for SSH half as long as the waitForSsh activity does, because Temporal attempts this activity twice as often.
-      await waitForSsh(task, 90_000);
+      await untilReachable(task, 90_000);
     },
     /** Installs missing software on a Machine whose host was not made from Slipway's image. */
     async installSoftware(task: MachineTask): Promise<void> {
-      const { cluster, allocation, machine } = task;
-      await provider.machines.install?.(
-        { cluster, allocation, machine: machine.name, machineUid: machine.uid, version: machine.version, onProgress: tellInstalling },
-        cancellationSignal(),
-      );
+      const request = { ...machineOf(task), version: task.machine.version, onProgress: tellInstalling };
+      await provider.machines.install?.(request, cancellationSignal());
     },
     /** Copies the software of `version` to a Machine that is to be upgraded in place. Changes nothing that runs there. */
-    async stageSoftware({ cluster, allocation, machine, version }: MachineTask & { readonly version: string }): Promise<void> {
-      await provider.machines.stage?.(
-        { cluster, allocation, ...reference(machine), version, onProgress: tellInstalling },
-        cancellationSignal(),
-      );
+    async stageSoftware(task: MachineTask & { readonly version: string }): Promise<void> {
+      await provider.machines.stage?.({ ...machineOf(task), version: task.version, onProgress: tellInstalling }, cancellationSignal());
     },
     /** Loads the manifest's preLoadImages into the Machine. Runs before kubeadm, which may need them. */
     async loadImages(task: MachineTask): Promise<void> {
-      const { cluster, allocation, machine } = task;
-      const images = machine.infrastructure.preLoadImages ?? [];
+      const images = task.machine.infrastructure.preLoadImages ?? [];
       reportProgress({ phase: 'images', waitingFor: images.join(', ') });
-      await provider.images.load({ cluster, allocation, machine: machine.name, machineUid: machine.uid, images }, cancellationSignal());
+      await provider.images.load({ ...machineOf(task), images }, cancellationSignal());
     },
     /**
      * Copies the images of kube-proxy and CoreDNS to Machines that lack them, from one Machine of each version. During
@@ -151,15 +132,15 @@ export function createInfrastructureActivities(deps: {
           for (const image of images) carried.add(image);
         }
       };
-      for (let at = 0; at < to.length; at += copiesAtOnce) await untilAllEnded(to.slice(at, at + copiesAtOnce).map(carryTo));
+      await inBatches(to, copiesAtOnce, carryTo);
       return { carried: [...carried] };
     },
-    waitForSsh: (task: MachineTask): Promise<void> => waitForSsh(task, firstStartMs),
+    waitForSsh: (task: MachineTask): Promise<void> => untilReachable(task, firstStartMs),
     async setBackends(request: ClusterScope & { backends: readonly Backend[] }): Promise<void> {
       await provider.endpoint.setBackends(request, request.backends, cancellationSignal());
     },
     async deleteInfrastructure(request: { cluster: ClusterIdentity }): Promise<{ readonly removed: readonly string[] }> {
-      deps.runner.forget(request.cluster.uid);
+      runner.forget(request.cluster.uid);
       return provider.deleteCluster(request.cluster, cancellationSignal());
     },
   };
@@ -173,6 +154,11 @@ const addonRepositories = ['kube-proxy', 'coredns'] as const;
 
 function oneOfEachVersion(machines: readonly Machine[]): readonly Machine[] {
   return machines.filter((machine, index) => machines.findIndex(({ version }) => version === machine.version) === index);
+}
+
+/** Returns the fields with which a call to a provider names the task's Machine. */
+export function machineOf({ cluster, allocation, machine }: MachineTask): ClusterScope & MachineReference {
+  return { cluster, allocation, ...reference(machine) };
 }
 
 function reference({ name, uid }: Machine): MachineReference {

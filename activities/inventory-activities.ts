@@ -18,14 +18,7 @@ import { PoolInUseError } from './provisioner/errors.ts';
 import { discardHost, removeUnknown } from './provisioner/order-hosts.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
-export function createInventoryActivities({
-  inventory,
-  runner,
-  forgetNode,
-  box,
-  now,
-  testReach = testReachBetween,
-}: {
+export function createInventoryActivities(deps: {
   readonly inventory: Inventory;
   /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
   readonly runner: CommandRunner;
@@ -34,6 +27,7 @@ export function createInventoryActivities({
   readonly now: () => number;
   readonly testReach?: typeof testReachBetween;
 }) {
+  const { inventory, runner, forgetNode, box, now, testReach = testReachBetween } = deps;
   return {
     /** Lists the named hosts, or all if `names` is undefined. @throws HostNotFoundError */
     async listHosts({ names }: { readonly names?: readonly string[] }): Promise<readonly HostEntry[]> {

@@ -3,15 +3,14 @@ import { readObjects } from '../api/delivered-objects.ts';
 import type { DesiredCluster, ResourceSet, SecretValue } from '../api/desired-cluster.ts';
 import { nodeMetadata, nodeTaints, type NodeMetadata } from '../domain/node/node-labels.ts';
 import type { Machine } from '../domain/state/machine.ts';
+import { flannelImage, networkPoliciesImage } from '../node-image/versions.mjs';
 import { flannelObjects } from './addons/flannel.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
 import { whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
 const pollMs = 250;
@@ -19,17 +18,10 @@ const pollMs = 250;
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
-export function createKubernetesActivities(deps: {
-  readonly workload: WorkloadCluster;
-  readonly bootstrapper: Pick<Bootstrapper, 'kubeletProblem'>;
-  readonly flannelImage: string;
-  readonly networkPoliciesImage: string;
-  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
-}) {
-  const { workload, secrets } = deps;
+export function createKubernetesActivities({ workload, bootstrapper, secrets }: Services) {
   const reveal = async (value: SecretValue): Promise<string> => {
     if ('ref' in value) return secrets.resolveSecret(value.ref);
-    throw new Error('the objects of a ClusterResourceSet are not a reference to a stored secret');
+    throw new Error('the objects of a ClusterResourceSet were not stored when its manifest was accepted');
   };
   return {
     async waitForApiServer(scope: ClusterScope): Promise<void> {
@@ -42,9 +34,9 @@ export function createKubernetesActivities(deps: {
       const apiServer = { address: request.allocation.loadBalancerAddress, port: request.apiServerPort };
       const objects = flannelObjects({
         podCIDR: request.podCIDR,
-        image: deps.flannelImage,
+        image: flannelImage,
         apiServer,
-        ...(request.networkPolicies && { policiesImage: deps.networkPoliciesImage }),
+        ...(request.networkPolicies && { policiesImage: networkPoliciesImage }),
       });
       await workload.apply(apiAccess(request), objects, cancellationSignal());
     },
@@ -59,7 +51,7 @@ export function createKubernetesActivities(deps: {
       const access = apiAccess(task);
       const { machine, labels, annotations } = task;
       tellOfNode(`Node ${machine.name} to register`);
-      const kubelet = { bootstrapper: deps.bootstrapper, target: sshTarget(task), signal };
+      const kubelet = { bootstrapper, target: sshTarget(task), signal };
       // Also waits while the API does not answer, which can happen for a moment while a control plane joins.
       await whileWatchingKubelet({ ...kubelet, onProblem: (problem) => tellOfNode(problem.slice(0, 300)) }, async () => {
         while (!(

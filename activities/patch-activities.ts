@@ -1,11 +1,11 @@
 import type { SystemUpdates } from '../domain/hosts/update-scripts.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
+import { cancellationSignal, reportProgress, attemptGeneration } from './progress.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
 /** Activities that find and install operating system updates on a Machine's host. */
-export function createPatchActivities({ bootstrapper }: { readonly bootstrapper: Pick<Bootstrapper, 'findUpdates' | 'installUpdates'> }) {
+export function createPatchActivities({ bootstrapper }: Services) {
   return {
     async findUpdates(task: MachineTask): Promise<SystemUpdates> {
       return bootstrapper.findUpdates(sshTarget(task), cancellationSignal());
@@ -14,7 +14,7 @@ export function createPatchActivities({ bootstrapper }: { readonly bootstrapper:
     async installUpdates(task: MachineTask & { readonly generation: number }): Promise<SystemUpdates> {
       return bootstrapper.installUpdates(
         sshTarget(task),
-        { step: task.generation, generation: task.generation * 1000 + currentAttempt() },
+        { step: task.generation, generation: attemptGeneration(task.generation) },
         { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: `apt: ${line}` }) },
       );
     },

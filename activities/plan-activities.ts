@@ -12,16 +12,11 @@ import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
 import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { checkImages } from './request-activities.ts';
+import type { Services } from './services.ts';
 import { createObserver } from './watch/observer.ts';
 import { AdmissionRefusedError } from './request-errors.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
-import type { ClusterLookup } from './seams/cluster-lookup.ts';
-import type { EtcdMembers } from './seams/etcd-members.ts';
-import type { Provider } from './seams/provider.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
-import type { SecretBox } from './store/secret-box.ts';
 
 /**
  * Timeout for each observation in milliseconds. A fact that is not known by then counts as unknown, and the planner
@@ -30,18 +25,8 @@ import type { SecretBox } from './store/secret-box.ts';
 const patienceMs = 8000;
 
 /** Collects the facts that the planner needs. Reads only. */
-export function createPlanActivities(deps: {
-  readonly clusters: ClusterLookup;
-  readonly provider: Pick<Provider, 'addresses' | 'images' | 'machines'>;
-  readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents' | 'readNodes'>;
-  readonly members: Pick<EtcdMembers, 'observe'>;
-  readonly bootstrapper: Pick<Bootstrapper, 'certificatesExpireAt'>;
-  readonly secrets: Pick<ClusterSecrets, 'referenceTo'>;
-  readonly box: Pick<SecretBox, 'unseal'>;
-  readonly now: () => number;
-}) {
-  const { clusters, provider, workload, members, bootstrapper, secrets, box } = deps;
-  const observe = createObserver({ now: deps.now, patienceMs });
+export function createPlanActivities({ clusters, provider, workload, members, bootstrapper, secrets, box, now }: Services) {
+  const observe = createObserver({ now, patienceMs });
 
   const countFreeHosts = async (cluster: ClusterScope['cluster'], hosts: HostRequests, signal: AbortSignal): Promise<FreeHosts> => {
     const counts = Object.entries(hosts).map(
@@ -53,8 +38,7 @@ export function createPlanActivities(deps: {
 
   return {
     async lookUpCluster(request: { readonly name: string }): Promise<{ readonly state?: ClusterState }> {
-      const state = await clusters.find(request.name);
-      return state === undefined ? {} : { state };
+      return defined({ state: await clusters.find(request.name) });
     },
 
     /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates and free hosts if asked for. */
@@ -88,8 +72,7 @@ export function createPlanActivities(deps: {
     /** Returns a manifest's specification with each secret replaced by the reference that admitCluster would give it. Stores nothing. */
     async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {
       const { desired, uid = 'new' } = request;
-      const owners = [desired.controlPlane, ...desired.machineDeployments];
-      for (const { version, infrastructure } of owners) await provider.images.check({ version, infrastructure });
+      await checkImages(provider, desired);
       return mapSecretsAsync(desired, async (value): Promise<SecretValue> => {
         if ('ref' in value) return value;
         if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');

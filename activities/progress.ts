@@ -28,6 +28,11 @@ export function currentAttempt(): number {
   return Context.current().info.attempt;
 }
 
+/** Returns the generation with which this attempt runs commands on Machines, which refuse lower ones than they have seen. */
+export function attemptGeneration(stepGeneration: number): number {
+  return stepGeneration * 1000 + currentAttempt();
+}
+
 /** The workflow run that started this activity. */
 export function currentWorkflow(): { readonly workflowId: string; readonly runId: string } {
   const { workflowExecution } = Context.current().info;

@@ -1,26 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
+import { log } from '@temporalio/activity';
 import { defined } from '../api/defined.ts';
 import { currentOperation, type ClusterState } from '../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { JournalEntry } from '../domain/journal/journal.ts';
 import { standingOf } from '../domain/state/standing.ts';
 import type { StepReport } from '../domain/state/step.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
-import type { BackupSchedules } from './seams/backup-schedules.ts';
-import type { StepLookup } from './seams/step-lookup.ts';
+import type { Services } from './services.ts';
+import type { BackupSchedules } from './temporal/backup-schedules.ts';
+import type { StepLookup } from './temporal/lookups.ts';
 
 /** Records clusters in the store, and asks Temporal how steps ended. */
-export function createRecordActivities(deps: {
-  readonly records: ClusterRecords;
-  readonly secrets: ClusterSecrets;
-  readonly steps: StepLookup;
-  readonly schedules: Pick<BackupSchedules, 'remove'>;
-  readonly now: () => number;
-  /** Writes a line to the worker's log. */
-  readonly log?: (message: string, facts: Readonly<Record<string, string>>) => void;
-}) {
-  const { records, secrets, steps } = deps;
+export function createRecordActivities(
+  deps: Pick<Services, 'records' | 'secrets' | 'now'> & { readonly schedules: Pick<BackupSchedules, 'remove'> },
+  steps: StepLookup,
+) {
+  const { records, secrets, schedules, now } = deps;
   /** Revision saved last, by cluster UID. Avoids saving an unchanged specification each time the cluster is recorded. */
   const savedRevisions = new Map<string, number>();
 
@@ -55,14 +50,14 @@ export function createRecordActivities(deps: {
         ...defined({ allocation }),
       });
       for (const { id, operation, subject, action, outcome } of await records.appendJournal(identity.uid, ...journal)) {
-        deps.log?.(`${subject} ${action}: ${outcome}`, { cluster: identity.name, operation, entry: id, outcome });
+        log.info(`${subject} ${action}: ${outcome}`, { cluster: identity.name, operation, entry: id, outcome });
       }
     },
 
     /** Marks the cluster as deleted and removes its backup schedule. Its backups stay. */
     async markClusterDeleted(identity: ClusterIdentity): Promise<void> {
-      await deps.schedules.remove(identity.name);
-      await records.markDeleted(identity.uid, deps.now());
+      await schedules.remove(identity.name);
+      await records.markDeleted(identity.uid, now());
     },
 
     async deleteClusterSecrets(identity: ClusterIdentity): Promise<void> {

@@ -9,17 +9,12 @@ import { pendingRecovery, type RecoveryKeys } from '../domain/state/recovery.ts'
 import type { CheckedSource } from '../domain/recovery/checked-source.ts';
 import { atVersions } from '../domain/recovery/recovered-cluster.ts';
 import { renameCluster } from '../domain/recovery/rename-cluster.ts';
-import type { BackupCheck, BackupCheckDeps } from './recovery-request-activities.ts';
-import { checkedBackup, readWholeBackup } from './recovery-request-activities.ts';
+import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';
+import { checkImages } from './request-activities.ts';
 import { replaceReferences } from './seed-activities.ts';
-import { clearAbandonedSeeds, concludeSeed } from './store/clear-seeds.ts';
+import type { Services } from './services.ts';
+import { clearAbandonedSeeds, concludeSeed, type SeedDeps } from './store/clear-seeds.ts';
 import { cancellationSignal, currentWorkflow, reportProgress } from './progress.ts';
-import type { AttemptLookup } from './seams/attempt-lookup.ts';
-import type { ClusterLookup } from './seams/cluster-lookup.ts';
-import type { Provider } from './seams/provider.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
-import type { ClusterSeeds } from './store/cluster-seeds.ts';
 import { RecordConflictError } from './store/errors.ts';
 
 export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
@@ -50,19 +45,7 @@ type SeededCluster = {
 };
 
 /** Checks and stores what a new cluster needs to start from another cluster's backup. */
-export function createRecoverOntoActivities(
-  deps: BackupCheckDeps & {
-    readonly installation: string;
-    readonly host: string;
-    readonly clusters: ClusterLookup;
-    readonly attempts: AttemptLookup;
-    readonly seeds: ClusterSeeds;
-    readonly records: ClusterRecords;
-    readonly secrets: Pick<ClusterSecrets, 'restore' | 'deleteAll'>;
-    readonly provider: Pick<Provider, 'images'>;
-    readonly now: () => number;
-  },
-) {
+export function createRecoverOntoActivities(deps: Services & SeedDeps) {
   const { catalog, clusters, records, secrets, provider, installation, host } = deps;
 
   /**
@@ -74,13 +57,7 @@ export function createRecoverOntoActivities(
     return uid === undefined ? undefined : `there is a cluster ${name} already (UID ${uid}): give another name, or delete that one first`;
   };
 
-  const standingOf = async ({
-    name,
-    uid,
-  }: {
-    readonly name: string;
-    readonly uid: string;
-  }): Promise<CheckedSource['source']['standing']> => {
+  const standingOf = async ({ name, uid }: NewSeedRequest['of']): Promise<CheckedSource['source']['standing']> => {
     const state = await clusters.find(name);
     if (state?.identity.uid !== uid) return 'unknown';
     return pendingRecovery(state) === undefined ? 'managed' : 'recovering';
@@ -96,7 +73,7 @@ export function createRecoverOntoActivities(
       const cluster = from ?? (await catalog.ownerOf(check.id ?? '', cancellationSignal()));
       const read = await readWholeBackup(deps, { ...check, cluster });
       const { endpoint, allocation, kubernetesVersion, desired, cluster: source } = read.manifest;
-      for (const machine of machinesOf(atVersions(desired, kubernetesVersion))) await provider.images.check(machine);
+      await checkImages(provider, atVersions(desired, kubernetesVersion));
       const taken = await whyTaken(name);
       return {
         backup: checkedBackup(read),
@@ -143,10 +120,6 @@ export function createRecoverOntoActivities(
       await concludeSeed(deps, seed);
     },
   };
-}
-
-function machinesOf({ controlPlane, machineDeployments }: DesiredCluster) {
-  return [controlPlane, ...machineDeployments].map(({ version, infrastructure }) => ({ version, infrastructure }));
 }
 
 function pick(texts: Readonly<Record<string, string>>, wanted: ReadonlySet<string>): Readonly<Record<string, string>> {

@@ -2,13 +2,15 @@ import type { CheckedSource } from '../domain/recovery/checked-source.ts';
 import type { RecoverySource } from '../domain/state/recovery.ts';
 import { clusterEndpoint } from '../domain/network/reach.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
+import type { BackupCatalog } from './backup/backup-catalog.ts';
+import type { BackupKeys } from './backup/backup-keys.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { removePodsOfLostNodes } from './kubernetes/lost-pods.ts';
 import { removeStaticPodsOfLostNodes } from './kubernetes/lost-static-pods.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { lastLines } from './ssh/last-lines.ts';
 import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
-import type { OpenedBackup } from './backup/open-backup.ts';
+import { openBackup, type OpenedBackup } from './backup/open-backup.ts';
 import type { Bootstrapper } from './seams/bootstrapper.ts';
 import type { EtcdSnapshots } from './seams/etcd-snapshots.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
@@ -16,13 +18,6 @@ import type { NodeMaintenance } from './seams/node-maintenance.ts';
 import type { WorkloadCluster } from './seams/workload-cluster.ts';
 import { SshError } from './ssh/errors.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
-
-/** Finds a backup of the cluster and opens it. @throws the errors of openBackup, and BackupNotFoundError */
-export type BackupReader = (request: {
-  readonly cluster: { readonly name: string; readonly uid: string };
-  readonly id: string;
-  readonly signal: AbortSignal;
-}) => Promise<OpenedBackup>;
 
 const stopAttempts = 3;
 
@@ -44,13 +39,14 @@ function wasReached(error: unknown): boolean {
 
 /** Activities that only a recovery needs, besides those that create a cluster. */
 export function createRecoveryActivities(deps: {
-  readonly readBackup: BackupReader;
+  readonly catalog: Pick<BackupCatalog, 'open'>;
+  readonly keys: Pick<BackupKeys, 'list'>;
   readonly snapshots: Pick<EtcdSnapshots, 'deliver'>;
   readonly bootstrapper: Pick<Bootstrapper, 'stopControlPlane'>;
   readonly maintenance: Pick<NodeMaintenance, 'deleteNode' | 'listPods' | 'deletePod'>;
   readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents' | 'moveEndpoint' | 'isServing'>;
 }) {
-  const { readBackup, snapshots, bootstrapper, maintenance, workload } = deps;
+  const { catalog, keys, snapshots, bootstrapper, maintenance, workload } = deps;
   return {
     /**
      * Stops the control plane of a Machine before etcd is restored. Returns `stopped: false` for a Machine that cannot
@@ -83,7 +79,7 @@ export function createRecoveryActivities(deps: {
       const signal = cancellationSignal();
       const { cluster, backup: id, of = cluster } = task;
       reportProgress({ phase: 'snapshot delivered', waitingFor: `backup ${id} to be opened` });
-      const { manifest, parts } = await readBackup({ cluster: of, id, signal });
+      const { manifest, parts } = await openBackup(await catalog.open({ name: of.name, uid: of.uid, id }, await keys.list(), signal));
       const { bytes, sha256 } = manifest.etcd;
       const content = (): AsyncIterable<Uint8Array> =>
         snapshotOf(parts, (sent) =>

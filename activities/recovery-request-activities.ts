@@ -1,24 +1,14 @@
 import { defined } from '../api/defined.ts';
 import type { CheckedBackup } from '../domain/recovery/checked-backup.ts';
 import { isBackupId } from '../domain/backup/backup-id.ts';
-import { backupIdOf, type BackupCatalog } from './backup/backup-catalog.ts';
-import { parseExportedKeys } from './backup/backup-key.ts';
-import type { BackupKeys } from './backup/backup-keys.ts';
+import { backupIdOf } from './backup/backup-catalog.ts';
+import { unsealKeys } from './backup/backup-key.ts';
 import { BackupNotFoundError } from './backup/errors.ts';
-import { openBackup, type OpenedBackup } from './backup/open-backup.ts';
 import { readBackup, type ReadBackup } from './backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { BackupReader } from './recovery-activities.ts';
-import type { BackupDestination } from './seams/backup-destination.ts';
-import type { SecretBox } from './store/secret-box.ts';
+import type { Services } from './services.ts';
 
-/** Dependencies for finding and reading a backup. */
-export type BackupCheckDeps = {
-  readonly catalog: BackupCatalog;
-  readonly destination: Pick<BackupDestination, 'location'>;
-  readonly keys: BackupKeys;
-  readonly box: Pick<SecretBox, 'unseal'>;
-};
+type BackupCheckDeps = Pick<Services, 'catalog' | 'keys' | 'box'>;
 
 /** Selects the backup to read. `key` is an exported key file, sealed to the installation's key. */
 export type BackupCheck = {
@@ -35,19 +25,20 @@ export type BackupCheck = {
  * backups are sealed to an imported key, so a wrong one must not get in.
  * @throws the errors of openBackup, and BackupNotFoundError
  */
-export async function readWholeBackup({ catalog, destination, keys, box }: BackupCheckDeps, request: BackupCheck): Promise<ReadBackup> {
+export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, request: BackupCheck): Promise<ReadBackup> {
   const signal = cancellationSignal();
   const { cluster, uid, key, actor = '' } = request;
-  const given = key === undefined ? [] : parseExportedKeys(Buffer.from(box.unseal(key, 'backup-key')).toString('utf8')).keys;
-  const id = request.id ?? (await newest(catalog, { name: cluster, ...defined({ uid }) }, { signal, location: destination.location }));
+  const given = key === undefined ? [] : unsealKeys(box, key);
+  const owner = { name: cluster, ...defined({ uid }) };
+  const findNewest = async (): Promise<string> => {
+    const { backups, unreadable, location } = await catalog.list(owner, signal);
+    const newest = backups.find(({ damaged }) => damaged === undefined);
+    if (newest === undefined) throw new BackupNotFoundError(undefined, cluster, location, backups.length + unreadable.length);
+    return newest.id;
+  };
+  const id = request.id ?? (await findNewest());
   reportProgress({ phase: `reading and checking backup ${id}` });
-  const where = `backup ${id} of cluster ${cluster}`;
-  const read = await readBackup({
-    where,
-    keys: [...(await keys.list()), ...given],
-    object: await catalog.open(cluster, id, signal),
-    expected: { name: cluster, id, ...defined({ uid }) },
-  });
+  const read = await readBackup(await catalog.open({ ...owner, id }, [...(await keys.list()), ...given], signal));
   await keys.import(given, actor);
   return read;
 }
@@ -80,26 +71,4 @@ export function createRecoveryRequestActivities(deps: BackupCheckDeps) {
       return { ...checked, ...(passedOver.length === 0 ? {} : { passedOver }) };
     },
   };
-}
-
-async function newest(
-  catalog: BackupCatalog,
-  cluster: { readonly name: string; readonly uid?: string },
-  { signal, location }: { readonly signal: AbortSignal; readonly location: string },
-): Promise<string> {
-  const { backups, unreadable } = await catalog.list(cluster, signal);
-  const first = backups.find(({ damaged }) => damaged === undefined);
-  if (first === undefined) throw new BackupNotFoundError(undefined, cluster.name, location, backups.length + unreadable.length);
-  return first.id;
-}
-
-/** Creates the function with which recovery steps open a backup. */
-export function createBackupReader({ catalog, keys }: Pick<BackupCheckDeps, 'catalog' | 'keys'>): BackupReader {
-  return async ({ cluster, id, signal }): Promise<OpenedBackup> =>
-    openBackup({
-      where: `backup ${id} of cluster ${cluster.name}`,
-      keys: await keys.list(),
-      object: await catalog.open(cluster.name, id, signal),
-      expected: { name: cluster.name, uid: cluster.uid, id },
-    });
 }

@@ -1,22 +1,15 @@
 import { scrub } from '../domain/secrets/scrub.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
-import type { Provider } from './seams/provider.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import { cancellationSignal, reportProgress, attemptGeneration } from './progress.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
 const lookMs = 8_000;
 const longestLine = 300;
 
 /** Remediations for an unhealthy Machine. These activities do not check whether the Machine recovers; later observations do. */
-export function createRemediationActivities(deps: {
-  readonly provider: Pick<Provider, 'machines'>;
-  readonly workload: Pick<WorkloadCluster, 'waitForKubelet'>;
-  readonly bootstrapper: Pick<Bootstrapper, 'restartServices' | 'journal'>;
-}) {
-  const { provider, workload, bootstrapper } = deps;
+export function createRemediationActivities({ provider, workload, bootstrapper }: Services) {
   return {
     /** Returns the state of the container or host on which the Machine runs. */
     async lookAtMachine({ cluster, machine }: MachineTask): Promise<{ readonly state: 'running' | 'stopped' | 'absent' }> {
@@ -27,11 +20,8 @@ export function createRemediationActivities(deps: {
 
     /** Restarts containerd and the kubelet. `refused` is systemd's error message if that failed. */
     async restartServices(task: MachineTask & { readonly generation: number }): Promise<{ readonly refused?: string }> {
-      const { exitCode, stderr } = await bootstrapper.restartServices(
-        sshTarget(task),
-        task.generation * 1000 + currentAttempt(),
-        cancellationSignal(),
-      );
+      const generation = attemptGeneration(task.generation);
+      const { exitCode, stderr } = await bootstrapper.restartServices(sshTarget(task), generation, cancellationSignal());
       return exitCode === 0 ? {} : { refused: stderr.trim().slice(-300) };
     },
 

@@ -4,27 +4,16 @@ import { decideRelease } from '../domain/drain/decide-release.ts';
 import { decideVolumeDetach } from '../domain/drain/decide-volume-detach.ts';
 import { judgeNode, type NodeStanding } from '../domain/drain/node-standing.ts';
 import { drain, type DrainResult } from './kubernetes/drain.ts';
-import type { MachineTask } from './infrastructure-activities.ts';
+import { machineOf, type MachineTask } from './infrastructure-activities.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
-import type { Provider } from './seams/provider.ts';
-import type { NodeMaintenance } from './seams/node-maintenance.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
 const pollMs = 1000;
 
 /** Steps of removing a Machine. Each succeeds if what it removes is gone already. */
-export function createRemovalActivities(deps: {
-  readonly maintenance: NodeMaintenance;
-  readonly workload: Pick<WorkloadCluster, 'listNodes'>;
-  readonly provider: Pick<Provider, 'machines'>;
-  readonly bootstrapper: Pick<Bootstrapper, 'stopApiServer'>;
-  readonly now: () => number;
-}) {
-  const { maintenance, workload, provider, bootstrapper, now } = deps;
-
+export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, now }: Services) {
   const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeStanding> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
@@ -126,12 +115,9 @@ export function createRemovalActivities(deps: {
     },
 
     async deleteMachine(task: MachineTask & { readonly madeAgain?: true }): Promise<void> {
-      const { cluster, allocation, machine, madeAgain } = task;
+      const { machine, madeAgain } = task;
       const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
-      await provider.machines.delete(
-        { cluster, allocation, machine: machine.name, machineUid: machine.uid, ...defined({ madeAgain, isDiscarded }) },
-        cancellationSignal(),
-      );
+      await provider.machines.delete({ ...machineOf(task), ...defined({ madeAgain, isDiscarded }) }, cancellationSignal());
     },
 
     async taintBreakfix(task: MachineTask): Promise<void> {

@@ -9,19 +9,17 @@ import { AdmissionRefusedError } from './request-errors.ts';
 import type { EngineDescription } from './docker/describe-engine.ts';
 import type { Inventory } from './hosts/inventory.ts';
 import { createKubeconfigActivities } from './kubeconfig-activities.ts';
-import type { ClusterCredentials } from './pki/cluster-credentials.ts';
 import { cancellationSignal } from './progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
-import type { CommandRunner } from './seams/command-runner.ts';
-import type { Provider } from './seams/provider.ts';
+import type { Infrastructure } from './seams/provider.ts';
+import type { Services } from './services.ts';
 import { quoteShell } from './ssh/quote-shell.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
-import type { SecretBox } from './store/secret-box.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
+/** `recipient` is the CLI's public key, to which the answer is sealed. */
+type MachineRequest = { readonly cluster: ClusterReference; readonly machine: MachineReference; readonly recipient: string };
 type Admitted = {
   readonly desired: DesiredCluster;
   readonly placement: ClusterPlacement;
@@ -43,19 +41,12 @@ export type InstallationDescription = EngineDescription & {
 };
 
 /** Activities of the short workflows that the CLI starts. Answers with secrets are sealed to the CLI's key. */
-export function createRequestActivities(deps: {
-  readonly installation: string;
-  readonly host: string;
-  readonly provider: Pick<Provider, 'images'>;
-  readonly records: ClusterRecords;
-  readonly secrets: ClusterSecrets;
-  readonly credentials: ClusterCredentials;
-  readonly runner: CommandRunner;
-  readonly box: SecretBox;
-  readonly findMoved: Inventory['findMoved'];
-  readonly isManaged: (cluster: string) => Promise<boolean>;
-  readonly describe: () => Promise<EngineDescription & { readonly workerVersion: string }>;
-}) {
+export function createRequestActivities(
+  deps: Services & {
+    readonly findMoved: Inventory['findMoved'];
+    readonly describe: () => Promise<EngineDescription & { readonly workerVersion: string }>;
+  },
+) {
   const { provider, records, secrets, credentials, runner, box } = deps;
 
   return {
@@ -78,8 +69,7 @@ export function createRequestActivities(deps: {
           `cluster ${desired.name} is in the store (UID ${uid}), but Temporal has no workflow for it: its database was lost or replaced. Nothing was changed. Run: slipway adopt cluster/${desired.name}`,
         );
       }
-      const owners = [desired.controlPlane, ...desired.machineDeployments];
-      for (const { version, infrastructure } of owners) await provider.images.check({ version, infrastructure });
+      await checkImages(provider, desired);
       const intern = async (value: SecretValue, path: string): Promise<SecretValue> => {
         if ('ref' in value) return value;
         if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was started');
@@ -92,11 +82,7 @@ export function createRequestActivities(deps: {
       };
     },
 
-    async issueMachineAccess(request: {
-      cluster: ClusterReference;
-      machine: MachineReference;
-      recipient: string;
-    }): Promise<{ sealed: string }> {
+    async issueMachineAccess(request: MachineRequest): Promise<{ sealed: string }> {
       const { uid } = request.cluster.identity;
       const [key, hostKey] = await Promise.all([secrets.loadSshKey(uid), secrets.ensureHostKey(uid, request.machine.uid)]);
       const address = sshAddress(request.machine);
@@ -105,17 +91,16 @@ export function createRequestActivities(deps: {
       return { sealed: seal(request.recipient, JSON.stringify(access), 'machine-access') };
     },
 
-    async readMachineLogs(request: {
-      cluster: ClusterReference;
-      machine: MachineReference;
-      unit: string;
-      lines: number;
-      recipient: string;
-    }): Promise<{ sealed: string }> {
+    async readMachineLogs(request: MachineRequest & { unit: string; lines: number }): Promise<{ sealed: string }> {
       const target = sshTarget({ cluster: request.cluster.identity, machine: request.machine });
       const script = `journalctl --no-pager --unit=${quoteShell(request.unit)} --lines=${Math.trunc(request.lines)}`;
       const result = await runner.run(target, script, { signal: cancellationSignal(), timeoutMs: 15_000 });
       return { sealed: seal(request.recipient, scrub(result.stdout), 'logs') };
     },
   };
+}
+
+/** Checks that the provider can create Machines of each version in the specification. @throws VersionNotAvailableError */
+export async function checkImages({ images }: Infrastructure, { controlPlane, machineDeployments }: DesiredCluster): Promise<void> {
+  for (const { version, infrastructure } of [controlPlane, ...machineDeployments]) await images.check({ version, infrastructure });
 }

@@ -2,11 +2,9 @@ import { keyBefore, renderEncryptionConfig } from '../domain/kubeadm/encryption-
 import type { Machine } from '../domain/state/machine.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
 import { untilAllEnded } from './until-all-ended.ts';
 
 type KeyRequest = ClusterScope & {
@@ -18,31 +16,24 @@ type KeyRequest = ClusterScope & {
 };
 
 /** Changes the key with which running API servers encrypt Secrets. */
-export function createSecretsKeyActivities(deps: {
-  readonly bootstrapper: Pick<Bootstrapper, 'loadEncryption'>;
-  readonly workload: Pick<WorkloadCluster, 'rewriteSecrets'>;
-  readonly secrets: Pick<ClusterSecrets, 'ensureSecretsKeys'>;
-}) {
+export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: Services) {
   return {
     /** Gives the key to the API servers of these Machines, and waits until all have loaded it. */
     async loadSecretsKey({ cluster, machines, apiServerPort, key, use }: KeyRequest): Promise<void> {
-      const keys = await deps.secrets.ensureSecretsKeys(cluster.uid, key);
+      const keys = await secrets.ensureSecretsKeys(cluster.uid, key);
       const config = renderEncryptionConfig(keys, use === 'write' ? key : keyBefore(keys, key));
       const signal = cancellationSignal();
       reportProgress({ phase: `key ${key}`, waitingFor: 'the API servers, which read their keys once a minute' });
       await untilAllEnded(
-        machines.map((machine) =>
-          deps.bootstrapper.loadEncryption(
-            sshTarget({ cluster, machine }),
-            { config, server: `https://${machine.address}:${apiServerPort}` },
-            signal,
-          ),
-        ),
+        machines.map((machine) => {
+          const server = `https://${machine.address}:${apiServerPort}`;
+          return bootstrapper.loadEncryption(sshTarget({ cluster, machine }), { config, server }, signal);
+        }),
       );
     },
 
     async rewriteSecrets(scope: ClusterScope): Promise<void> {
-      await deps.workload.rewriteSecrets(apiAccess(scope), cancellationSignal());
+      await workload.rewriteSecrets(apiAccess(scope), cancellationSignal());
     },
   };
 }

@@ -5,36 +5,23 @@ import { keepTemplates } from '../domain/recovery/keep-templates.ts';
 import { sshReach } from '../domain/network/reach.ts';
 import { versionsAhead, type LostCluster } from '../domain/recovery/lost-cluster.ts';
 import { sayingsOf } from '../domain/state/standing.ts';
-import type { BackupCatalog } from './backup/backup-catalog.ts';
-import type { BackupKeys } from './backup/backup-keys.ts';
 import { BackupDamagedError } from './backup/errors.ts';
 import { readBackup, type ReadBackup } from './backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
-import type { Provider } from './seams/provider.ts';
+import type { Services } from './services.ts';
 import type { ClusterRecord } from './store/cluster-record.ts';
-import type { ClusterRecords } from './store/cluster-records.ts';
-import type { ClusterSecrets } from './store/cluster-secrets.ts';
 import { ClusterDeletedError, RecordConflictError } from './store/errors.ts';
 
 /** The backup to restore from. `uid` is the cluster's UID, as the check of the backup found it. */
 export type SeedRequest = { readonly name: string; readonly uid: string; readonly id: string };
 
 /** Restores a cluster's record and secrets from a backup if the store or the cluster's workflow lost them. */
-export function createSeedActivities(deps: {
-  readonly host: string;
-  readonly catalog: Pick<BackupCatalog, 'open'>;
-  readonly keys: Pick<BackupKeys, 'list'>;
-  readonly records: ClusterRecords;
-  readonly secrets: Pick<ClusterSecrets, 'restore'>;
-  readonly provider: Pick<Provider, 'machines' | 'addresses'>;
-}) {
-  const { host, records, secrets, provider } = deps;
-
+export function createSeedActivities({ host, catalog, keys, records, secrets, provider }: Services) {
   const findRecord = async ({ name, uid }: SeedRequest): Promise<ClusterRecord | undefined> => {
     const live = await records.findByName(name);
     if (live !== undefined && live.identity.uid !== uid) {
       throw new RecordConflictError(
-        `the store holds another cluster ${name} (UID ${live.identity.uid}; the backup is of UID ${uid}). Nothing was changed. Delete that one first, or take a backup of it.`,
+        `the store holds another cluster ${name} (UID ${live.identity.uid}; the backup is of UID ${uid}). Nothing was changed. Delete that cluster first, or recover from one of its own backups.`,
       );
     }
     if (await records.isDeleted(uid)) {
@@ -56,7 +43,7 @@ export function createSeedActivities(deps: {
       const { name, uid, id } = request;
       const where = `backup ${id} of cluster ${name}`;
       reportProgress({ phase: `reading and checking ${where}` });
-      const read = await readSeed(deps, request);
+      const read = await readBackup(await catalog.open(request, await keys.list(), signal));
       const existing = await findRecord(request);
       reportProgress({ phase: "storing the backup's contents" });
       await records.takeOver(read.manifest.cluster);
@@ -91,20 +78,6 @@ export function createSeedActivities(deps: {
       };
     },
   };
-}
-
-/** Reads and checks the whole backup. @throws the errors of openBackup */
-export async function readSeed(
-  { catalog, keys }: { readonly catalog: Pick<BackupCatalog, 'open'>; readonly keys: Pick<BackupKeys, 'list'> },
-  { name, uid, id }: SeedRequest,
-): Promise<ReadBackup> {
-  const where = `backup ${id} of cluster ${name}`;
-  return readBackup({
-    where,
-    keys: await keys.list(),
-    object: await catalog.open(name, id, cancellationSignal()),
-    expected: { name, uid, id },
-  });
 }
 
 /** Builds a cluster's record from its backup. `host` is this worker's provider host; addresses and ports stay those of the backup. */

@@ -1,5 +1,5 @@
 import { runningSteps } from '../domain/state/plan-parts.ts';
-import type { OlderWorkflow, OlderWorkflows } from './seams/older-workflows.ts';
+import type { OlderWorkflow, OlderWorkflows } from './temporal/older-workflows.ts';
 
 /** Takes over workflows that an older Slipway version started. Does not touch Machines. */
 export function createTakeOverActivities({ older }: { readonly older: OlderWorkflows }) {

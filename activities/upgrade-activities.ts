@@ -14,16 +14,14 @@ import { clusterEndpoint } from '../domain/network/reach.ts';
 import type { ObservedComponent } from '../domain/plan/plan-facts.ts';
 import type { ObservedNode } from '../domain/state/observation.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
+import type { BootstrapDataSources } from './kubeadm/bootstrap-data.ts';
 import { KubeadmFailedError } from './kubeadm/errors.ts';
 import { removeStaticPodsOfLostNodes } from './kubernetes/lost-static-pods.ts';
 import { waitForAddons } from './kubernetes/wait-for-addons.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
-import type { ClusterCredentials } from './pki/cluster-credentials.ts';
-import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
-import type { Bootstrapper } from './seams/bootstrapper.ts';
+import { cancellationSignal, reportProgress, attemptGeneration } from './progress.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
-import type { NodeMaintenance } from './seams/node-maintenance.ts';
-import type { WorkloadCluster } from './seams/workload-cluster.ts';
+import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
 type UpgradeTask = MachineTask & {
@@ -53,15 +51,11 @@ function missingAfterUpgrade({ name, version }: { readonly name: string; readonl
 }
 
 /** Runs the parts of kubeadm on one Machine that change the version or configuration of the cluster or of that Machine. */
-export function createUpgradeActivities(deps: {
-  readonly bootstrapper: Bootstrapper;
-  readonly credentials: Pick<ClusterCredentials, 'adminKubeconfig'>;
-  readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents' | 'listAddonRollouts'>;
-  readonly maintenance: Pick<NodeMaintenance, 'listPods' | 'deletePod'>;
-  /** Returns the etcd image tag for a Kubernetes version; undefined uses kubeadm's default. */
-  readonly etcdImageTag: (kubernetesVersion: string) => string | undefined;
-}) {
-  const { bootstrapper, credentials } = deps;
+export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Services, 'workload' | 'maintenance'>) {
+  const { bootstrapper, credentials, workload, maintenance } = deps;
+
+  const write = (task: MachineTask, path: string, content: string): Promise<void> =>
+    bootstrapper.writeFile(sshTarget(task), { path, content, mode: '0600' }, cancellationSignal());
 
   const run = async (task: UpgradeTask, part: UpgradePart, options: Pick<UpgradeRequest, 'addon' | 'node'> = {}): Promise<void> => {
     const { machine, version, step, generation, desired } = task;
@@ -70,7 +64,7 @@ export function createUpgradeActivities(deps: {
     reportProgress({ phase });
     const result = await bootstrapper.runUpgrade(
       sshTarget(task),
-      { part, version, step, generation: generation * 1000 + currentAttempt(), ...defined({ verbosity }), ...options },
+      { part, version, step, generation: attemptGeneration(generation), ...defined({ verbosity }), ...options },
       { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase, waitingFor: line.slice(0, 200) }) },
     );
     if (result.exitCode === 0) return;
@@ -89,9 +83,8 @@ export function createUpgradeActivities(deps: {
       const config = renderUploadConfig({ desired, allocation, machine, node, version, ...defined({ etcdImageTag }) });
       const server = `https://${clusterEndpoint(allocation, desired.network.apiServerPort)}`;
       const kubeconfig = await credentials.adminKubeconfig(cluster.uid, { server, clusterName: 'kubernetes', ttlHours: credentialHours });
-      const signal = cancellationSignal();
-      await bootstrapper.writeFile(sshTarget(task), { path: uploadConfigPath, content: config, mode: '0600' }, signal);
-      await bootstrapper.writeFile(sshTarget(task), { path: uploadKubeconfigPath, content: kubeconfig, mode: '0600' }, signal);
+      await write(task, uploadConfigPath, config);
+      await write(task, uploadKubeconfigPath, kubeconfig);
       await run(task, 'upload-config');
     },
 
@@ -105,15 +98,11 @@ export function createUpgradeActivities(deps: {
     async upgradeAddons(task: UpgradeTask): Promise<void> {
       const { desired, version } = task;
       const signal = cancellationSignal();
-      const [addon, ...others] = (await deps.workload.listAddonRollouts(apiAccess(task), signal)).map(({ name }) => name);
+      const [addon, ...others] = (await workload.listAddonRollouts(apiAccess(task), signal)).map(({ name }) => name);
       if (addon === undefined) return;
       reportProgress({ phase: upgradePartNames.addons, waitingFor: 'static Pods of Machines that are gone to be removed' });
-      await removeStaticPodsOfLostNodes({ ...deps, access: apiAccess(task), signal });
-      await bootstrapper.writeFile(
-        sshTarget(task),
-        { path: addonsConfigPath, content: renderAddonsConfig({ desired, version }), mode: '0600' },
-        signal,
-      );
+      await removeStaticPodsOfLostNodes({ workload, maintenance, access: apiAccess(task), signal });
+      await write(task, addonsConfigPath, renderAddonsConfig({ desired, version }));
       await run(task, 'addons', others.length === 0 ? { addon } : {});
     },
 
@@ -135,8 +124,8 @@ export function createUpgradeActivities(deps: {
       for (;;) {
         const limited = AbortSignal.any([signal, AbortSignal.timeout(10_000)]);
         const missing = await Promise.all([
-          deps.workload.listNodes(apiAccess(task), limited),
-          deps.workload.listComponents(apiAccess(task), limited),
+          workload.listNodes(apiAccess(task), limited),
+          workload.listComponents(apiAccess(task), limited),
         ]).then(
           ([nodes, components]) => missingAfterUpgrade({ name: task.machine.name, version: task.version }, { nodes, components }),
           () => 'the API server to answer',
@@ -153,7 +142,7 @@ export function createUpgradeActivities(deps: {
      */
     async waitForAddons(scope: ClusterScope): Promise<void> {
       await waitForAddons({
-        workload: deps.workload,
+        workload,
         cluster: scope.cluster.name,
         access: apiAccess(scope),
         signal: cancellationSignal(),

@@ -10,7 +10,7 @@ import { etcdVersionOf, isConnected, isHealthy, memberOf } from './rules/members
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
 import { conditionsOf, describeNode, kubeletReports, replaceNode } from './rules/nodes.ts';
 import { cordonMarked, updateNode } from './rules/update-node.ts';
-import { refuse, type Outcome, answer, done } from './rules/outcome.ts';
+import { refuse, answer, done, type Outcome } from './rules/outcome.ts';
 import { observeAddons } from './rules/addons.ts';
 import { observeComponents } from './rules/components.ts';
 import { podsOn, withWorkloads } from './rules/pods.ts';

@@ -39,7 +39,7 @@ export function evaluate<O extends ClusterOperation>(cluster: SimulatedCluster, 
 
 function withhold(effect: Exclude<FaultEffect, { kind: 'late' }>, operation: string): Pick<Performed, 'answer' | 'delivery'> {
   const what = effect.kind === 'fail' && effect.message !== undefined ? `: ${effect.message}` : '';
-  const refused = { name: 'InjectedFaultError', message: `${operation} failed, as the simulator was told to${what}` };
+  const refused = { name: 'InjectedFaultError', message: `${operation} failed because of an injected fault${what}` };
   return { answer: { refused }, delivery: { kind: effect.kind === 'hang' ? 'never' : 'now' } };
 }
 

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApplicationFailure, CancelledFailure, type Context } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from '@temporalio/worker';
-import { CompleteAsyncError } from '@temporalio/activity';
 import { latestProgress } from '../activities/progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
 import type { StepReport } from '../domain/state/step.ts';
@@ -86,7 +85,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
   }
 
   #describe(error: unknown): unknown {
-    if (error instanceof CancelledFailure || error instanceof CompleteAsyncError) return error;
+    if (error instanceof CancelledFailure) return error;
     // A cancelled activity can fail with any error. Reports it as cancelled, because Temporal would otherwise retry it.
     if (this.#context.cancellationSignal.aborted) return new CancelledFailure('cancelled');
     const details: FailureDetails = { attempt: this.#context.info.attempt };

@@ -43,7 +43,7 @@ const sourceMap = z.object({ sources: z.array(z.string()) });
  */
 function modulesOf(code: string): readonly string[] {
   const encoded = /\/\/# sourceMappingURL=data:application\/json;[^,]*,(\S+)\s*$/.exec(code)?.[1];
-  if (encoded === undefined) throw new Error('the bundle does not say what it was made from');
+  if (encoded === undefined) throw new Error("the workflows' bundle has no source map");
   const { sources } = sourceMap.parse(JSON.parse(Buffer.from(encoded, 'base64').toString('utf8')));
   // Leaves out the bundle's entry module, which the bundler generates.
   return sources.filter((path) => path.startsWith(root) && path.endsWith('.ts') && !path.includes('/node_modules/'));

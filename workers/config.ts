@@ -76,8 +76,9 @@ export type WorkerConfig = {
 export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
   // An empty variable counts as not set.
   const parsed = schema.safeParse(Object.fromEntries(Object.entries(env).filter(([, value]) => value !== '')));
-  if (!parsed.success) throw new Error(`the worker's environment is not right:\n${z.prettifyError(parsed.error)}`);
+  if (!parsed.success) throw new Error(`the worker's environment variables are invalid:\n${z.prettifyError(parsed.error)}`);
   const { SLIPWAY_STORE, SLIPWAY_HOST, SLIPWAY_METRICS_ADDRESS, SLIPWAY_SIMULATOR, SLIPWAY_WEB_UI: webUi, SLIPWAY_BACKUPS } = parsed.data;
+  const { SLIPWAY_WEBHOOK_URL: url, SLIPWAY_WEBHOOK_TOKEN_FILE: tokenFile } = parsed.data;
   const home = slipwayHome(env);
   const payloadKeys = readVariableFile('SLIPWAY_PAYLOAD_KEYS_FILE', env);
   return {
@@ -89,7 +90,7 @@ export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
     simulatorAccess: SLIPWAY_SIMULATOR ?? join(home, 'run', 'simulator-access.json'),
     identity: `slipway@${hostname()}:${process.pid}`,
     ...(payloadKeys === undefined ? {} : { payloadKeys: parsePayloadKeys(payloadKeys) }),
-    ...webhookOf(parsed.data),
+    ...(url === undefined ? {} : { webhook: { url, ...defined({ tokenFile }) } }),
     ...alertsOf(parsed.data),
     ...(webUi === undefined ? {} : { webUi: webUi.replace(/\/+$/, '') }),
     ...defined({ metricsAddress: SLIPWAY_METRICS_ADDRESS, replacedEngine: parsed.data.SLIPWAY_REPLACE_ENGINE }),
@@ -107,14 +108,6 @@ function keySourceOf({
   if (path !== undefined) return { kind: 'file', path, create: false };
   if (text !== undefined) return { kind: 'environment', text };
   return command === undefined ? undefined : { kind: 'command', command };
-}
-
-function webhookOf({
-  SLIPWAY_WEBHOOK_URL: url,
-  SLIPWAY_WEBHOOK_TOKEN_FILE: tokenFile,
-}: z.output<typeof schema>): Pick<WorkerConfig, 'webhook'> {
-  if (url === undefined) return {};
-  return { webhook: { url, ...defined({ tokenFile }) } };
 }
 
 function alertsOf({

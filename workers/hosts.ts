@@ -13,15 +13,8 @@ import { cacheDir } from '../node-image/tool-paths.mjs';
  */
 export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware };
 
-export function createHostAccess({
-  store,
-  box,
-  docker,
-}: {
-  readonly store: Store;
-  readonly box: SecretBox;
-  readonly docker: Docker;
-}): HostAccess {
+export function createHostAccess(deps: { readonly store: Store; readonly box: SecretBox; readonly docker: Docker }): HostAccess {
+  const { store, box, docker } = deps;
   const inventory = createInventory({ store, box });
   const runner = createSshCommandRunner({
     keys: {

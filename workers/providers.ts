@@ -17,6 +17,7 @@ import type { SshKeys } from '../activities/ssh/connection-pool.ts';
 import { waitForSsh } from '../activities/ssh/wait-for-ssh.ts';
 import type { ClusterRecords } from '../activities/store/cluster-records.ts';
 import type { ClusterSecrets } from '../activities/store/cluster-secrets.ts';
+import { releaseOf, supportedMinors } from '../node-image/versions.mjs';
 import type { WorkerConfig } from './config.ts';
 import type { HostAccess } from './hosts.ts';
 
@@ -85,10 +86,18 @@ export function createProviderLookup(records: Pick<ClusterRecords, 'load'>): (cl
     if (cached !== undefined) return cached;
     const record = await records.load(uid);
     if (record === undefined) {
-      throw new Error(`the store has no record of cluster ${uid}: what its machines are cannot be known. Nothing was changed.`);
+      throw new Error(`the store has no record of cluster ${uid}, so its provider is unknown. Nothing was changed.`);
     }
     const provider = providerOf(record.desired.controlPlane.infrastructure);
     known.set(uid, provider);
     return provider;
   };
+}
+
+/** Returns the etcd image tag for a Kubernetes version; undefined uses kubeadm's default. */
+export function etcdImageTag(kubernetesVersion: string): string | undefined {
+  // Simulated clusters and a customImage may use versions for which Slipway knows no etcd image.
+  if (!supportedMinors().some((minor) => kubernetesVersion.startsWith(`${minor}.`))) return undefined;
+  const release = releaseOf(kubernetesVersion);
+  return release.etcdImageTagIsDefault ? undefined : release.etcdImageTag;
 }

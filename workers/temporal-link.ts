@@ -12,20 +12,8 @@ const LINGER_MS = 90_000;
 type Options = ReturnType<typeof loadTemporalConfig>['connectionOptions'];
 type Pair = { readonly options: Options; readonly client: Connection; readonly native: NativeConnection };
 
-/** A worker process's connections to Temporal. */
-export type TemporalLink = {
-  readonly namespace: string;
-  /** Connection for Temporal's clients. It stays valid when certificates are renewed. */
-  readonly connection: Connection;
-  /** Connection for Temporal's workers. */
-  readonly native: NativeConnection;
-  /** Periodically passes renewed tokens and certificates on to the Temporal connections, until the signal aborts. */
-  readonly keepRenewing: (workers: readonly Worker[], signal: AbortSignal) => Promise<void>;
-  readonly close: () => Promise<void>;
-};
-
-/** Connects as Temporal's configuration says. */
-export async function connectTemporal(): Promise<TemporalLink> {
+/** Opens a worker process's connections to Temporal, as Temporal's configuration says. */
+export async function connectTemporal() {
   const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
   let current = await connectPair(connectionOptions);
   const { logger } = Runtime.instance();
@@ -49,9 +37,12 @@ export async function connectTemporal(): Promise<TemporalLink> {
 
   return {
     namespace,
+    /** Connection for Temporal's clients. It stays valid when certificates are renewed. */
     connection: new Proxy(current.client, { get: (_, name) => bound(current.client, name) }),
+    /** Connection for Temporal's workers. */
     native: current.native,
-    async keepRenewing(workers, signal) {
+    /** Periodically passes renewed tokens and certificates on to the connections, until the signal aborts. */
+    async keepRenewing(workers: readonly Worker[], signal: AbortSignal): Promise<void> {
       for (;;) {
         await delay(RENEW_EVERY_MS, undefined, { signal }).catch(() => undefined);
         if (signal.aborted) return;

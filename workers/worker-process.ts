@@ -2,47 +2,29 @@ import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
 import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
-import type { AlertTaker } from '../activities/alerts/take-alerts.ts';
 import { listenForEnds } from '../activities/watch/listen-for-ends.ts';
-import { keepWatching, type ControlPlaneWatch } from '../activities/watch/watch-control-planes.ts';
+import { keepWatching } from '../activities/watch/watch-control-planes.ts';
 import { payloadConverter } from '../api/encrypted-payloads.ts';
-import type { ClusterIdentity } from '../domain/state/identity.ts';
 import { controlTaskQueue, takeOverWorkflowId, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { ActivityGuard } from './activity-interceptor.ts';
 import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
+import type { composeActivities } from './dependencies.ts';
 import { createControlWorker, createHostWorkers } from './host-workers.ts';
 import { createLogger } from './logger.ts';
 import { countClusters } from './metrics.ts';
-import type { OpenStore } from './open-store.ts';
 import { acceptReaders, readerSinks } from './readers.ts';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
 
-/** What a worker process runs. `control` and `host` are the activities of its two task queues. */
-export type HostedActivities = {
-  readonly control: UntypedActivities;
-  readonly host: UntypedActivities;
-  /** Health checks of this host's control planes. */
-  readonly watch: ControlPlaneWatch;
-  /** Cleans hosts that answer again after their Machine was removed, until the signal aborts. */
-  readonly tendHosts: (signal: AbortSignal) => Promise<void>;
-  /** Sources that report immediately when a machine of a cluster has stopped (Machines.ends). */
-  readonly ends: readonly ((signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>)[];
-  readonly takeAlerts: AlertTaker;
-  readonly store: Pick<OpenStore, 'id' | 'copiedAt'>;
-  /** Provider hosts of the store's clusters. */
-  readonly clusterHosts: readonly string[];
-  /** True if the store is shared and has a first provider host. */
-  readonly admitsHosts: boolean;
-  /** Records this provider host in a shared store. @throws ForeignHostError */
-  readonly join: () => Promise<void>;
-  readonly close: () => Promise<void> | void;
-};
+type Composed = Awaited<ReturnType<typeof composeActivities>>;
 
-type ComposeActivities = (request: { readonly config: WorkerConfig; readonly client: Client }) => Promise<HostedActivities>;
+/** What a worker process runs. `control` and `host` are the activities of its two task queues, which tests may wrap. */
+type HostedActivities = Omit<Composed, 'control' | 'host'> & Readonly<Record<'control' | 'host', UntypedActivities>>;
+
+type ComposeActivities = (...request: Parameters<typeof composeActivities>) => Promise<HostedActivities>;
 
 /**
  * Runs a worker process from start to end. Its control queue serves clusters, requests and the store; its host queue
@@ -52,30 +34,19 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const config = readWorkerConfig(env);
   // Programs that the worker starts inherit its environment, and must get neither the store's password nor its key.
   for (const name of ['SLIPWAY_STORE', 'SLIPWAY_STORE_KEY', 'SLIPWAY_STORE_KEY_COMMAND']) delete env[name];
-  installRuntime(config);
+  const { logger } = installRuntime(config);
+  const warnOf = (message: string) => (reason: string) => logger.warn(message, { reason });
   const temporal = await connectTemporal();
   const { connection, namespace } = temporal;
   const dataConverter = payloadConverter(config.payloadKeys);
   const client = new Client({ connection, namespace, dataConverter });
   const activities = await compose({ config, client });
-  await claimNamespace({
-    connection,
-    namespace,
-    store: activities.store,
-    payloadKeys: config.payloadKeys,
-    host: config.host,
-    clusterHosts: activities.clusterHosts,
-    admitsHosts: activities.admitsHosts,
-  });
+  const { store, clusterHosts, admitsHosts, watch } = activities;
+  await claimNamespace({ connection, namespace, store, payloadKeys: config.payloadKeys, host: config.host, clusterHosts, admitsHosts });
   await activities.join();
 
   const alerts =
-    config.alerts === undefined
-      ? undefined
-      : await receiveAlerts(config.alerts, {
-          take: activities.takeAlerts,
-          failed: (reason) => Runtime.instance().logger.warn('alerts could not be passed on', { reason }),
-        });
+    config.alerts && (await receiveAlerts(config.alerts, { take: activities.takeAlerts, failed: warnOf('alerts could not be passed on') }));
 
   const common = {
     connection: temporal.native,
@@ -91,7 +62,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   } satisfies Partial<WorkerOptions>;
   // Both task queues run workflows: clusters and requests on the control queue, steps on the host queue.
   const workflows = {
-    workflowBundle: await findWorkflows(Runtime.instance().logger),
+    workflowBundle: await findWorkflows(logger),
     maxCachedWorkflows: 200,
     sinks: readerSinks(client.workflow),
     // Loading the workflows can take long on a busy machine, and Temporal's default timeout of five seconds would end
@@ -110,28 +81,20 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await acceptReaders(client.workflow);
 
   const stopped = new AbortController();
-  const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, stopped.signal);
+  const { signal } = stopped;
+  const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, signal);
   // Stopping also aborts the health checks' workflow queries, which would otherwise wait for workers that have just stopped.
-  const watching = client.withAbortSignal(stopped.signal, () =>
-    keepWatching(activities.watch, {
-      signal: stopped.signal,
-      failed: (reason) => Runtime.instance().logger.warn('control planes could not be watched', { reason }),
-    }),
+  const watching = client.withAbortSignal(signal, () =>
+    keepWatching(watch, { signal, failed: warnOf('control planes could not be watched') }),
   );
   const listening = activities.ends.map((ends) =>
-    listenForEnds(activities.watch, {
-      ends,
-      signal: stopped.signal,
-      failed: (reason) =>
-        Runtime.instance().logger.warn('Docker events are unavailable; stopped machines are found by polling', { reason }),
-    }),
+    listenForEnds(watch, { ends, signal, failed: warnOf('Docker events are unavailable; stopped machines are found by polling') }),
   );
-  const tending = activities.tendHosts(stopped.signal);
+  const tending = activities.tendHosts(signal);
   const workers = [control, ...host];
-  const keeping =
-    config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal: stopped.signal }) : undefined;
-  process.stdout.write(`worker ready: ${config.identity}, store ${activities.store.id}, host ${config.host}\n`);
-  const renewing = temporal.keepRenewing(workers, stopped.signal);
+  const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
+  process.stdout.write(`worker ready: ${config.identity}, store ${store.id}, host ${config.host}\n`);
+  const renewing = temporal.keepRenewing(workers, signal);
   // If a worker fails, the clean-up below is skipped, because it could hang on a Temporal server that refuses its calls.
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
@@ -154,9 +117,9 @@ async function endWithoutKey(
   stopWorkers(workers);
 }
 
-function installRuntime(config: WorkerConfig): void {
+function installRuntime(config: WorkerConfig): Runtime {
   const metrics = config.metricsAddress === undefined ? {} : { metrics: { prometheus: { bindAddress: config.metricsAddress } } };
   // Without `forward`, Temporal's native core would write its warnings as coloured text between the JSON lines.
   const logging = { forward: {} };
-  Runtime.install({ logger: createLogger(), telemetryOptions: { ...metrics, logging }, shutdownSignals: ['SIGINT', 'SIGTERM'] });
+  return Runtime.install({ logger: createLogger(), telemetryOptions: { ...metrics, logging }, shutdownSignals: ['SIGINT', 'SIGTERM'] });
 }

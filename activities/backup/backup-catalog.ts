@@ -1,11 +1,11 @@
 import { basename } from 'node:path';
-import type { Readable } from 'node:stream';
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupHeader } from '../../domain/backup/backup-manifest.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
+import { inBatches } from '../until-all-ended.ts';
 import { damageKeyOf, readDamage } from './damage-marks.ts';
 import {
   BackupCredentialsError,
@@ -16,9 +16,12 @@ import {
   ForeignBackupError,
 } from './errors.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from './object-header.ts';
+import type { OpenRequest } from './open-backup.ts';
 
 const EXTENSION = '.slipway-backup';
 const parallelReads = 8;
+
+type Expected = { readonly name: string; readonly uid?: string; readonly id: string };
 
 /** Finds backups at a destination by cluster and ID. */
 export type BackupCatalog = {
@@ -26,8 +29,8 @@ export type BackupCatalog = {
   list(cluster: { readonly name: string; readonly uid?: string }, signal: AbortSignal): Promise<BackupList>;
   /** @throws BackupNotFoundError */
   find(cluster: string, id: string, signal: AbortSignal): Promise<{ readonly key: string; readonly backup: ListedBackup }>;
-  /** @throws BackupNotFoundError */
-  open(cluster: string, id: string, signal: AbortSignal): Promise<Readable>;
+  /** Opens the backup's object, and returns the request with which openBackup and readBackup decrypt it. @throws BackupNotFoundError */
+  open(expected: Expected, keys: OpenRequest['keys'], signal: AbortSignal): Promise<OpenRequest>;
   /** Returns the name of the cluster that the backup was taken of. @throws BackupNotFoundError */
   ownerOf(id: string, signal: AbortSignal): Promise<string>;
 };
@@ -59,11 +62,8 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     // A user copied or renamed this object. It must not be listed as the backup that its name claims, because retention
     // would count and delete it as that.
     if (backupKeyOf(header.cluster, header.id) !== key) {
-      throw new ForeignBackupError(
-        key,
-        `backup ${header.id} of cluster ${header.cluster.name} (UID ${header.cluster.uid})`,
-        'what its name says',
-      );
+      const found = `backup ${header.id} of cluster ${header.cluster.name} (UID ${header.cluster.uid})`;
+      throw new ForeignBackupError(key, found, 'the backup that its file name stands for');
     }
     const damaged = isMarked ? await readDamage(destination, key, signal) : undefined;
     return { ...toListed(header, bytes), ...defined({ damaged }) };
@@ -93,19 +93,16 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
       const backups: ListedBackup[] = [];
       const unreadable: { key: string; reason: string }[] = [];
       let refusal: unknown;
-      for (let at = 0; at < objects.length; at += parallelReads) {
-        const read = objects.slice(at, at + parallelReads).map(async (object) => {
-          try {
-            const backup = await readHeader(object, signal);
-            if (backup !== undefined) backups.push(backup);
-          } catch (error) {
-            if (!isOfOneObject(error)) throw error;
-            if (error instanceof BackupCredentialsError) refusal ??= error;
-            unreadable.push({ key: object.key, reason: error.message });
-          }
-        });
-        await Promise.all(read);
-      }
+      await inBatches(objects, parallelReads, async (object) => {
+        try {
+          const backup = await readHeader(object, signal);
+          if (backup !== undefined) backups.push(backup);
+        } catch (error) {
+          if (!isOfOneObject(error)) throw error;
+          if (error instanceof BackupCredentialsError) refusal ??= error;
+          unreadable.push({ key: object.key, reason: error.message });
+        }
+      });
       // If access was refused and no backup could be read, throws the refusal, because the credentials are wrong for the whole destination.
       if (backups.length === 0 && refusal !== undefined) throw refusal;
       return {
@@ -133,11 +130,12 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
       }
       return first;
     },
-    async open(cluster, id, signal) {
+    async open(expected, keys, signal) {
+      const { name: cluster, id } = expected;
       const { key } = await find(cluster, id, signal);
       const object = await destination.open(key, signal);
       if (object === undefined) throw new BackupNotFoundError(id, cluster, destination.location);
-      return object;
+      return { object, where: `backup ${id} of cluster ${cluster}`, keys, expected };
     },
   };
 }

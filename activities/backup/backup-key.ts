@@ -1,30 +1,32 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { createSealingKeyPair, sealingPublicKey } from '../../api/secrets/sealed-box.ts';
+import type { SecretBox } from '../store/secret-box.ts';
 import { parseJson } from '../store/store-json.ts';
 
-/** A key pair for which backups are encrypted. */
-export type BackupKey = {
+export const backupKeySchema = z.object({
   /** First 16 hex digits of the public key's SHA-256. */
-  readonly keyId: string;
+  keyId: z.string(),
   /** Public X25519 key: 32 bytes in base64url. */
-  readonly publicKey: string;
+  publicKey: z.string(),
   /** Private key as PKCS #8 in base64. */
-  readonly privateKey: string;
+  privateKey: z.string(),
   /** When the key was created, in epoch milliseconds. */
-  readonly createdAt: number;
-};
+  createdAt: z.number(),
+});
 
-/**
- * Content of the file that `slipway backup key export` writes: all keys that this installation's backups may need,
- * newest first.
- */
-export type ExportedBackupKeys = {
-  readonly kind: 'SlipwayBackupKeys';
-  readonly schemaVersion: 1;
-  readonly installation: string;
-  readonly keys: readonly BackupKey[];
-};
+/** A key pair for which backups are encrypted. */
+export type BackupKey = z.output<typeof backupKeySchema>;
+
+const exportedSchema = z.object({
+  kind: z.literal('SlipwayBackupKeys'),
+  schemaVersion: z.literal(1),
+  installation: z.string(),
+  keys: z.array(backupKeySchema).min(1).readonly(),
+});
+
+/** Content of the file that `slipway backup key export` writes: all keys that this installation's backups may need, newest first. */
+export type ExportedBackupKeys = z.output<typeof exportedSchema>;
 
 /** The given file was not written by `slipway backup key export`, or was altered. */
 export class BackupKeyFileError extends Error {
@@ -41,13 +43,10 @@ export function backupKeyId(publicKey: string): string {
   return createHash('sha256').update(Buffer.from(publicKey, 'base64url')).digest('hex').slice(0, 16);
 }
 
-export const backupKeySchema = z.object({ keyId: z.string(), publicKey: z.string(), privateKey: z.string(), createdAt: z.number() });
-const exportedSchema = z.object({
-  kind: z.literal('SlipwayBackupKeys'),
-  schemaVersion: z.literal(1),
-  installation: z.string(),
-  keys: z.array(backupKeySchema).min(1),
-});
+/** Returns the keys of an exported file that the CLI has sealed to the installation's key. @throws BackupKeyFileError */
+export function unsealKeys(box: SecretBox, sealed: string): readonly BackupKey[] {
+  return parseExportedKeys(Buffer.from(box.unseal(sealed, 'backup-key')).toString('utf8')).keys;
+}
 
 /**
  * Parses an exported key file. Checks that each key matches its ID, because a wrong key would only be noticed when a

@@ -7,7 +7,8 @@ import {
   type BackupManifest,
   type BackupSecrets,
 } from '../../domain/backup/backup-manifest.ts';
-import type { ClusterRevision } from '../store/cluster-revisions.ts';
+import { revisionSchema } from '../store/cluster-revisions.ts';
+import { pkiSchema, sshKeySchema } from '../store/secret-values.ts';
 
 /** These schemas check what is read from a backup, because it may come from outside or from another Slipway version. */
 
@@ -71,34 +72,15 @@ export function isBackupManifest(value: unknown): value is BackupManifest {
   return manifestEnvelope.safeParse(value).success;
 }
 
-const keyPair = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
-const sshKey = z.object({ privateKey: z.string(), publicKey: z.string() });
 const texts = z.record(z.string(), z.string());
 
 export const secretsSchema: z.ZodType<BackupSecrets> = z.object({
-  pki: z.object({
-    ca: keyPair,
-    frontProxyCa: keyPair,
-    etcdCa: keyPair,
-    serviceAccount: z.object({ privateKeyPem: z.string(), publicKeyPem: z.string() }),
-  }),
-  ssh: sshKey,
-  hostKeys: z.record(z.string(), sshKey),
+  pki: pkiSchema,
+  ssh: sshKeySchema,
+  hostKeys: z.record(z.string(), sshKeySchema),
   secretsKeys: z.record(z.string().regex(/^(seed|[1-9]\d*)$/), z.string()).exactOptional(),
   interned: texts,
   delivered: texts,
 });
 
-const revisionsEnvelope = z.array(
-  z.looseObject({
-    revision: z.number().int(),
-    desired: z.looseObject({ name: z.string() }),
-    actor: z.string(),
-    reason: z.string(),
-    at: z.number(),
-  }),
-);
-
-export function areRevisions(value: unknown): value is readonly ClusterRevision[] {
-  return revisionsEnvelope.safeParse(value).success;
-}
+export const revisionsSchema = z.array(revisionSchema);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { BackupManifest, BackupPart, BackupSecrets, SnapshotFacts } from '../../domain/backup/backup-manifest.ts';
+import type { BackupManifest, BackupPart, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import { BACKUP_FORMAT_VERSION } from '../../domain/backup/backup-manifest.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -42,14 +42,13 @@ export async function collectContents(request: {
     { path: 'control-plane-files.tar', ...taken.files },
     { path: 'etcd-snapshot.db', bytes: taken.etcd.bytes, sha256: taken.etcd.sha256 },
   ];
-  const etcd: SnapshotFacts = taken.etcd;
   const manifest: BackupManifest = {
     formatVersion: BACKUP_FORMAT_VERSION,
     id,
     cluster,
     createdAt,
     kubernetesVersion: oldestVersion(joinedControlPlanes(machines)) ?? desired.controlPlane.version,
-    etcd,
+    etcd: taken.etcd,
     host: allocation.host,
     allocation,
     endpoint: `https://${clusterEndpoint(allocation, desired.network.apiServerPort)}`,

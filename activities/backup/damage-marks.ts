@@ -25,7 +25,7 @@ export async function readDamage(
 ): Promise<BackupDamage | undefined> {
   const mark = await destination.readBeginning(damageKeyOf(backupKey), MARK_LIMIT_BYTES, signal);
   if (mark === undefined) return undefined;
-  return markSchema.safeParse(parseJson(mark)).data ?? { at: 0, reason: `${damageKeyOf(backupKey)} says so` };
+  return markSchema.safeParse(parseJson(mark)).data ?? { at: 0, reason: `the file ${damageKeyOf(backupKey)} marks it as damaged` };
 }
 
 /** Writes a damage mark. Deletes an earlier one first, because objects cannot be overwritten. */

@@ -29,9 +29,9 @@ export function parseDestination(text: string): DestinationConfig {
   if (isAbsolute(text)) return { kind: 'directory', path: text, create: false };
   if (!text.startsWith('s3://') || !URL.canParse(text)) throw wrong('is neither a path nor an S3 address');
   const { username, password, hostname: bucket, pathname, searchParams, port } = new URL(text);
-  if (username !== '' || password !== '') throw wrong('holds credentials');
+  if (username !== '' || password !== '') throw wrong('must not contain credentials');
   const prefix = pathname.replace(/^\/|\/$/g, '');
-  if (!BUCKET.test(bucket) || port !== '') throw wrong('names no bucket');
+  if (!BUCKET.test(bucket) || port !== '') throw wrong('has no valid bucket name');
   if (!PREFIX.test(prefix)) throw wrong('has a prefix with characters other than A-Z a-z 0-9 . _ - and /');
   const unknown = [...searchParams.keys()].find((key) => key !== 'region' && key !== 'endpoint');
   if (unknown !== undefined) throw wrong('has a parameter that is neither region nor endpoint');

@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { link, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Readable } from 'node:stream';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
-import { hasCode, syncFolder } from '../store/atomic-files.ts';
+import { hasCode, ifExists, linkNew } from '../store/atomic-files.ts';
 import {
   BackupCredentialsError,
   BackupDestinationFullError,
@@ -41,16 +40,14 @@ export function createDirectoryDestination(options: { readonly path: string; rea
 
   return {
     location: root,
-    put: (key, body, { signal, onProgress }) =>
+    put: (key, body, how) =>
       guard(`write ${key}`, async () => {
         await prepare();
         const made = join(root, INCOMPLETE, randomUUID());
         try {
-          await writeWhole(made, body, { signal, onProgress });
+          await writeWhole(made, body, how);
           await mkdir(dirname(pathOf(key)), { recursive: true, mode: 0o700 });
-          if (!(await linkNew(made, pathOf(key)))) return false;
-          await syncFolder(dirname(pathOf(key)));
-          return true;
+          return await linkNew(made, pathOf(key));
         } finally {
           body.destroy();
           await rm(made, { force: true });
@@ -58,14 +55,10 @@ export function createDirectoryDestination(options: { readonly path: string; rea
       }),
     readBeginning: (key, bytes) =>
       guard(`read ${key}`, async () => {
-        const file = await openIfThere(pathOf(key), root);
+        await using file = await openIfThere(pathOf(key), root);
         if (file === undefined) return undefined;
-        try {
-          const { buffer, bytesRead } = await file.read(Buffer.alloc(bytes), 0, bytes, 0);
-          return buffer.subarray(0, bytesRead);
-        } finally {
-          await file.close();
-        }
+        const { buffer, bytesRead } = await file.read(Buffer.alloc(bytes), 0, bytes, 0);
+        return buffer.subarray(0, bytesRead);
       }),
     open: (key, signal) =>
       guard(`read ${key}`, async () => {
@@ -100,47 +93,23 @@ export function createDirectoryDestination(options: { readonly path: string; rea
   };
 }
 
-async function writeWhole(
-  path: string,
-  body: Readable,
-  options: { readonly signal: AbortSignal; readonly onProgress: (bytes: number) => void },
-): Promise<void> {
-  const file = await open(path, 'wx', 0o600);
-  try {
-    let bytes = 0;
-    for await (const chunk of body) {
-      options.signal.throwIfAborted();
-      if (!(chunk instanceof Uint8Array)) throw new TypeError('a byte stream returned data that is not bytes');
-      await file.writeFile(chunk);
-      bytes += chunk.length;
-      options.onProgress(bytes);
-    }
-    await file.sync();
-  } finally {
-    await file.close();
+async function writeWhole(path: string, body: AsyncIterable<Uint8Array>, options: Parameters<BackupDestination['put']>[2]): Promise<void> {
+  await using file = await open(path, 'wx', 0o600);
+  let bytes = 0;
+  for await (const chunk of body) {
+    options.signal.throwIfAborted();
+    await file.writeFile(chunk);
+    bytes += chunk.length;
+    options.onProgress(bytes);
   }
-}
-
-/** Links a completely written backup file to its final name, atomically. Returns false if that name exists. */
-async function linkNew(made: string, path: string): Promise<boolean> {
-  try {
-    await link(made, path);
-    return true;
-  } catch (error) {
-    if (hasCode(error, 'EEXIST')) return false;
-    throw error;
-  }
+  await file.sync();
 }
 
 /** Opens a backup file. Returns undefined if the file is missing, and throws if the whole backup directory is. */
 async function openIfThere(path: string, root: string) {
-  try {
-    return await open(path, 'r');
-  } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw error;
-    await stat(root);
-    return undefined;
-  }
+  const file = await ifExists(open(path, 'r'));
+  if (file === undefined) await stat(root);
+  return file;
 }
 
 /**
@@ -168,14 +137,12 @@ async function listFiles(root: string, prefix: string, above: readonly string[] 
   return found.flat();
 }
 
-const own = [BackupCredentialsError, BackupDestinationFullError, BackupDestinationMissingError, BackupDestinationUnreachableError];
-
 /**
  * Turns file system errors into errors that say what the user can do. Returns errors of the backup stream itself
  * unchanged.
  */
 function describe(root: string, action: string, error: unknown): unknown {
-  if (!(error instanceof Error) || !('code' in error) || !('syscall' in error) || own.some((known) => error instanceof known)) return error;
+  if (!(error instanceof Error) || !('code' in error) || !('syscall' in error)) return error;
   const what = `cannot ${action} in ${root}: ${error.message}. Existing backups are unharmed.`;
   switch (error.code) {
     case 'ENOSPC':

@@ -44,8 +44,8 @@ export class BackupVersionError extends Error {
 export class BackupKeyError extends Error {
   override readonly name = 'BackupKeyError';
 
-  constructor(where: string, keyId: string, known: readonly string[]) {
-    const at = known.length === 0 ? 'none' : known.join(', ');
+  constructor(where: string, keyId: string, known: readonly { readonly keyId: string }[]) {
+    const at = known.map((key) => key.keyId).join(', ') || 'none';
     super(
       `${where} is encrypted with backup key ${keyId}; available keys: ${at}. Nothing of it was used. Pass the file from slipway backup key export with --key FILE.`,
     );

@@ -18,7 +18,7 @@ export function encodeHeader(header: BackupHeader): { readonly bytes: Buffer; re
   length.writeUInt32BE(json.length);
   const bytes = Buffer.concat([MAGIC, length, json]);
   if (bytes.length > HEADER_LIMIT_BYTES) {
-    throw new RangeError(`the header of backup ${header.id} takes ${bytes.length} bytes; ${HEADER_LIMIT_BYTES} are read`);
+    throw new RangeError(`the header of backup ${header.id} has ${bytes.length} bytes; the limit is ${HEADER_LIMIT_BYTES}`);
   }
   return { bytes, context: contextOf(bytes) };
 }

@@ -138,13 +138,7 @@ async function* joined(beginning: Buffer, rest: AsyncIterator<unknown>): AsyncGe
 function fileKey(header: BackupHeader, keys: OpenRequest['keys'], where: string): KeyObject {
   const { keyId, sealedKey } = header.recipient;
   const own = keys.find((key) => key.keyId === keyId);
-  if (own === undefined) {
-    throw new BackupKeyError(
-      where,
-      keyId,
-      keys.map((key) => key.keyId),
-    );
-  }
+  if (own === undefined) throw new BackupKeyError(where, keyId, keys);
   try {
     return createSecretKey(unseal(own.privateKey, sealedKey, sealedKeyContext(header.id)));
   } catch (error) {

@@ -99,7 +99,7 @@ async function addEntry(
     if (written > bytes) throw new BackupDamagedError(path, `it is larger than its announced size of ${bytes} bytes`);
     if (!entry.write(chunk)) await Promise.race([once(entry, 'drain'), ended.promise, given]);
   });
-  if (written !== bytes) throw new BackupDamagedError(path, `${written} of its ${bytes} bytes came`);
+  if (written !== bytes) throw new BackupDamagedError(path, `only ${written} of its ${bytes} bytes arrived`);
   entry.end(undefined);
   await Promise.race([ended.promise, given]);
 }

@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import type { BackupManifest, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import type { ClusterRevision } from '../store/cluster-revisions.ts';
 import { parseJson } from '../store/store-json.ts';
-import { areRevisions, secretsSchema } from './backup-schemas.ts';
+import { secretsSchema, revisionsSchema } from './backup-schemas.ts';
 import { BackupDamagedError } from './errors.ts';
 import { openBackup, type OpenRequest } from './open-backup.ts';
 
@@ -18,30 +20,24 @@ export type ReadBackup = {
 };
 
 /**
- * Reads a whole backup and checks it, including etcd's own hash. Passes the snapshot and the control plane's files to
- * the callbacks, if given. Callers must not use that data before the promise resolves.
+ * Reads a whole backup and checks it, including etcd's own hash. Passes the snapshot to `onSnapshot`, whose caller must not use it
+ * before the promise resolves.
  */
-export async function readBackup(
-  request: OpenRequest & {
-    readonly onSnapshot?: (chunk: Buffer) => Promise<void>;
-    readonly onFiles?: (chunk: Buffer) => Promise<void>;
-  },
-): Promise<ReadBackup> {
+export async function readBackup(request: OpenRequest & { readonly onSnapshot?: (chunk: Buffer) => Promise<void> }): Promise<ReadBackup> {
   const { where } = request;
   const { manifest, parts } = await openBackup(request);
   let [revisions, secrets]: [readonly ClusterRevision[] | undefined, BackupSecrets | undefined] = [undefined, undefined];
   for await (const { part, content } of parts) {
     switch (part.path) {
-      case 'revisions.json': {
-        const value = parseJson(await readWhole(content, where));
-        revisions = areRevisions(value) ? value : undefined;
+      case 'revisions.json':
+        revisions = revisionsSchema.safeParse(parseJson(await readWhole(content, where))).data;
         break;
-      }
       case 'secrets.json':
         secrets = secretsSchema.safeParse(parseJson(await readWhole(content, where))).data;
         break;
       case 'control-plane-files.tar':
-        await forEach(content, request.onFiles);
+        // Reading the files to their end checks their checksum.
+        await finished(Readable.from(content).resume());
         break;
       case 'etcd-snapshot.db':
         await checkSnapshot(content, part.bytes, { where, onChunk: request.onSnapshot });
@@ -66,10 +62,6 @@ async function readWhole(content: AsyncIterable<Buffer>, where: string): Promise
     throw new BackupDamagedError(where, `the backup's revisions or secrets are larger than ${largestPart / 1024 / 1024} MiB`);
   }
   return bytes;
-}
-
-async function forEach(content: AsyncIterable<Buffer>, onChunk: ((chunk: Buffer) => Promise<void>) | undefined): Promise<void> {
-  for await (const chunk of content) await onChunk?.(chunk);
 }
 
 /** Checks the snapshot's hash as `etcdutl snapshot restore` does, but without a file. */

@@ -10,6 +10,7 @@ import type { SnapshotFacts } from '../../domain/backup/backup-manifest.ts';
 import type { RestoredSnapshot } from '../../domain/backup/backup-view.ts';
 import { isCorruption, reasonOfEtcdutl } from '../../domain/backup/etcdutl-answer.ts';
 import { lastLines } from '../ssh/last-lines.ts';
+import { readEnd } from '../store/atomic-files.ts';
 import { BackupDamagedError, RestoreNotTriedError } from './errors.ts';
 
 const run = promisify(execFile);
@@ -81,14 +82,14 @@ async function restoreAndServe({ snapshot, folder, tools, expected, where, signa
   if (hash !== expected.hash || status.revision !== expected.revision) {
     throw new BackupDamagedError(
       where,
-      `etcd counts revision ${status.revision} and hash ${hash}, the backup says ${expected.revision} and ${expected.hash}`,
+      `the snapshot has revision ${status.revision} and hash ${hash}, but the backup records ${expected.revision} and ${expected.hash}`,
     );
   }
   const member = ['--name=verify', '--data-dir=data', '--initial-cluster=verify=unix://peer:1'];
   await etcdutl('restore', snapshot, ...member, '--initial-advertise-peer-urls=unix://peer:1');
   const etcd = await startEtcd(tools.etcd, folder, member);
   try {
-    const served = await untilServing({ etcd, tools, folder, signal });
+    const served = await untilServing(etcd, { tools, folder, signal });
     if (served.header.revision !== expected.revision) {
       throw new BackupDamagedError(where, `the restored etcd is at revision ${served.header.revision}, the backup at ${expected.revision}`);
     }
@@ -105,34 +106,22 @@ async function restoreAndServe({ snapshot, folder, tools, expected, where, signa
 }
 
 async function startEtcd(program: string, cwd: string, member: readonly string[]): Promise<ChildProcess> {
-  const log = await open(join(cwd, 'etcd.log'), 'a');
-  try {
-    const client = ['--listen-client-urls=unix://client:1', '--advertise-client-urls=unix://client:1'];
-    const etcd = spawn(program, [...member, ...client, '--listen-peer-urls=unix://peer:1', '--initial-advertise-peer-urls=unix://peer:1'], {
-      cwd,
-      stdio: ['ignore', log.fd, log.fd],
-    });
-    // Waiting for 'spawn' turns a failure to start etcd into a rejection. An unhandled 'error' event would end the worker.
-    await once(etcd, 'spawn');
-    return etcd;
-  } finally {
-    await log.close();
-  }
+  await using log = await open(join(cwd, 'etcd.log'), 'a');
+  const client = ['--listen-client-urls=unix://client:1', '--advertise-client-urls=unix://client:1'];
+  const peer = ['--listen-peer-urls=unix://peer:1', '--initial-advertise-peer-urls=unix://peer:1'];
+  const etcd = spawn(program, [...member, ...client, ...peer], { cwd, stdio: ['ignore', log.fd, log.fd] });
+  // Waiting for 'spawn' turns a failure to start etcd into a rejection. An unhandled 'error' event would end the worker.
+  await once(etcd, 'spawn');
+  return etcd;
 }
 
-async function untilServing(request: {
-  readonly etcd: ChildProcess;
-  readonly tools: EtcdTools;
-  readonly folder: string;
-  readonly signal: AbortSignal;
-}) {
-  const { etcd, tools, folder, signal } = request;
+async function untilServing(etcd: ChildProcess, { tools, folder, signal }: Pick<RestoreRequest, 'tools' | 'folder' | 'signal'>) {
   const limit = AbortSignal.any([signal, AbortSignal.timeout(startTimeoutMs)]);
   for (;;) {
     signal.throwIfAborted();
     const ended = etcd.exitCode ?? etcd.signalCode;
     if (ended !== null || limit.aborted) {
-      const said = lastLines(await readTail(join(folder, 'etcd.log')), 1);
+      const said = lastLines((await readEnd(join(folder, 'etcd.log'), 64 * 1024)).toString(), 1);
       throw new Error(
         `the restored etcd ${ended === null ? `did not serve within ${startTimeoutMs / 1000} s` : `ended (${ended})`}; its last line: ${said}`,
       );
@@ -148,20 +137,6 @@ async function untilServing(request: {
     } catch {
       await sleep(100);
     }
-  }
-}
-
-const tailBytes = 64 * 1024;
-
-/** Returns the last 64 KiB of a log. */
-async function readTail(path: string): Promise<string> {
-  const file = await open(path, 'r');
-  try {
-    const { size } = await file.stat();
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(tailBytes), 0, tailBytes, Math.max(0, size - tailBytes));
-    return buffer.toString('utf8', 0, bytesRead);
-  } finally {
-    await file.close();
   }
 }
 

@@ -1,7 +1,7 @@
-import { mkdtemp, open, rm, type FileHandle } from 'node:fs/promises';
+import { open, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RestoredSnapshot, VerifiedBackup } from '../../domain/backup/backup-view.ts';
+import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { NotSimulatedError } from '../simulator/errors.ts';
 import { simulatedEtcdVersion } from '../simulator/etcd-snapshots.ts';
 import { RestoreNotTriedError } from './errors.ts';
@@ -36,34 +36,19 @@ export async function verifyBackup(
   const folder = await mkdtemp(join(tmpdir(), 'slipway-verify-')).catch(failed);
   try {
     const snapshot = join(folder, 'snapshot.db');
-    const file = await open(snapshot, 'wx', 0o600).catch(failed);
-    const read = await keepOpen(file, () => readBackup({ ...request, onSnapshot: (chunk) => file.writeFile(chunk).catch(failed) }));
+    await using file = await open(snapshot, 'wx', 0o600).catch(failed);
+    const read = await readBackup({ ...request, onSnapshot: (chunk) => file.writeFile(chunk).catch(failed) });
     const verified = toVerified(read, request.bytes, startedAt);
     const { etcd: expected, kubernetesVersion } = read.manifest;
     if (expected.version === simulatedEtcdVersion) {
       throw new NotSimulatedError(expected.machine, 'the backup is intact, but it is simulated, so a real etcd cannot restore it');
     }
     onPhase(`restoring ${where} into a temporary etcd`);
-    const restored: RestoredSnapshot = await restoreThrowaway({
-      snapshot,
-      folder,
-      tools: restore(kubernetesVersion),
-      kubernetesVersion,
-      expected,
-      where,
-      signal,
-    });
+    const tools = restore(kubernetesVersion);
+    const restored = await restoreThrowaway({ snapshot, folder, tools, kubernetesVersion, expected, where, signal });
     return { ...verified, restored };
   } finally {
     await rm(folder, { recursive: true, force: true });
-  }
-}
-
-async function keepOpen<T>(file: FileHandle, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } finally {
-    await file.close();
   }
 }
 

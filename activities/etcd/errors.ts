@@ -11,8 +11,8 @@ export class MemberListsDifferError extends Error {
 export class MembershipRefusedError extends Error {
   override readonly name = 'MembershipRefusedError';
 
-  constructor(machine: string, reasons: readonly string[]) {
-    super(`etcd's member of Machine ${machine} was not removed: ${reasons.join('; ')}. Its membership is unchanged.`);
+  constructor(which: string, reasons: readonly string[]) {
+    super(`etcd's member ${which} was not removed: ${reasons.join('; ')}. Its membership is unchanged.`);
   }
 }
 

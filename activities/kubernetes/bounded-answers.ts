@@ -6,6 +6,7 @@ import {
   type RequestContext,
 } from '@kubernetes/client-node';
 import { readUpTo } from '../../api/read/read-up-to.ts';
+import { parseJson } from '../store/store-json.ts';
 import { ApiBusyError, ApiUnreachableError } from './errors.ts';
 
 const MEBIBYTE = 1024 * 1024;
@@ -21,7 +22,7 @@ export class AnswerTooLargeError extends Error {
     const { origin, pathname } = new URL(asked);
     super(
       `the API server at ${origin} answered ${pathname} with more than ${limit / MEBIBYTE} MiB, and the rest was not read. ` +
-        `See what it says: kubectl get --raw ${pathname}. Delete what fills it, or end what listens there in its place; then retry.`,
+        `To see the answer, run: kubectl get --raw ${pathname}. Delete the objects that make it so large, or stop the other program if that address is not the API server's; then retry.`,
     );
   }
 }
@@ -81,19 +82,15 @@ function isBusy(asked: string, status: number): boolean {
 
 /** Returns the message of a Status object, or '' for any other answer, such as a load balancer's error page. */
 function messageOf(answer: string): string {
-  try {
-    const status: unknown = JSON.parse(answer);
-    return typeof status === 'object' && status !== null && 'message' in status ? String(status.message).slice(0, 300) : '';
-  } catch {
-    return '';
-  }
+  const status = parseJson(answer);
+  return typeof status === 'object' && status !== null && 'message' in status ? String(status.message).slice(0, 300) : '';
 }
 
 /**
  * Wraps the client library's way of sending requests, which itself limits neither the length of an answer nor the time
  * without data.
  */
-export function boundAnswers(limit = ANSWER_BYTES): HttpLibrary {
+export function boundAnswers(): HttpLibrary {
   const library = new IsomorphicFetchHttpLibrary();
   return wrapHttpLibrary({
     async send(request) {
@@ -102,7 +99,7 @@ export function boundAnswers(limit = ANSWER_BYTES): HttpLibrary {
         .send(request)
         .toPromise()
         .catch((error: unknown) => Promise.reject(explain(request.getUrl(), error)));
-      const text = async (): Promise<string> => readAnswer(request.getUrl(), listen(body.stream() ?? new ReadableStream(), heard), limit);
+      const text = async (): Promise<string> => readAnswer(request.getUrl(), listen(body.stream() ?? new ReadableStream(), heard));
       if (isBusy(request.getUrl(), httpStatusCode)) {
         throw new ApiBusyError(request.getUrl(), { code: httpStatusCode, answer: messageOf(await text()) });
       }

@@ -1,6 +1,6 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
-import { ApiUnreachableError, DeliveryError, ObjectsNotAcceptedError } from './errors.ts';
+import { ApiUnreachableError, DeliveryError, ObjectsNotAcceptedError, statusOf } from './errors.ts';
 import { UnknownKindError, type ObjectApi } from './object-api.ts';
 
 /**
@@ -18,11 +18,6 @@ const FIRST = [
   'ServiceAccount',
   'LimitRange',
 ];
-
-/** Sorts objects so that those which others need are created first. Exported for its test. */
-export function sortForCreate(objects: readonly DeliveredObject[]): readonly DeliveredObject[] {
-  return objects.toSorted((a, b) => rank(a) - rank(b));
-}
 
 function rank({ kind }: DeliveredObject): number {
   const index = FIRST.indexOf(kind);
@@ -45,7 +40,7 @@ export async function deliverObjects(request: {
   const { api, strategy, signal } = request;
   const failed: string[] = [];
   let mayPass = true;
-  for (const object of sortForCreate(request.objects)) {
+  for (const object of request.objects.toSorted((a, b) => rank(a) - rank(b))) {
     signal.throwIfAborted();
     try {
       await api.send(object, strategy === 'Reconcile' ? 'apply' : 'create');
@@ -68,10 +63,6 @@ export async function deliverObjects(request: {
 function isForNow(error: unknown): boolean {
   const status = statusOf(error);
   return error instanceof UnknownKindError || status === 404 || status === 429 || (status !== undefined && status >= 500);
-}
-
-function statusOf(error: unknown): number | undefined {
-  return typeof error === 'object' && error !== null && 'code' in error && typeof error.code === 'number' ? error.code : undefined;
 }
 
 /** Says why an object could not be applied. Omits the API server's and the client's messages, because both quote the object's content. */

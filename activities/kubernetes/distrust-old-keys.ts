@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiException } from '@kubernetes/client-node';
 import type { ApiClients } from './api-client.ts';
+import { goneOrChanged, ifThere } from './errors.ts';
 import { listAll } from './list-all.ts';
+import { nameOf } from './object-api.ts';
 
 const authentication = { name: 'extension-apiserver-authentication', namespace: 'kube-system' };
 const pollMs = 500;
@@ -30,14 +31,10 @@ type Own = { readonly own: string; readonly signal: AbortSignal };
 async function dropOldAuthorities(clients: ApiClients, { own, signal }: Own): Promise<void> {
   const core = clients.core(signal);
   for (;;) {
-    try {
-      const { data } = await core.readNamespacedConfigMap(authentication);
-      if (data?.['client-ca-file']?.trim() === own) return;
-      await core.deleteNamespacedConfigMap(authentication);
-    } catch (error) {
-      // A 404 is fine: an earlier attempt deleted the ConfigMap, and the API server has not recreated it yet.
-      if (!(error instanceof ApiException && error.code === 404)) throw error;
-    }
+    // The ConfigMap is missing if an earlier attempt deleted it, and the API server has not recreated it yet.
+    const found = await ifThere(core.readNamespacedConfigMap(authentication));
+    if (found?.data?.['client-ca-file']?.trim() === own) return;
+    if (found !== undefined) await ifThere(core.deleteNamespacedConfigMap(authentication));
     await sleep(pollMs, undefined, { signal });
   }
 }
@@ -50,13 +47,7 @@ async function renewTokens(clients: ApiClients, signal: AbortSignal): Promise<vo
   for (const { metadata, immutable } of tokens) {
     if (immutable === true) continue;
     // In a merge patch, null removes the key.
-    const body = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: metadata?.name ?? '', namespace: metadata?.namespace ?? '' },
-      data: { token: null },
-    };
-    await clients.objects(signal).send(body, 'merge');
+    await clients.objects(signal).send({ apiVersion: 'v1', kind: 'Secret', metadata: nameOf(metadata), data: { token: null } }, 'merge');
   }
 }
 
@@ -90,9 +81,6 @@ async function restartPods(clients: ApiClients, signal: AbortSignal): Promise<vo
     const hasStarted = spec?.nodeName !== undefined && (status?.phase === 'Pending' || status?.phase === 'Running');
     if (!isMadeAgain || !hasStarted) continue;
     const body = { gracePeriodSeconds: restartGraceSeconds, preconditions: { uid: metadata?.uid ?? '' } };
-    await core.deleteNamespacedPod({ name: metadata?.name ?? '', namespace: metadata?.namespace ?? '', body }).catch((error: unknown) => {
-      // The Pod is gone (404), or another Pod has its name (409).
-      if (!(error instanceof ApiException && (error.code === 404 || error.code === 409))) throw error;
-    });
+    await ifThere(core.deleteNamespacedPod({ ...nameOf(metadata), body }), goneOrChanged);
   }
 }

@@ -43,13 +43,13 @@ export async function drain(request: {
     const standing = await request.lookAtNode();
     const pods = await maintenance.listPods(access, node, signal);
     const decisions = pods.map((pod) => decidePod(pod, standing));
-    const answers = await act({
-      maintenance,
-      access,
-      decisions,
-      signal,
-      ...(standing === 'answers' ? {} : { graceSeconds: unreachableGraceSeconds }),
-    });
+    const graceSeconds = standing === 'answers' ? undefined : unreachableGraceSeconds;
+    const answers = new Map<string, EvictionAnswer>();
+    // Evicts one Pod after the other, because a budget that allows one disruption refuses the second of two parallel requests.
+    for (const { pod, action } of decisions) {
+      if (action === 'evict') answers.set(pod.uid, await maintenance.evict(access, pod, signal, graceSeconds));
+      if (action === 'delete') await maintenance.deletePod(access, pod, unreachableGraceSeconds, signal);
+    }
     if (standing === 'lost') return abandon(decisions);
     const progress = decideDrain({ decisions, answers, elapsedMs: request.elapsedMs(), ...defined({ timeoutMs }) });
     switch (progress.action) {
@@ -64,27 +64,6 @@ export async function drain(request: {
         await sleep(request.elapsedMs() < firstRoundsMs ? roundMs.first : roundMs.later, undefined, { signal });
     }
   }
-}
-
-type Round = {
-  readonly maintenance: NodeMaintenance;
-  readonly access: ApiAccess;
-  readonly decisions: readonly PodDecision[];
-  readonly signal: AbortSignal;
-  /** Termination grace period in seconds. Undefined uses each Pod's own. */ readonly graceSeconds?: number;
-};
-
-/**
- * Evicts one Pod after the other, because a budget that allows one disruption refuses the second of two parallel
- * requests.
- */
-async function act({ maintenance, access, decisions, signal, graceSeconds }: Round): Promise<ReadonlyMap<string, EvictionAnswer>> {
-  const answers = new Map<string, EvictionAnswer>();
-  for (const { pod, action } of decisions) {
-    if (action === 'evict') answers.set(pod.uid, await maintenance.evict(access, pod, signal, graceSeconds));
-    if (action === 'delete') await maintenance.deletePod(access, pod, unreachableGraceSeconds, signal);
-  }
-  return answers;
 }
 
 /**

@@ -49,7 +49,7 @@ export class ObjectsNotAcceptedError extends Error {
 
 function describeFailed(failed: readonly string[]): string {
   const more = failed.length > shown ? ` and ${failed.length - shown} more` : '';
-  return `${failed.length === 1 ? 'an object' : `${failed.length} objects`} could not be made: ${failed.slice(0, shown).join('; ')}${more}`;
+  return `${failed.length === 1 ? 'an object' : `${failed.length} objects`} could not be applied: ${failed.slice(0, shown).join('; ')}${more}`;
 }
 
 /** Budgets or other rules prevent a Node's drain, and a retry would not help. No further Pod was evicted. */
@@ -72,5 +72,23 @@ export class AddonsNotReadyError extends Error {
     super(
       `the add-ons of cluster ${cluster} are upgraded, but their Pods are not rolled out: ${toCome.slice(0, shown).join('; ')}, unchanged for ${seconds} s. Control planes have the new version, workers are unchanged. Check the Pods: kubectl -n kube-system get pods -o wide -l "k8s-app in (kube-proxy, kube-dns)". Then retry, or skip the wait.`,
     );
+  }
+}
+
+/** Returns the HTTP status with which the API server refused a request, or undefined for other errors. */
+export function statusOf(error: unknown): number | undefined {
+  return typeof error === 'object' && error !== null && 'code' in error && typeof error.code === 'number' ? error.code : undefined;
+}
+
+/** Statuses for an object that does not exist (404), or that another writer has changed or replaced (409). */
+export const goneOrChanged = [404, 409];
+
+/** Returns the result of a request, or undefined if the API server refuses it with one of these statuses. */
+export async function ifThere<T>(request: Promise<T>, statuses: readonly number[] = [404]): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (statuses.includes(statusOf(error) ?? 0)) return undefined;
+    throw error;
   }
 }

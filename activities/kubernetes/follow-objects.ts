@@ -37,20 +37,9 @@ export type ObjectKeeper<T> = {
  */
 export async function followObjects<T>(
   connect: () => Promise<KubeConfig>,
-  {
-    path,
-    signal,
-    keeper,
-    listed,
-    failed,
-  }: {
-    readonly path: string;
-    readonly signal: AbortSignal;
-    readonly keeper: ObjectKeeper<T>;
-    readonly listed: () => void;
-    readonly failed: (reason: unknown) => void;
-  },
+  request: Following<T> & { readonly listed: () => void; readonly failed: (reason: unknown) => void },
 ): Promise<void> {
+  const { path, signal, keeper, listed, failed } = request;
   while (!signal.aborted) {
     try {
       let version = await listObjects<T>(await connect(), { path, signal, keeper });

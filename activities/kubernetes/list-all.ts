@@ -1,8 +1,9 @@
 import { defined } from '../../api/defined.ts';
+
 /** Number of objects per page of a Kubernetes list. kubectl uses the same number. */
 export const PAGE_ITEMS = 500;
 
-type Page<T> = { readonly items: readonly T[]; readonly metadata?: { readonly _continue?: string | undefined } };
+type Page<T> = { readonly items: readonly T[]; readonly metadata?: { readonly _continue?: string | undefined } | undefined };
 
 /** Lists all objects page by page, because a single answer must stay below the limit of bounded-answers.ts. */
 export async function listAll<T>(

@@ -1,5 +1,6 @@
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
+import { inBatches } from '../until-all-ended.ts';
 
 const parallelDeletes = 8;
 
@@ -21,8 +22,6 @@ export async function removePodsOfLostNodes(request: {
     const pods = (await maintenance.listPods(access, node, signal)).filter(
       ({ mirror, phase }) => !mirror && phase !== 'Succeeded' && phase !== 'Failed',
     );
-    for (let at = 0; at < pods.length; at += parallelDeletes) {
-      await Promise.all(pods.slice(at, at + parallelDeletes).map((pod) => maintenance.deletePod(access, pod, 0, signal)));
-    }
+    await inBatches(pods, parallelDeletes, (pod) => maintenance.deletePod(access, pod, 0, signal));
   }
 }

@@ -1,11 +1,12 @@
-import { ApiException, type V1DaemonSet, type V1Deployment, type V1StatefulSet } from '@kubernetes/client-node';
+import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
 import { moveKubeconfig } from '../../domain/kubeadm/move-kubeconfig.ts';
 import { moveContainers, type PodTemplateSpec } from '../../domain/recovery/move-containers.ts';
 import type { EndpointMove } from '../seams/workload-cluster.ts';
 import type { ApiClients } from './api-client.ts';
 import { distrustOldKeys } from './distrust-old-keys.ts';
+import { ifThere } from './errors.ts';
 import { listAll } from './list-all.ts';
-import type { PlainObject } from './object-api.ts';
+import { nameOf, type PlainObject } from './object-api.ts';
 
 const kubeProxy = { name: 'kube-proxy', namespace: 'kube-system' };
 const kubeconfigKey = 'kubeconfig.conf';
@@ -27,13 +28,17 @@ export async function moveEndpoint(clients: ApiClients, move: EndpointMove, sign
     const spec: PodTemplateSpec = workload.spec?.template.spec ?? {};
     const moved = moveContainers(spec, { from, to });
     if (moved !== undefined) {
-      await patch(clients, { apiVersion: 'apps/v1', kind, metadata: nameOf(workload), spec: { template: { spec: moved } } }, signal);
+      await patch(
+        clients,
+        { apiVersion: 'apps/v1', kind, metadata: nameOf(workload.metadata), spec: { template: { spec: moved } } },
+        signal,
+      );
     }
   }
 }
 
 async function moveKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: AbortSignal): Promise<void> {
-  const configMap = await ifThere(() => clients.core(signal).readNamespacedConfigMap(kubeProxy));
+  const configMap = await ifThere(clients.core(signal).readNamespacedConfigMap(kubeProxy));
   const kubeconfig = configMap?.data?.[kubeconfigKey];
   // Without kube-proxy's kubeconfig the cluster does not run kube-proxy, so there is nothing to update.
   if (kubeconfig === undefined) return;
@@ -41,27 +46,16 @@ async function moveKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: 
   if (moved !== undefined) {
     await patch(clients, { apiVersion: 'v1', kind: 'ConfigMap', metadata: kubeProxy, data: { [kubeconfigKey]: moved } }, signal);
   }
-  const daemonSet = await ifThere(() => clients.apps(signal).readNamespacedDaemonSet(kubeProxy));
+  const daemonSet = await ifThere(clients.apps(signal).readNamespacedDaemonSet(kubeProxy));
   if (daemonSet === undefined || daemonSet.spec?.template.metadata?.annotations?.[movedAnnotation] === to) return;
   // A running kube-proxy does not read its kubeconfig again, so its Pods must be replaced.
-  await patch(
-    clients,
-    {
-      apiVersion: 'apps/v1',
-      kind: 'DaemonSet',
-      metadata: kubeProxy,
-      spec: { template: { metadata: { annotations: { [movedAnnotation]: to } } } },
-    },
-    signal,
-  );
+  const template = { metadata: { annotations: { [movedAnnotation]: to } } };
+  await patch(clients, { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: kubeProxy, spec: { template } }, signal);
 }
 
 type Workload = V1DaemonSet | V1Deployment | V1StatefulSet;
 
-async function listWorkloads(
-  { apps }: ApiClients,
-  signal: AbortSignal,
-): Promise<readonly { readonly kind: string; readonly workload: Workload }[]> {
+async function listWorkloads({ apps }: ApiClients, signal: AbortSignal) {
   const api = apps(signal);
   const daemonSets = await listAll((page) => api.listDaemonSetForAllNamespaces(page));
   const deployments = await listAll((page) => api.listDeploymentForAllNamespaces(page));
@@ -70,19 +64,6 @@ async function listWorkloads(
   return [...of('DaemonSet', daemonSets), ...of('Deployment', deployments), ...of('StatefulSet', statefulSets)];
 }
 
-function nameOf({ metadata }: Workload): { readonly name: string; readonly namespace: string } {
-  return { name: metadata?.name ?? '', namespace: metadata?.namespace ?? '' };
-}
-
 async function patch({ objects }: ApiClients, change: PlainObject, signal: AbortSignal): Promise<void> {
   await objects(signal).send(change, 'strategicMerge');
-}
-
-async function ifThere<T>(read: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await read();
-  } catch (error) {
-    if (error instanceof ApiException && error.code === 404) return undefined;
-    throw error;
-  }
 }

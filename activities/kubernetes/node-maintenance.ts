@@ -1,4 +1,4 @@
-import { ApiException, type V1Pod, type V1Taint } from '@kubernetes/client-node';
+import { ApiException, type V1Pod, type V1Taint, type V1Node } from '@kubernetes/client-node';
 import { defined } from '../../api/defined.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import { breakfixTaint } from '../../domain/node/breakfix-taint.ts';
@@ -6,55 +6,36 @@ import { decideCordon, decideUncordon } from '../../domain/node/cordon.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { ApiClients, createApiClients } from './api-client.ts';
+import { goneOrChanged, ifThere } from './errors.ts';
 import { readEvictionRefusal } from './eviction-answer.ts';
 import { listAll } from './list-all.ts';
+import { nameOf } from './object-api.ts';
 
 const outOfService = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
 
 /** Cordons, drains and deletes Nodes through a cluster's API. */
 export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClients>): NodeMaintenance {
-  const patchNode: NodePatch = async (access, node, change, signal) => {
-    const { objects } = await clientsOf(access);
-    const patch = { apiVersion: 'v1', kind: 'Node', metadata: { name: node, ...change.metadata }, spec: change.spec };
-    await objects(signal).send(patch, 'merge');
+  /** Patches the Node with what `change` returns for it. Returns false if there is no such Node. */
+  const changeNode = async (access: ApiAccess, name: string, signal: AbortSignal, change: NodeChange): Promise<boolean> => {
+    const { core, objects } = await clientsOf(access);
+    const node = await ifThere(core(signal).readNode({ name }));
+    const patch = node && change(node);
+    if (patch === undefined) return node !== undefined;
+    const sent = objects(signal).send({ apiVersion: 'v1', kind: 'Node', metadata: { name, ...patch.metadata }, spec: patch.spec }, 'merge');
+    return (
+      (await ifThere(
+        sent.then(() => true),
+        goneOrChanged,
+      )) ?? false
+    );
   };
 
-  const changeCordon = ({ access, node, signal }: NodeRequest, decide: typeof decideCordon): Promise<boolean> =>
-    found(async () => {
-      const { core } = await clientsOf(access);
-      const { metadata, spec } = await core(signal).readNode({ name: node });
-      const change = decide({ unschedulable: spec?.unschedulable === true, annotations: metadata?.annotations ?? {} });
-      if (change === undefined) return;
-      const { annotations, unschedulable } = change;
-      await patchNode(access, node, { metadata: { annotations }, spec: { unschedulable } }, signal);
-    });
-
-  const addTaint = ({ access, node, signal }: NodeRequest, taint: V1Taint): Promise<boolean> =>
-    found(async () => {
-      const { core } = await clientsOf(access);
-      const { spec } = await core(signal).readNode({ name: node });
-      const taints = spec?.taints ?? [];
-      if (taints.some(({ key }) => key === taint.key)) return;
-      await patchNode(access, node, { spec: { taints: [...taints, taint] } }, signal);
-    });
-
-  const removeTaint = ({ access, node, signal }: NodeRequest, { key }: V1Taint): Promise<boolean> =>
-    found(async () => {
-      const { core } = await clientsOf(access);
-      const { spec } = await core(signal).readNode({ name: node });
-      const taints = spec?.taints ?? [];
-      const left = taints.filter((taint) => taint.key !== key);
-      if (left.length < taints.length) await patchNode(access, node, { spec: { taints: left } }, signal);
-    });
-
   return {
-    async cordon(access, node, signal) {
-      return changeCordon({ access, node, signal }, decideCordon);
-    },
+    cordon: (access, node, signal) => changeNode(access, node, signal, changeCordon(decideCordon)),
 
     async uncordon(access, node, signal) {
-      await removeTaint({ access, node, signal }, breakfixTaint);
-      return changeCordon({ access, node, signal }, decideUncordon);
+      await changeNode(access, node, signal, removeTaint(breakfixTaint));
+      return changeNode(access, node, signal, changeCordon(decideUncordon));
     },
 
     async listPods(access, node, signal) {
@@ -85,15 +66,15 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       const { core } = await clientsOf(access);
       const { name, namespace, uid } = pod;
       const body = { gracePeriodSeconds: graceSeconds, preconditions: { uid } };
-      await found(() => core(signal).deleteNamespacedPod({ name, namespace, body }));
+      await ifThere(core(signal).deleteNamespacedPod({ name, namespace, body }), goneOrChanged);
     },
 
     async taintOutOfService(access, node, signal) {
-      await addTaint({ access, node, signal }, outOfService);
+      await changeNode(access, node, signal, addTaint(outOfService));
     },
 
     async taintBreakfix(access, node, signal) {
-      await addTaint({ access, node, signal }, breakfixTaint);
+      await changeNode(access, node, signal, addTaint(breakfixTaint));
     },
 
     async listAttachedVolumes(access, node, signal) {
@@ -102,20 +83,16 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       const names = attachments.flatMap(({ spec }) => (spec.nodeName === node ? (spec.source.persistentVolumeName ?? []) : []));
       return Promise.all(
         names.map(async (name) => {
-          let claim: string | undefined;
-          await found(async () => {
-            const { spec } = await core(signal).readPersistentVolume({ name });
-            claim = spec?.claimRef === undefined ? undefined : `${spec.claimRef.namespace}/${spec.claimRef.name}`;
-          });
-          return claim === undefined ? { name } : { name, claim };
+          const claim = (await ifThere(core(signal).readPersistentVolume({ name })))?.spec?.claimRef;
+          return claim === undefined ? { name } : { name, claim: `${claim.namespace}/${claim.name}` };
         }),
       );
     },
 
     async deleteNode(access, node, signal) {
       const clients = await clientsOf(access);
-      await found(() => clients.core(signal).deleteNode({ name: node }));
-      await Promise.all(leaderLeases.map((lease) => found(() => releaseLease(clients, { lease, node, signal }))));
+      await ifThere(clients.core(signal).deleteNode({ name: node }), goneOrChanged);
+      await Promise.all(leaderLeases.map((lease) => ifThere(releaseLease(clients, { lease, node, signal }), goneOrChanged)));
     },
   };
 }
@@ -139,29 +116,31 @@ async function releaseLease(
   await objects(signal).send(patch, 'merge');
 }
 
-type NodeRequest = { readonly access: ApiAccess; readonly node: string; readonly signal: AbortSignal };
+/** Returns a merge patch for the Node, or undefined if it needs none. */
+type NodeChange = (node: V1Node) => { readonly metadata?: object; readonly spec: object } | undefined;
 
-type NodePatch = (
-  access: ApiAccess,
-  node: string,
-  change: { readonly metadata?: object; readonly spec: object },
-  signal: AbortSignal,
-) => Promise<void>;
+function changeCordon(decide: typeof decideCordon): NodeChange {
+  return ({ metadata, spec }) => {
+    const change = decide({ unschedulable: spec?.unschedulable === true, annotations: metadata?.annotations ?? {} });
+    return change && { metadata: { annotations: change.annotations }, spec: { unschedulable: change.unschedulable } };
+  };
+}
 
-/** Sends a request about a Kubernetes object. Returns false if it does not exist (404), or if one with another UID has its name (409). */
-async function found(request: () => Promise<unknown>): Promise<boolean> {
-  try {
-    await request();
-    return true;
-  } catch (error) {
-    if (error instanceof ApiException && (error.code === 404 || error.code === 409)) return false;
-    throw error;
-  }
+function addTaint(taint: V1Taint): NodeChange {
+  return ({ spec: { taints = [] } = {} }) =>
+    taints.some(({ key }) => key === taint.key) ? undefined : { spec: { taints: [...taints, taint] } };
+}
+
+function removeTaint(taint: V1Taint): NodeChange {
+  return ({ spec: { taints = [] } = {} }) => {
+    const left = taints.filter(({ key }) => key !== taint.key);
+    return left.length < taints.length ? { spec: { taints: left } } : undefined;
+  };
 }
 
 function answerOf(error: unknown): EvictionAnswer {
   if (!(error instanceof ApiException)) throw error;
-  if (error.code === 404 || error.code === 409) return { kind: 'accepted' };
+  if (goneOrChanged.includes(error.code)) return { kind: 'accepted' };
   return readEvictionRefusal(error.code, error.body);
 }
 
@@ -173,8 +152,7 @@ function readPod({ metadata, spec, status }: V1Pod): DrainPod {
       persistentVolumeClaim === undefined ? [] : `${metadata?.namespace}/${persistentVolumeClaim.claimName}`,
     ) ?? [];
   return {
-    namespace: metadata?.namespace ?? '',
-    name: metadata?.name ?? '',
+    ...nameOf(metadata),
     uid: metadata?.uid ?? '',
     ...(controller === undefined ? {} : { controller: { kind: controller.kind, name: controller.name } }),
     mirror: metadata?.annotations?.['kubernetes.io/config.mirror'] !== undefined,

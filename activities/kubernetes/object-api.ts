@@ -1,4 +1,4 @@
-import { HttpMethod, KubernetesObjectApi, PatchStrategy, type RequestContext } from '@kubernetes/client-node';
+import { HttpMethod, KubernetesObjectApi, PatchStrategy, type RequestContext, type V1ObjectMeta } from '@kubernetes/client-node';
 
 /** An object, or a patch of one, exactly as it is sent to the API server. */
 export type PlainObject = {
@@ -21,7 +21,7 @@ const contentTypes: Readonly<Record<Sending, string>> = {
   strategicMerge: PatchStrategy.StrategicMergePatch,
 };
 
-const fieldManager = 'slipway';
+export const fieldManager = 'slipway';
 
 /**
  * Sends objects of any kind unchanged. The client library's own methods drop fields that its models do not know or name
@@ -52,6 +52,10 @@ export class ObjectApi extends KubernetesObjectApi {
       how === 'create' ? HttpMethod.POST : HttpMethod.PATCH,
     );
   }
+}
+
+export function nameOf(metadata: V1ObjectMeta | undefined): { readonly name: string; readonly namespace: string } {
+  return { name: metadata?.name ?? '', namespace: metadata?.namespace ?? '' };
 }
 
 export class UnknownKindError extends Error {

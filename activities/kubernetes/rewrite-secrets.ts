@@ -1,5 +1,6 @@
 import { ApiException, PatchStrategy, setHeaderOptions, type CoreV1Api } from '@kubernetes/client-node';
-import { defined } from '../../api/defined.ts';
+import { listAll } from './list-all.ts';
+import { nameOf } from './object-api.ts';
 
 /** Number of Secrets per page. Each may have a mebibyte, and an answer must stay below the limit of bounded-answers.ts. */
 const limit = 20;
@@ -9,14 +10,11 @@ const limit = 20;
  * no write.
  */
 export async function rewriteSecrets(core: Pick<CoreV1Api, 'listSecretForAllNamespaces' | 'patchNamespacedSecret'>): Promise<void> {
-  const found: { readonly name: string; readonly namespace: string }[] = [];
-  let next: string | undefined;
   // Lists all names first, because the token for the next page expires after five minutes.
-  do {
-    const { items, metadata } = await core.listSecretForAllNamespaces({ limit, ...defined({ _continue: next }) });
-    found.push(...items.map(({ metadata: { name = '', namespace = '' } = {} }) => ({ name, namespace })));
-    ({ _continue: next } = metadata ?? {});
-  } while (next !== undefined && next !== '');
+  const found = await listAll(async (page) => {
+    const { items, metadata } = await core.listSecretForAllNamespaces({ ...page, limit });
+    return { items: items.map((secret) => nameOf(secret.metadata)), metadata };
+  });
   for (const secret of found) {
     try {
       await core.patchNamespacedSecret({ ...secret, body: {} }, setHeaderOptions('Content-Type', PatchStrategy.MergePatch));
@@ -25,7 +23,9 @@ export async function rewriteSecrets(core: Pick<CoreV1Api, 'listSecretForAllName
       if (error.code === 404) continue;
       // The error has no cause, because an admission webhook's answer may quote the Secret.
       // oxlint-disable-next-line preserve-caught-error
-      throw new Error(`Secret ${secret.namespace}/${secret.name} keeps its old key: the API server answered ${error.code}`);
+      throw new Error(
+        `Secret ${secret.namespace}/${secret.name} could not be encrypted with the new key: the API server answered ${error.code}`,
+      );
     }
   }
 }

@@ -1,9 +1,10 @@
 // @peculiar/x509 requires this import first, for its side effect.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
-import { ApiException, type CertificatesV1Api, type V1CertificateSigningRequest } from '@kubernetes/client-node';
+import type { CertificatesV1Api, V1CertificateSigningRequest } from '@kubernetes/client-node';
 import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension } from '@peculiar/x509';
 import { decideServingRequest, type ServingMachine, type ServingRequest } from '../../domain/node/serving-request.ts';
+import { goneOrChanged, ifThere } from './errors.ts';
 import { listAll } from './list-all.ts';
 
 const fieldSelector = 'spec.signerName=kubernetes.io/kubelet-serving';
@@ -19,15 +20,9 @@ export async function approveServingRequests(
     const { action, reasons } = decideServingRequest(readRequest(pending), machines);
     if (action === 'leave') continue;
     const conditions = [{ type: 'Approved', status: 'True', reason: 'SlipwayApproved', message: reasons.join('; ') }];
-    try {
-      await api.replaceCertificateSigningRequestApproval({
-        name: pending.metadata?.name ?? '',
-        body: Object.assign(pending, { status: { conditions } }),
-      });
-    } catch (error) {
-      // Another worker has approved or Kubernetes has deleted the request since the list.
-      if (!(error instanceof ApiException) || ![404, 409].includes(error.code)) throw error;
-    }
+    const approval = { name: pending.metadata?.name ?? '', body: Object.assign(pending, { status: { conditions } }) };
+    // Another worker may have approved, or Kubernetes deleted, the request since the list.
+    await ifThere(api.replaceCertificateSigningRequestApproval(approval), goneOrChanged);
   }
   const newest = new Map(oldestFirst.map(({ spec, status }) => [spec.username, status]));
   return machines.map(({ name }) => name).filter((name) => newest.get(`system:node:${name}`)?.certificate !== undefined);

@@ -3,19 +3,14 @@ import { isExtendedResource, type ExtendedResources } from '../../api/extended-r
 import { parseQuantity } from '../../api/quantity.ts';
 import { decideCapacity } from '../../domain/node/node-labels.ts';
 import { decideNodeUpdate, type WantedNode } from '../../domain/node/node-update.ts';
+import { fieldManager } from './object-api.ts';
 
 /**
  * Applies the wanted labels, annotations, taints and extended resources to a Node. Returns false if it does not exist. Taints are one list
  * with several writers, so a concurrent change makes the API server answer 409, and the next attempt reads the list
  * again.
  */
-export async function updateNode(request: {
-  readonly core: Pick<CoreV1Api, 'readNode' | 'patchNode' | 'patchNodeStatus'>;
-  readonly node: string;
-  readonly wanted: WantedNode;
-  readonly fieldManager: string;
-}): Promise<boolean> {
-  const { core, node: name, wanted, fieldManager } = request;
+export async function updateNode(core: CoreV1Api, name: string, wanted: WantedNode): Promise<boolean> {
   try {
     const merge = setHeaderOptions('Content-Type', PatchStrategy.MergePatch);
     const found = await core.readNode({ name });

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CoordinationV1Api, CoreV1Api } from '@kubernetes/client-node';
+import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { observeNode } from './node-status.ts';
 
 const pollMs = 500;
@@ -23,11 +24,7 @@ const statusWithinMs = 12_000;
 export async function waitForKubelet(
   clients: Clients,
   node: string,
-  {
-    since,
-    signal,
-    onProgress,
-  }: { readonly since: number; readonly signal: AbortSignal; readonly onProgress: (waitingFor: string) => void },
+  { since, signal, onProgress }: Parameters<WorkloadCluster['waitForKubelet']>[2],
 ): Promise<void> {
   let heardAt: number | undefined;
   for (;;) {
@@ -38,7 +35,7 @@ export async function waitForKubelet(
       if (reportedAt + 1000 > since || Date.now() - heardAt >= statusWithinMs) return;
     }
     signal.throwIfAborted();
-    onProgress(missing ?? `the kubelet of ${node} to say that its Node is Ready`);
+    onProgress(missing ?? `the kubelet of ${node} to report that its Node is Ready`);
     await sleep(pollMs, undefined, { signal });
   }
 }
@@ -62,6 +59,6 @@ async function whatIsMissing(
     const { ready, reason, message } = observeNode(found);
     return ready === 'True' ? { reportedAt } : { reportedAt, missing: `Node ${node}: ${reason}: ${message}` };
   } catch {
-    return { missing: `the API server, and a Node ${node}` };
+    return { missing: `the API server to answer and to list Node ${node}` };
   }
 }

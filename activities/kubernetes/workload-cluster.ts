@@ -5,9 +5,10 @@ import type { ObservedNode } from '../../domain/state/observation.ts';
 import { flannelPlace } from '../addons/flannel.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { listAddonRollouts } from './addon-rollouts.ts';
-import type { ApiClients, createApiClients } from './api-client.ts';
+import type { createApiClients } from './api-client.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
 import { deliverObjects } from './deliver-objects.ts';
+import { statusOf } from './errors.ts';
 import { isServing } from './is-serving.ts';
 import { moveEndpoint } from './move-endpoint.ts';
 import { conditionsOf, observeNode } from './node-status.ts';
@@ -34,7 +35,6 @@ const typeOf: Readonly<Record<string, ObservedComponent['type']>> = {
 
 const controlPlanePodSelector = 'tier=control-plane';
 
-const fieldManager = 'slipway';
 const retryDelayMs = 300;
 
 /** Accesses the API of a real cluster through its load balancer. */
@@ -48,7 +48,8 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
         return true;
       } catch (error) {
         signal.throwIfAborted();
-        if (isRefused(error) || error instanceof AnswerTooLargeError) throw error;
+        // Waiting does not help if the API server rejects the client's certificate or permissions.
+        if (statusOf(error) === 401 || statusOf(error) === 403 || error instanceof AnswerTooLargeError) throw error;
         return false;
       }
     },
@@ -98,11 +99,19 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
     },
 
     async waitForNodeReady(access, node, { signal, onProgress }) {
-      const clients = await clientsOf(access);
+      const { config } = await clientsOf(access);
       for (;;) {
         signal.throwIfAborted();
-        const ready = await watchUntilReady({ clients, server: access.server, node, signal, onProgress });
-        if (ready !== undefined) return ready;
+        onProgress(`Node ${node} to register`);
+        try {
+          for await (const observed of watchNode(config, { server: access.server, node, signal })) {
+            if (observed.ready === 'True') return observed;
+            onProgress(`Node ${node}: ${observed.reason}: ${observed.message}`);
+          }
+        } catch (error) {
+          signal.throwIfAborted();
+          if (error instanceof AnswerTooLargeError) throw error;
+        }
         await sleep(retryDelayMs, undefined, { signal });
       }
     },
@@ -113,7 +122,7 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
 
     async updateNode(access, node, wanted, signal) {
       const { core } = await clientsOf(access);
-      return updateNode({ core: core(signal), node, wanted, fieldManager });
+      return updateNode(core(signal), node, wanted);
     },
 
     async forgetConditions(access, node, types, signal) {
@@ -150,37 +159,6 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
 }
 
 /**
- * Watches the Node once, until it is Ready or the server ends the watch. Returns undefined in the second case. Reports
- * what it sees as progress.
- */
-async function watchUntilReady(request: {
-  readonly clients: ApiClients;
-  readonly server: string;
-  readonly node: string;
-  readonly signal: AbortSignal;
-  readonly onProgress: (waitingFor: string) => void;
-}): Promise<ObservedNode | undefined> {
-  const { clients, server, node, signal, onProgress } = request;
-  onProgress(`Node ${node} to register`);
-  try {
-    for await (const object of watchNode(clients.config, { server, node, signal })) {
-      const observed = observeNode(object);
-      if (observed.ready === 'True') return observed;
-      onProgress(`Node ${node}: ${observed.reason}: ${observed.message}`);
-    }
-  } catch (error) {
-    signal.throwIfAborted();
-    if (error instanceof AnswerTooLargeError) throw error;
-  }
-  return undefined;
-}
-
-/** True if the API server rejects the client's certificate or permissions, so that waiting would not help. */
-function isRefused(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && 'code' in error && (error.code === 401 || error.code === 403);
-}
-
-/**
  * Returns the health of a control-plane Pod as its kubelet reports it. Like Cluster API
  * (workload_cluster_conditions.go), requires the Pod to be Ready and not being deleted. Empty for other Pods.
  */
@@ -202,10 +180,11 @@ function observeComponent(pod: V1Pod): readonly ObservedComponent[] {
 async function* watchNode(
   config: KubeConfig,
   request: { readonly server: string; readonly node: string; readonly signal: AbortSignal },
-): AsyncGenerator<V1Node> {
+): AsyncGenerator<ObservedNode> {
   const { server, node, signal } = request;
   const query = new URLSearchParams({ watch: 'true', fieldSelector: `metadata.name=${node}`, timeoutSeconds: String(watchSeconds) });
   const url = `${server}/api/v1/nodes?${query.toString()}`;
   const answer = await openAnswer(config, url, { signal, timeout: silenceMs });
-  for await (const { type, object } of readEvents<Event>(url, answer)) if (type === 'ADDED' || type === 'MODIFIED') yield object;
+  for await (const { type, object } of readEvents<Event>(url, answer))
+    if (type === 'ADDED' || type === 'MODIFIED') yield observeNode(object);
 }

@@ -5,17 +5,15 @@ import type { ClusterAllocation } from '../../domain/network/cluster-network.ts'
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 import type { createAdoptActivities } from '../adopt-activities.ts';
-import type { BackupCatalog } from '../backup/backup-catalog.ts';
-import type { BackupKeys } from '../backup/backup-keys.ts';
+import { readBackup } from '../backup/read-backup.ts';
 import type { createObserveActivities } from '../observe-activities.ts';
 import type { createPlanActivities } from '../plan-activities.ts';
 import { cancellationSignal } from '../progress.ts';
 import type { createRecoverOntoActivities } from '../recover-onto-activities.ts';
 import type { createRequestActivities } from '../request-activities.ts';
 import { AdmissionRefusedError } from '../request-errors.ts';
-import type { ClusterLookup } from '../seams/cluster-lookup.ts';
-import { readSeed, type createSeedActivities } from '../seed-activities.ts';
-import type { ClusterRecords } from '../store/cluster-records.ts';
+import type { createSeedActivities } from '../seed-activities.ts';
+import type { Services } from '../services.ts';
 import type { createSupportActivities } from '../support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 
@@ -33,16 +31,11 @@ type Result<N extends Name> = Awaited<ReturnType<Activities[N]>>;
 /** Activities of the control queue that use the Docker engine or the loopback of the worker that runs them. */
 type EngineActivities = { readonly [N in Name]: (input: Input<N>) => Promise<Result<N>> };
 
-type Deps = {
-  /** This worker's provider host. */
-  readonly host: string;
+type Deps = Pick<Services, 'host' | 'records' | 'clusters' | 'catalog' | 'keys'> & {
   readonly listHosts: () => Promise<readonly string[]>;
   /** Returns the number of Docker clusters on a host. */
   readonly countClusters: (host: string) => Promise<number>;
   readonly runOn: RunOnHost;
-  readonly records: Pick<ClusterRecords, 'load' | 'findByName'>;
-  readonly clusters: ClusterLookup;
-  readonly backups: { readonly catalog: Pick<BackupCatalog, 'ownerOf' | 'open'>; readonly keys: Pick<BackupKeys, 'list'> };
 };
 
 /**
@@ -50,7 +43,7 @@ type Deps = {
  * in a worker of that host (ADR 29). Also chooses the host of a new cluster.
  */
 export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivities {
-  const { host: own, listHosts, records, backups } = deps;
+  const { host: own, listHosts, records, catalog, keys } = deps;
 
   const on = <N extends Name>(host: string | undefined, activity: N, input: Input<N>): Promise<Result<N>> => {
     if (host === undefined || host === own || host === anyHost) return local[activity](input);
@@ -70,18 +63,18 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     return host === undefined ? undefined : servingHost({ host, desired: record.desired });
   };
 
-  const hasOthers = async (): Promise<boolean> => (await listHosts()).some((host) => host !== own);
+  const hasOthers = (hosts: readonly string[]): boolean => hosts.some((host) => host !== own);
 
-  /** Lists the provider hosts, the one with the fewest Docker clusters first. */
-  const countHosts = async () => {
-    const hosts = await Promise.all((await listHosts()).map(async (name) => ({ name, clusters: await deps.countClusters(name) })));
-    return hosts.toSorted((a, b) => a.clusters - b.clusters);
+  /** Returns the provider hosts with the number of their Docker clusters, the one with the fewest first. */
+  const countHosts = async (hosts: readonly string[]) => {
+    const counted = await Promise.all(hosts.map(async (name) => ({ name, clusters: await deps.countClusters(name) })));
+    return counted.toSorted((a, b) => a.clusters - b.clusters);
   };
 
   /** Runs an activity on one provider host after the other until it succeeds. Throws the errors of all hosts if it never does. */
-  const onEmptiest = async <N extends Name>(activity: N, input: Input<N>): Promise<Result<N>> => {
+  const onEmptiest = async <N extends Name>(hosts: readonly string[], activity: N, input: Input<N>): Promise<Result<N>> => {
     const errors: Error[] = [];
-    for (const { name: host } of await countHosts()) {
+    for (const { name: host } of await countHosts(hosts)) {
       try {
         return await on(host, activity, input);
       } catch (error) {
@@ -93,16 +86,11 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     throw Object.assign(new Error(errors.map(({ message }) => message).join('\n')), { name });
   };
 
-  /** Checks that the other hosts have the software for a cluster over SSH, because any of them may install it. */
-  const checkOthers = async (desired: DesiredCluster): Promise<void> => {
-    const others = (await listHosts()).filter((host) => host !== own);
-    await Promise.all(others.map((host) => on(host, 'previewManifest', { desired }).catch(ignoreAway)));
-  };
-
   return {
     async describeInstallation(request) {
-      if (!(await hasOthers())) return local.describeInstallation(request);
-      return { ...(await on(request?.host, 'describeInstallation', request)), hosts: await countHosts() };
+      const hosts = await listHosts();
+      if (!hasOthers(hosts)) return local.describeInstallation(request);
+      return { ...(await on(request?.host, 'describeInstallation', request)), hosts: await countHosts(hosts) };
     },
 
     async admitCluster(request) {
@@ -111,13 +99,14 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       if (wanted !== undefined && !hosts.includes(wanted)) throw refused(`there is no provider host ${wanted}, only ${hosts.join(', ')}`);
       if (isOverSsh(desired)) {
         if (wanted !== undefined) throw refused(`the workers of all provider hosts serve cluster ${desired.name}; leave out --host`);
-        await checkOthers(desired);
+        // Checks that the other hosts have the software for a cluster over SSH, because any of them may install it.
+        await Promise.all(hosts.filter((host) => host !== own).map((host) => on(host, 'previewManifest', { desired }).catch(ignoreAway)));
         return local.admitCluster(request);
       }
       if (hosts.length === 1) return local.admitCluster(request);
       const present = await hostOf(desired.name);
       if (present === undefined) {
-        const admitted = await (wanted === undefined ? onEmptiest('admitCluster', request) : on(wanted, 'admitCluster', request));
+        const admitted = await (wanted === undefined ? onEmptiest(hosts, 'admitCluster', request) : on(wanted, 'admitCluster', request));
         return { ...admitted, isPlaced: true };
       }
       if (wanted !== undefined && wanted !== present) {
@@ -127,31 +116,36 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     },
 
     async previewManifest(request) {
-      if (isOverSsh(request.desired) || !(await hasOthers())) return local.previewManifest(request);
+      const hosts = isOverSsh(request.desired) ? [own] : await listHosts();
+      if (!hasOthers(hosts)) return local.previewManifest(request);
       const present = await hostOf(request.desired.name);
-      return present === undefined ? onEmptiest('previewManifest', request) : on(present, 'previewManifest', request);
+      return present === undefined ? onEmptiest(hosts, 'previewManifest', request) : on(present, 'previewManifest', request);
     },
 
     /** Prefers the host of the backed-up cluster, because only there can a worker see whether that cluster still serves. */
     async checkSource(request) {
-      if (!(await hasOthers())) return local.checkSource(request);
-      const source = await hostOf(request.from ?? (await backups.catalog.ownerOf(request.id ?? '', cancellationSignal())));
+      const hosts = await listHosts();
+      if (!hasOthers(hosts)) return local.checkSource(request);
+      const source = await hostOf(request.from ?? (await catalog.ownerOf(request.id ?? '', cancellationSignal())));
       const checked = source === undefined ? undefined : await on(source, 'checkSource', request).catch(ignoreAway);
-      return checked ?? onEmptiest('checkSource', request);
+      return checked ?? onEmptiest(hosts, 'checkSource', request);
     },
 
     async seedCluster(request) {
-      if (!(await hasOthers())) return local.seedCluster(request);
-      const host = (await hostOf(request.name)) ?? (await readSeed(backups, request)).manifest.allocation.host;
-      return on((await listHosts()).includes(host) ? host : own, 'seedCluster', request);
+      const hosts = await listHosts();
+      if (!hasOthers(hosts)) return local.seedCluster(request);
+      const read = async () => readBackup(await catalog.open(request, await keys.list(), cancellationSignal()));
+      const host = (await hostOf(request.name)) ?? (await read()).manifest.allocation.host;
+      return on(hosts.includes(host) ? host : own, 'seedCluster', request);
     },
 
     async collectSupport(request) {
-      const needsMachines = ['kubernetes', 'etcd', 'machine'].includes(request.part.kind) && (await hasOthers());
+      const needsMachines = ['kubernetes', 'etcd', 'machine'].includes(request.part.kind) && hasOthers(await listHosts());
       return on(needsMachines ? await hostOf(request.name) : own, 'collectSupport', request);
     },
 
-    findAdoptableCluster: async (request) => on((await hasOthers()) ? await hostOf(request.name) : own, 'findAdoptableCluster', request),
+    findAdoptableCluster: async (request) =>
+      on(hasOthers(await listHosts()) ? await hostOf(request.name) : own, 'findAdoptableCluster', request),
     observePlanFacts: async (request) => on(await hostAt(request.cluster, request.allocation), 'observePlanFacts', request),
     findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
     observeCluster: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'observeCluster', request),

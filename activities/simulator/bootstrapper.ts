@@ -4,7 +4,7 @@ import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderProblemDetector } from '../../domain/node/problem-detector.ts';
 import type { BootstrapOptions, Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandResult, SshTarget } from '../seams/command-runner.ts';
-import { type SimulatorClient, at, longPoll } from './client.ts';
+import { at, longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
 
 const succeeded: CommandResult = { exitCode: 0, stdout: '', stderr: '' };

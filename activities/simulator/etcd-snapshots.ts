@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import type { EtcdSnapshots } from '../seams/etcd-snapshots.ts';
-import { type SimulatorClient, at } from './client.ts';
+import { at, type SimulatorClient } from './client.ts';
 import { succeeds } from './errors.ts';
 
 const blockBytes = 512;

@@ -1,5 +1,5 @@
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
-import { type SimulatorClient, longPoll } from './client.ts';
+import { longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
 import { makesNodesReady } from './pod-network.ts';
 import { readWorkloadObject } from './read-objects.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { link, mkdir, open, readdir, rename, stat, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 /** A value to write to `path`. `temporary` is a folder on the same file system. */
@@ -16,21 +16,24 @@ export async function replaceFile(write: FileWrite): Promise<void> {
   });
 }
 
-/**
- * Creates a file. Returns false and changes nothing if it exists. Uses link(2), which atomically fails if the name
- * exists and shows only complete content; with O_EXCL readers could see an incomplete file.
- */
+/** Creates a file. Returns false and changes nothing if it exists. */
 export async function createFile(write: FileWrite): Promise<boolean> {
-  return withTemporary(write, async (made) => {
-    try {
-      await link(made, write.path);
-    } catch (error) {
-      if (hasCode(error, 'EEXIST')) return false;
-      throw error;
-    }
-    await syncFolder(dirname(write.path));
-    return true;
-  });
+  return withTemporary(write, (made) => linkNew(made, write.path));
+}
+
+/**
+ * Gives a completely written file its final name. Returns false if that name exists. Uses link(2), which atomically fails then and
+ * shows only complete content; with O_EXCL readers could see an incomplete file.
+ */
+export async function linkNew(made: string, path: string): Promise<boolean> {
+  try {
+    await link(made, path);
+  } catch (error) {
+    if (hasCode(error, 'EEXIST')) return false;
+    throw error;
+  }
+  await syncFolder(dirname(path));
+  return true;
 }
 
 /** Creates the folder and its parents with mode 0700, and syncs them so that they survive a power failure. */
@@ -44,17 +47,32 @@ export async function ensureFolder(path: string): Promise<void> {
 export async function removeStaleTemporaries(temporary: string): Promise<void> {
   for (const name of await readdir(temporary)) {
     const path = join(temporary, name);
-    const age = Date.now() - (await modifiedAt(path));
-    if (age > STALE_AFTER_MS) await removeFile(path);
+    const found = await ifExists(stat(path));
+    if (found !== undefined && Date.now() - found.mtimeMs > STALE_AFTER_MS) await removeFile(path);
   }
 }
 
 /** Deletes a file. Succeeds if it is gone already. */
 export async function removeFile(path: string): Promise<void> {
+  await ifExists(unlink(path));
+}
+
+/** Returns the last `bytes` bytes of a file, or all of a shorter one. */
+export async function readEnd(path: string, bytes: number): Promise<Buffer> {
+  await using file = await open(path, 'r');
+  const { size } = await file.stat();
+  const end = Buffer.alloc(Math.min(size, bytes));
+  const { bytesRead } = await file.read(end, 0, end.length, size - end.length);
+  return end.subarray(0, bytesRead);
+}
+
+/** Returns the result of a file operation, or undefined if the file does not exist. */
+export async function ifExists<T>(operation: Promise<T>): Promise<T | undefined> {
   try {
-    await unlink(path);
+    return await operation;
   } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw error;
+    if (hasCode(error, 'ENOENT')) return undefined;
+    throw error;
   }
 }
 
@@ -65,13 +83,7 @@ export function hasCode(error: unknown, code: string): boolean {
 async function withTemporary<T>(write: FileWrite, finish: (made: string) => Promise<T>): Promise<T> {
   const made = join(write.temporary, `${process.pid}-${randomUUID()}`);
   try {
-    const file = await open(made, 'wx', 0o600);
-    try {
-      await file.writeFile(write.value);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await writeFile(made, write.value, { flag: 'wx', mode: 0o600, flush: true });
     return await intoFolder(dirname(write.path), () => finish(made));
   } finally {
     await removeFile(made);
@@ -89,20 +101,7 @@ export async function intoFolder<T>(folder: string, write: () => Promise<T>): Pr
   }
 }
 
-export async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
-}
-
-async function modifiedAt(path: string): Promise<number> {
-  try {
-    return (await stat(path)).mtimeMs;
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return Date.now();
-    throw error;
-  }
+async function syncFolder(path: string): Promise<void> {
+  await using folder = await open(path, 'r');
+  await folder.sync();
 }

@@ -1,12 +1,12 @@
-import type { AttemptLookup } from '../seams/attempt-lookup.ts';
-import type { ClusterLookup } from '../seams/cluster-lookup.ts';
+import type { ClusterLookup } from '../temporal/lookups.ts';
 import type { ClusterRecords } from './cluster-records.ts';
 import type { ClusterSecrets } from './cluster-secrets.ts';
 import type { ClusterSeed, ClusterSeeds } from './cluster-seeds.ts';
 
-type Deps = {
+export type SeedDeps = {
   readonly seeds: ClusterSeeds;
-  readonly attempts: AttemptLookup;
+  /** True while this workflow run goes on. */
+  readonly isUnderWay: (attempt: ClusterSeed['attempt']) => Promise<boolean>;
   readonly clusters: ClusterLookup;
   readonly records: Pick<ClusterRecords, 'load' | 'isDeleted' | 'markDeleted' | 'takeName'>;
   readonly secrets: Pick<ClusterSecrets, 'deleteAll'>;
@@ -17,15 +17,15 @@ type Deps = {
  * Cleans up after terminated workflows that were creating a cluster from a backup. They leave keys and secrets under a UID that no cluster
  * uses. Skips workflows that still run.
  */
-export async function clearAbandonedSeeds(deps: Deps): Promise<void> {
+export async function clearAbandonedSeeds(deps: SeedDeps): Promise<void> {
   for (const seed of await deps.seeds.list()) {
-    if (await deps.attempts.isUnderWay(seed.attempt)) continue;
+    if (await deps.isUnderWay(seed.attempt)) continue;
     await concludeSeed(deps, { ...seed, used: await isUsed(deps, seed) });
   }
 }
 
 /** True if the cluster exists. Also asks for its workflow, which may have started but not recorded the cluster yet. */
-async function isUsed({ records, clusters }: Deps, { name, uid }: ClusterSeed): Promise<boolean> {
+async function isUsed({ records, clusters }: SeedDeps, { name, uid }: ClusterSeed): Promise<boolean> {
   return (await records.load(uid)) !== undefined || (await clusters.find(name))?.identity.uid === uid;
 }
 
@@ -34,7 +34,7 @@ async function isUsed({ records, clusters }: Deps, { name, uid }: ClusterSeed): 
  * stored for it.
  */
 export async function concludeSeed(
-  { seeds, records, secrets, now }: Pick<Deps, 'seeds' | 'records' | 'secrets' | 'now'>,
+  { seeds, records, secrets, now }: Pick<SeedDeps, 'seeds' | 'records' | 'secrets' | 'now'>,
   { name, uid, used }: { readonly name: string; readonly uid: string; readonly used: boolean },
 ): Promise<void> {
   if (!used) {

@@ -6,8 +6,8 @@ import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
 import type { Store } from '../seams/store.ts';
 import { appendJournal, readJournal } from './cluster-journal.ts';
 import { listUids, reserveUid, takeName } from './cluster-names.ts';
-import { type ClusterRecord, decodeRecord } from './cluster-record.ts';
-import { type ClusterRevision, createRevisions } from './cluster-revisions.ts';
+import { decodeRecord, type ClusterRecord } from './cluster-record.ts';
+import { listRevisions, saveRevision, type ClusterRevision } from './cluster-revisions.ts';
 import { createClusterSeeds } from './cluster-seeds.ts';
 import { RecordConflictError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
@@ -41,6 +41,10 @@ export type ClusterRecords = {
    * installation ID, because its infrastructure is labelled with it.
    */
   takeOver(identity: ClusterIdentity): Promise<void>;
+  /**
+   * Saves a revision, which never changes afterwards. Saving the same specification again does nothing.
+   * @throws RecordConflictError if the revision exists with another specification, PlainSecretError
+   */
   saveRevision(uid: string, revision: number, content: Omit<ClusterRevision, 'revision'>): Promise<void>;
   /** Lists the cluster's revisions, oldest first. */
   listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
@@ -61,8 +65,6 @@ const RECORD_KEY = /^clusters\/([a-z0-9-]+)\/records\/\d+\.json$/;
  * Readers take the highest, so a late write cannot undo a newer one.
  */
 export function createClusterRecords(store: Store): ClusterRecords {
-  const revisions = createRevisions(store);
-
   const versionKeys = (uid: string): Promise<readonly string[]> => store.list(clusterKey(uid, 'records', ''));
 
   /** Cache of each cluster's newest record, by UID, because records are read every few seconds. A store key's content never changes. */
@@ -112,11 +114,14 @@ export function createClusterRecords(store: Store): ClusterRecords {
             'changed. Start the worker with the store that the cluster was made with.',
         );
       }
-      const key = clusterKey(uid, 'records', `${digits(record.version)}.json`);
+      // Pads the version with zeros, so that keys sort by number.
+      const key = clusterKey(uid, 'records', `${String(record.version).padStart(VERSION_DIGITS, '0')}.json`);
       const bytes = encodeJson(record);
-      if (!(await store.createIfAbsent(key, bytes))) await assertSameContent({ store, key, bytes });
+      if (!(await store.createIfAbsent(key, bytes))) await assertSameContent(store, key, bytes);
       if ((record.standing?.alerts ?? []).length > 0) await store.createIfAbsent(`${ALERTED}${uid}`, new Uint8Array());
-      return settle({ store, keys: await versionKeys(uid), saved: key });
+      const older = (await versionKeys(uid)).slice(0, -1);
+      await Promise.all(older.map((version) => store.delete(version)));
+      return older.includes(key) ? 'superseded' : 'saved';
     },
     load,
     list,
@@ -150,7 +155,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
         .filter((record) => record !== undefined)
         .map(({ identity, createdAt, deletedAt }) => ({ uid: identity.uid, createdAt, ...defined({ deletedAt }) }));
     },
-    ...revisions,
+    saveRevision: (uid, revision, content) => saveRevision(store, uid, { revision, ...content }),
+    listRevisions: (uid) => listRevisions(store, uid),
     async takeOver({ name, uid, installation }) {
       await store.createIfAbsent(takenOverKey(uid), encodeJson({ installation }));
       await takeName(store, name, uid);
@@ -164,35 +170,19 @@ export function createClusterRecords(store: Store): ClusterRecords {
   };
 }
 
-/** Deletes all versions of a cluster's record except the highest. Returns 'saved' if that is the one just saved, else 'superseded'. */
-async function settle(outcome: {
-  readonly store: Store;
-  readonly keys: readonly string[];
-  readonly saved: string;
-}): Promise<'saved' | 'superseded'> {
-  const older = outcome.keys.slice(0, -1);
-  await Promise.all(older.map((key) => outcome.store.delete(key)));
-  return older.includes(outcome.saved) ? 'superseded' : 'saved';
-}
-
 /**
  * Accepts a retry that saves the same content. Other content under the same version means that there is a second
  * writer.
  */
-async function assertSameContent(check: { readonly store: Store; readonly key: string; readonly bytes: Uint8Array }): Promise<void> {
-  const existing = await check.store.get(check.key);
+async function assertSameContent(store: Store, key: string, bytes: Uint8Array): Promise<void> {
+  const existing = await store.get(key);
   // A missing key is no conflict: saving a later version of the record has deleted it.
-  if (existing === undefined || isDeepStrictEqual(parseJson(existing), parseJson(check.bytes))) return;
+  if (existing === undefined || isDeepStrictEqual(parseJson(existing), parseJson(bytes))) return;
   throw new RecordConflictError(
-    `${check.key} exists with other content: two writers used the same version. Nothing was changed. Look for a second workflow or installation that manages this cluster.`,
+    `${key} exists with other content: two writers used the same version. Nothing was changed. Look for a second workflow or installation that manages this cluster.`,
   );
 }
 
 function takenOverKey(uid: string): string {
   return clusterKey(uid, 'taken-over.json');
-}
-
-/** Pads the version with zeros, so that keys sort by number. */
-function digits(version: number): string {
-  return String(version).padStart(VERSION_DIGITS, '0');
 }

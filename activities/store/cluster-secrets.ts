@@ -1,17 +1,17 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { z } from 'zod';
+import type { ZodType } from 'zod';
 import { sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
 import type { ProvidedPki } from '../../api/desired-cluster.ts';
 import type { BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import type { SecretsKeys } from '../../domain/kubeadm/encryption-config.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { type ClusterPki, createClusterPki } from '../pki/cluster-pki.ts';
+import { createClusterPki, type ClusterPki } from '../pki/cluster-pki.ts';
 import { resolvePki } from '../pki/provided-pki.ts';
 import type { Store } from '../seams/store.ts';
 import { ClusterNotDeletedError, RecordConflictError, SecretBoxError, SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
-import { createSecretValues } from './secret-values.ts';
+import { createSecretValues, pkiSchema, sshKeySchema } from './secret-values.ts';
 import { createSshKey, type SshHostKey, type SshKey } from './ssh-keys.ts';
 import { parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
@@ -82,96 +82,73 @@ export type RestorableSecrets = Pick<BackupSecrets, 'interned' | 'delivered'> &
 
 const REFERENCE = /^(?<uid>[a-z0-9-]{1,63})\/(?<fingerprint>[0-9a-f]{64})$/;
 
-const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
-const pkiSchema = z.object({
-  ca: certificateSchema,
-  frontProxyCa: certificateSchema,
-  etcdCa: certificateSchema,
-  serviceAccount: z.object({ privateKeyPem: z.string(), publicKeyPem: z.string() }),
-});
-const sshSchema = z.object({ privateKey: z.string(), publicKey: z.string() });
-
 export function createClusterSecrets(dependencies: {
   readonly store: Store;
   readonly box: SecretBox;
   /** Returns the current time in epoch milliseconds, from which new certificates are valid. */
   readonly now?: () => number;
 }): ClusterSecrets {
-  const { store, now = Date.now } = dependencies;
-  const values = createSecretValues(dependencies);
+  const { store, box, now = Date.now } = dependencies;
+  const values = createSecretValues(store, box);
+
   const resolveSecret = async (ref: string): Promise<string> => {
     const { uid, fingerprint } = REFERENCE.exec(ref)?.groups ?? {};
     // The error does not quote an invalid reference, because it may be a secret itself.
     if (uid === undefined || fingerprint === undefined) throw new SecretNotFoundError('the value is not a reference to a secret');
-    const delivered = deliveredKey(uid, fingerprint);
-    return values.load((await store.get(delivered)) === undefined ? internedKey(uid, fingerprint) : delivered);
+    const delivered = keyOf(uid, 'delivered', fingerprint);
+    return values.load((await store.get(delivered)) === undefined ? keyOf(uid, 'interned', fingerprint) : delivered);
   };
   const internSecret: ClusterSecrets['internSecret'] = async (uid, plain, kept) => {
-    const fingerprint = dependencies.box.fingerprint(plain);
-    const key = kept === undefined ? internedKey(uid, fingerprint) : deliveredKey(uid, fingerprint);
-    await values.ensure({ uid, key, make: async () => plain });
+    const fingerprint = box.fingerprint(plain);
+    await values.ensure(uid, keyOf(uid, kept ?? 'interned', fingerprint), () => plain);
     return `${uid}/${fingerprint}`;
   };
-  const ensureSshKey = async ({ uid, name }: ClusterIdentity): Promise<string> => {
-    const make = async (): Promise<string> => JSON.stringify(createSshKey(`slipway-${name}`));
-    return decode(sshSchema, await values.ensure({ uid, key: sshKey(uid), make }), sshKey(uid)).publicKey;
-  };
-  const listSecretsKeys: ClusterSecrets['listSecretsKeys'] = async (uid) => {
-    const prefix = secretsKey(uid, '');
-    const keys = await store.list(prefix);
-    return Object.fromEntries(await Promise.all(keys.map(async (key) => [key.slice(prefix.length), await values.load(key)] as const)));
-  };
+  const ensureKeyPair = async (uid: string, key: string, comment: string): Promise<SshKey> =>
+    decode(sshKeySchema, await values.ensure(uid, key, () => JSON.stringify(createSshKey(comment))), key);
+  const ensureSshKey = async ({ uid, name }: ClusterIdentity): Promise<string> =>
+    (await ensureKeyPair(uid, keyOf(uid, 'ssh'), `slipway-${name}`)).publicKey;
+  const listSecretsKeys = async (uid: string) => values.list(keyOf(uid, 'secrets-keys', ''));
+
   return {
     ensureSshKey,
     listSecretsKeys,
     async ensureSecretsKeys(uid, number) {
       // Derives each key from a seed that no Machine gets. A store that was restored from an older backup then makes the same key
       // again, and can still read the newer backups.
-      const seed = await values.ensure({ uid, key: secretsKey(uid, 'seed'), make: async () => randomBytes(32).toString('base64') });
-      const make = async (): Promise<string> => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
-      if (number > 0) await values.ensure({ uid, key: secretsKey(uid, String(number)), make });
+      const seed = await values.ensure(uid, keyOf(uid, 'secrets-keys', 'seed'), () => randomBytes(32).toString('base64'));
+      const make = (): string => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
+      if (number > 0) await values.ensure(uid, keyOf(uid, 'secrets-keys', String(number)), make);
       const { seed: _seed, ...keys } = await listSecretsKeys(uid);
       return keys;
     },
     async ensure(identity, provided = {}) {
-      const { uid } = identity;
       // Creates the certificate authorities first, so that no SSH key is generated if that fails.
-      await values.ensure({
-        uid,
-        key: pkiKey(uid),
-        make: async () => JSON.stringify(await createClusterPki(now(), await resolvePki(provided, resolveSecret), provided.validityDays)),
-      });
+      await values.ensure(identity.uid, keyOf(identity.uid, 'pki'), async () =>
+        JSON.stringify(await createClusterPki(now(), await resolvePki(provided, resolveSecret), provided.validityDays)),
+      );
       await ensureSshKey(identity);
     },
-    loadPki: async (uid) => decode(pkiSchema, await values.load(pkiKey(uid)), pkiKey(uid)),
-    loadSshKey: async (uid) => decode(sshSchema, await values.load(sshKey(uid)), sshKey(uid)),
+    loadPki: async (uid) => decode(pkiSchema, await values.load(keyOf(uid, 'pki')), keyOf(uid, 'pki')),
+    loadSshKey: async (uid) => decode(sshKeySchema, await values.load(keyOf(uid, 'ssh')), keyOf(uid, 'ssh')),
     async ensureHostKey(uid, machineUid) {
-      const key = hostKey(uid, machineUid);
-      const make = async (): Promise<string> => JSON.stringify(createSshKey(machineUid));
-      const host = decode(sshSchema, await values.ensure({ uid, key, make }), key);
+      const host = await ensureKeyPair(uid, keyOf(uid, 'host-keys', machineUid), machineUid);
       return { ...host, fingerprint: sshFingerprint(host.publicKey) };
     },
     internSecret,
-    referenceTo: (uid, plain) => `${uid}/${dependencies.box.fingerprint(plain)}`,
+    referenceTo: (uid, plain) => `${uid}/${box.fingerprint(plain)}`,
     resolveSecret,
-    async listInterned(uid) {
-      const keys = await store.list(clusterKey(uid, 'secrets', 'interned', ''));
-      return Promise.all(keys.map((key) => values.load(key)));
-    },
+    listInterned: async (uid) => Object.values(await values.list(keyOf(uid, 'interned', ''))),
     async listReferenced(uid) {
       const read = async (kept: 'interned' | 'delivered'): Promise<Readonly<Record<string, string>>> => {
-        const prefix = clusterKey(uid, 'secrets', kept, '');
-        const keys = await store.list(prefix);
-        return Object.fromEntries(
-          await Promise.all(keys.map(async (key) => [`${uid}/${key.slice(prefix.length)}`, await values.load(key)] as const)),
-        );
+        const texts = Object.entries(await values.list(keyOf(uid, kept, '')));
+        return Object.fromEntries(texts.map(([fingerprint, text]) => [`${uid}/${fingerprint}`, text]));
       };
       const [interned, delivered] = await Promise.all([read('interned'), read('delivered')]);
       return { interned, delivered };
     },
     async restore(uid, { pki, ssh, hostKeys = {}, secretsKeys = {}, interned, delivered }) {
       const put = async (key: string, value: object | string): Promise<void> => {
-        const text = await values.ensure({ uid, key, make: async () => (typeof value === 'string' ? value : JSON.stringify(value)) });
+        const text = await values.ensure(uid, key, () => (typeof value === 'string' ? value : JSON.stringify(value)));
         const stored: unknown = typeof value === 'string' ? text : JSON.parse(text);
         if (!isDeepStrictEqual(stored, value)) {
           throw new RecordConflictError(
@@ -179,10 +156,10 @@ export function createClusterSecrets(dependencies: {
           );
         }
       };
-      if (pki !== undefined) await put(pkiKey(uid), pki);
-      if (ssh !== undefined) await put(sshKey(uid), ssh);
-      for (const [machine, key] of Object.entries(hostKeys)) await put(hostKey(uid, machine), key);
-      for (const [name, key] of Object.entries(secretsKeys)) await put(secretsKey(uid, name), key);
+      if (pki !== undefined) await put(keyOf(uid, 'pki'), pki);
+      if (ssh !== undefined) await put(keyOf(uid, 'ssh'), ssh);
+      for (const [machine, key] of Object.entries(hostKeys)) await put(keyOf(uid, 'host-keys', machine), key);
+      for (const [name, key] of Object.entries(secretsKeys)) await put(keyOf(uid, 'secrets-keys', name), key);
       const references = new Map<string, string>();
       for (const [before, text] of Object.entries(interned)) references.set(before, await internSecret(uid, text));
       for (const [before, text] of Object.entries(delivered)) references.set(before, await internSecret(uid, text, 'delivered'));
@@ -200,32 +177,14 @@ export function createClusterSecrets(dependencies: {
   };
 }
 
-function decode<T>(schema: z.ZodType<T>, text: string, key: string): T {
+function decode<T>(schema: ZodType<T>, text: string, key: string): T {
   const decoded = schema.safeParse(parseJson(text));
   if (decoded.success) return decoded.data;
   throw new SecretBoxError(`the secret ${key} has an unknown format; nothing was changed`);
 }
 
-function pkiKey(uid: string): string {
-  return clusterKey(uid, 'secrets', 'pki');
-}
+type Kind = 'pki' | 'ssh' | 'host-keys' | 'secrets-keys' | 'interned' | 'delivered';
 
-function sshKey(uid: string): string {
-  return clusterKey(uid, 'secrets', 'ssh');
-}
-
-function hostKey(uid: string, machineUid: string): string {
-  return clusterKey(uid, 'secrets', 'host-keys', machineUid);
-}
-
-function secretsKey(uid: string, name: string): string {
-  return clusterKey(uid, 'secrets', 'secrets-keys', name);
-}
-
-function deliveredKey(uid: string, fingerprint: string): string {
-  return clusterKey(uid, 'secrets', 'delivered', fingerprint);
-}
-
-function internedKey(uid: string, fingerprint: string): string {
-  return clusterKey(uid, 'secrets', 'interned', fingerprint);
+function keyOf(uid: string, kind: Kind, ...name: readonly string[]): string {
+  return clusterKey(uid, 'secrets', kind, ...name);
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { StoreCopy } from '../../api/store-tool.ts';
 import type { StoreValues } from '../seams/store.ts';
+import { inBatches } from '../until-all-ended.ts';
 import { StoreCopyError } from './errors.ts';
 import { COPY_KEY, IDENTITY_KEY, readCopyMark, readIdentity } from './store-identity.ts';
 import { encodeJson } from './store-json.ts';
@@ -28,8 +29,8 @@ export async function copyStore(from: Place, openDestination: () => Promise<Plac
   // The copy's timestamp must be later than its source's, even if this host's clock is behind.
   const at = Math.max(now, ((await readCopyMark(from.values))?.at ?? 0) + 1);
   await to.values.put(COPY_KEY, encodeJson({ store: id, at }));
-  await inBatches(await listContent(to.values), (key) => to.values.delete(key));
-  await inBatches(await listContent(from.values), async (key) => {
+  await inBatches(await listContent(to.values), AT_ONCE, (key) => to.values.delete(key));
+  await inBatches(await listContent(from.values), AT_ONCE, async (key) => {
     const value = await from.values.get(key);
     if (value !== undefined) await to.values.put(key, value);
   });
@@ -53,7 +54,7 @@ async function listContent(values: StoreValues): Promise<readonly string[]> {
 
 /** The digest covers a line "KEY SHA-256" for each value, in the order of the keys. */
 async function measure(values: StoreValues): Promise<Pick<StoreCopy, 'count' | 'bytes' | 'digest'>> {
-  const lines = await inBatches(await listContent(values), async (key) => {
+  const lines = await inBatches(await listContent(values), AT_ONCE, async (key) => {
     const value = (await values.get(key)) ?? new Uint8Array();
     return { text: `${key} ${sha256(value)}\n`, bytes: value.length };
   });
@@ -63,12 +64,4 @@ async function measure(values: StoreValues): Promise<Pick<StoreCopy, 'count' | '
 
 function sha256(content: Uint8Array | string): string {
   return createHash('sha256').update(content).digest('hex');
-}
-
-async function inBatches<T>(keys: readonly string[], work: (key: string) => Promise<T>): Promise<readonly T[]> {
-  const results: T[] = [];
-  for (let start = 0; start < keys.length; start += AT_ONCE) {
-    results.push(...(await Promise.all(keys.slice(start, start + AT_ONCE).map(work))));
-  }
-  return results;
 }

@@ -1,7 +1,17 @@
 import { mkdir, open, readdir, readFile, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { Store, StoreValues } from '../seams/store.ts';
-import { createFile, ensureFolder, hasCode, intoFolder, removeFile, removeStaleTemporaries, replaceFile } from './atomic-files.ts';
+import {
+  createFile,
+  ensureFolder,
+  hasCode,
+  intoFolder,
+  removeFile,
+  removeStaleTemporaries,
+  replaceFile,
+  ifExists,
+  readEnd,
+} from './atomic-files.ts';
 import { StoreKeyError, StoreUnavailableError } from './errors.ts';
 import { ensureStoreIdentity } from './store-identity.ts';
 import { assertOneLine, assertStoreKey, assertStorePrefix } from './store-keys.ts';
@@ -47,35 +57,20 @@ function createFileOperations(data: string, temporary: string): StoreValues {
     assertStoreKey(key);
     return join(data, ...key.split('/'));
   };
-  const read = (key: string, from: (path: string) => Promise<Uint8Array>): Promise<Uint8Array | undefined> =>
-    guard(`read ${key}`, async () => {
-      try {
-        return await from(pathOf(key));
-      } catch (error) {
-        if (hasCode(error, 'ENOENT')) return undefined;
-        throw error;
-      }
-    });
   return {
-    get: (key) => read(key, (path) => readFile(path)),
-    getEnd: (key, bytes) => read(key, (path) => readEnd(path, bytes)),
-    async put(key, value) {
-      await guard(`write ${key}`, () => replaceFile({ path: pathOf(key), temporary, value }));
-    },
-    async createIfAbsent(key, value) {
-      return guard(`create ${key}`, () => createFile({ path: pathOf(key), temporary, value }));
-    },
+    get: (key) => guard(`read ${key}`, () => ifExists(readFile(pathOf(key)))),
+    getEnd: (key, bytes) => guard(`read ${key}`, () => ifExists(readEnd(pathOf(key), bytes))),
+    put: (key, value) => guard(`write ${key}`, () => replaceFile({ path: pathOf(key), temporary, value })),
+    createIfAbsent: (key, value) => guard(`create ${key}`, () => createFile({ path: pathOf(key), temporary, value })),
     async appendLine(key, line) {
       assertOneLine(key, line);
       await guard(`append to ${key}`, () => appendWholeLine(pathOf(key), line));
     },
-    async delete(key) {
-      await guard(`delete ${key}`, () => removeFile(pathOf(key)));
-    },
+    delete: (key) => guard(`delete ${key}`, () => removeFile(pathOf(key))),
     async list(prefix) {
       assertStorePrefix(prefix);
       const keys = await guard(`list ${prefix}`, () => listKeys(data, prefix));
-      return keys.toSorted(byCodeUnit);
+      return keys.toSorted();
     },
   };
 }
@@ -87,31 +82,15 @@ function createFileOperations(data: string, temporary: string): StoreValues {
  * short too, which is why empty lines occur.
  */
 async function appendWholeLine(path: string, line: string): Promise<void> {
-  const file = await intoFolder(dirname(path), () => open(path, 'a+', 0o600));
-  try {
-    const { size } = await file.stat();
-    const last = Buffer.alloc(1);
-    if (size > 0) await file.read(last, 0, 1, size - 1);
-    const torn = size > 0 && last[0] !== 0x0a;
-    const bytes = Buffer.from(`${torn ? '\n' : ''}${line}\n`);
-    const { bytesWritten } = await file.write(bytes);
-    if (bytesWritten !== bytes.length) throw new Error(`only ${bytesWritten} of ${bytes.length} bytes were written`);
-    await file.datasync();
-  } finally {
-    await file.close();
-  }
-}
-
-async function readEnd(path: string, bytes: number): Promise<Uint8Array> {
-  const file = await open(path, 'r');
-  try {
-    const { size } = await file.stat();
-    const end = Buffer.alloc(Math.min(size, bytes));
-    const { bytesRead } = await file.read(end, 0, end.length, size - end.length);
-    return end.subarray(0, bytesRead);
-  } finally {
-    await file.close();
-  }
+  await using file = await intoFolder(dirname(path), () => open(path, 'a+', 0o600));
+  const { size } = await file.stat();
+  const last = Buffer.alloc(1);
+  if (size > 0) await file.read(last, 0, 1, size - 1);
+  const torn = size > 0 && last[0] !== 0x0a;
+  const bytes = Buffer.from(`${torn ? '\n' : ''}${line}\n`);
+  const { bytesWritten } = await file.write(bytes);
+  if (bytesWritten !== bytes.length) throw new Error(`only ${bytesWritten} of ${bytes.length} bytes were written`);
+  await file.datasync();
 }
 
 async function listKeys(data: string, prefix: string): Promise<string[]> {
@@ -161,9 +140,4 @@ async function guard<T>(action: string, run: () => Promise<T>): Promise<T> {
 
 function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
-}
-
-function byCodeUnit(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
 }

@@ -1,21 +1,22 @@
+import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
 import { SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
 import { assertNotDeleted } from './tombstones.ts';
 
-/** Encrypted texts in the store. Each is bound to its store key, so a value that is copied to another key cannot be decrypted. */
-export type SecretValues = {
-  /**
-   * Returns the stored value, or stores and returns the result of `make`. Parallel callers all get the value that was
-   * stored first. @throws ClusterDeletedError
-   */
-  ensure(request: { readonly uid: string; readonly key: string; readonly make: () => Promise<string> }): Promise<string>;
-  /** @throws SecretNotFoundError */
-  load(key: string): Promise<string>;
-};
+const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
 
-export function createSecretValues(dependencies: { readonly store: Store; readonly box: SecretBox }): SecretValues {
-  const { store, box } = dependencies;
+/** The forms in which the store and backups keep a cluster's certificate authorities and SSH keys. */
+export const pkiSchema = z.object({
+  ca: certificateSchema,
+  frontProxyCa: certificateSchema,
+  etcdCa: certificateSchema,
+  serviceAccount: z.object({ privateKeyPem: z.string(), publicKeyPem: z.string() }),
+});
+export const sshKeySchema = z.object({ privateKey: z.string(), publicKey: z.string() });
+
+/** Keeps encrypted texts in the store. Each is bound to its store key, so a value that is copied to another key cannot be decrypted. */
+export function createSecretValues(store: Store, box: SecretBox) {
   const find = async (key: string): Promise<string | undefined> => {
     const encrypted = await store.get(key);
     return encrypted === undefined ? undefined : box.decrypt(encrypted, key).toString('utf8');
@@ -27,7 +28,16 @@ export function createSecretValues(dependencies: { readonly store: Store; readon
   };
   return {
     load,
-    async ensure({ uid, key, make }) {
+    /** Returns the texts whose keys start with `prefix`, by the rest of their keys. */
+    async list(prefix: string): Promise<Readonly<Record<string, string>>> {
+      const keys = await store.list(prefix);
+      return Object.fromEntries(await Promise.all(keys.map(async (key) => [key.slice(prefix.length), await load(key)] as const)));
+    },
+    /**
+     * Returns the stored value, or stores and returns the result of `make`. Parallel callers all get the value that was
+     * stored first. @throws ClusterDeletedError
+     */
+    async ensure(uid: string, key: string, make: () => Promise<string> | string): Promise<string> {
       await assertNotDeleted(store, uid);
       const existing = await find(key);
       if (existing !== undefined) return existing;

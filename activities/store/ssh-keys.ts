@@ -48,10 +48,7 @@ export function createSshKey(comment: string): SshKey {
     field(publicBlob),
     field(Buffer.concat([secret, padding])),
   ]);
-  return {
-    privateKey: encodePem(file),
-    publicKey: `${KEY_TYPE} ${publicBlob.toString('base64')} ${comment}`,
-  };
+  return { privateKey: encodePem(file), publicKey: `${KEY_TYPE} ${publicBlob.toString('base64')} ${comment}` };
 }
 
 /** Encodes SSH's type "string": the length in four bytes, then the bytes. */
@@ -66,10 +63,7 @@ function count(value: number): Buffer {
   return bytes;
 }
 
-function encodePem(file: Uint8Array): string {
-  const lines =
-    Buffer.from(file)
-      .toString('base64')
-      .match(new RegExp(`.{1,${PEM_COLUMNS}}`, 'g')) ?? [];
+function encodePem(file: Buffer): string {
+  const lines = file.toString('base64').match(new RegExp(`.{1,${PEM_COLUMNS}}`, 'g')) ?? [];
   return ['-----BEGIN OPENSSH PRIVATE KEY-----', ...lines, '-----END OPENSSH PRIVATE KEY-----', ''].join('\n');
 }

@@ -1,9 +1,9 @@
-import { createPrivateKey, createSecretKey, type KeyObject, randomBytes } from 'node:crypto';
+import { createPrivateKey, createSecretKey, randomBytes, type KeyObject } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { createSealingKeyPair } from '../../api/secrets/sealed-box.ts';
-import { createFile, ensureFolder, hasCode } from './atomic-files.ts';
+import { createFile, ensureFolder, ifExists } from './atomic-files.ts';
 import { StoreKeyFileError } from './errors.ts';
 
 /** The store's keys as KeyObjects, which show no key material when they are logged or serialized. */
@@ -37,7 +37,7 @@ export async function loadStoreKey(path: string): Promise<StoreKey> {
   await createKeyFile(path);
   const made = await readKeyFile(path);
   if (made !== undefined) return made;
-  throw new StoreKeyFileError(`the store's key file ${resolve(path)} vanished while it was being made`);
+  throw new StoreKeyFileError(`the store's key file ${resolve(path)} was deleted just after it was created`);
 }
 
 /**
@@ -71,41 +71,28 @@ async function guard<T>(file: string, run: () => Promise<T>): Promise<T> {
   } catch (error) {
     if (error instanceof StoreKeyFileError) throw error;
     const reason = error instanceof Error ? error.message : String(error);
-    throw new StoreKeyFileError(`the store's key file ${file} cannot be read or made: ${reason}`, { cause: error });
+    throw new StoreKeyFileError(`the store's key file ${file} cannot be read or created: ${reason}`, { cause: error });
   }
 }
 
 /** Reads the key file's mode and content through one handle, so that the file cannot be replaced between the check and the read. */
 async function readPrivateFile(path: string): Promise<string | undefined> {
-  let file;
-  try {
-    file = await open(path, 'r');
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return undefined;
-    throw error;
+  await using file = await ifExists(open(path, 'r'));
+  if (file === undefined) return undefined;
+  const { mode } = await file.stat();
+  if ((mode & 0o077) !== 0) {
+    throw new StoreKeyFileError(
+      `the store's key file ${path} is readable by other users (mode ${(mode & 0o777).toString(8).padStart(4, '0')}). Nothing was read. Run: chmod 600 ${path} – and consider who could have copied it.`,
+    );
   }
-  try {
-    const { mode } = await file.stat();
-    if ((mode & 0o077) !== 0) {
-      throw new StoreKeyFileError(
-        `the store's key file ${path} is readable by other users (mode ${(mode & 0o777).toString(8).padStart(4, '0')}). Nothing was read. Run: chmod 600 ${path} – and consider who could have copied it.`,
-      );
-    }
-    return await file.readFile('utf8');
-  } finally {
-    await file.close();
-  }
+  return await file.readFile('utf8');
 }
 
 /** Parses the content of a key file. `origin` says where it came from. @throws StoreKeyFileError */
 export function decodeKey(origin: string, content: string): StoreKey {
   try {
     const key = fileSchema.parse(JSON.parse(content));
-    const sealingPrivateKey = createPrivateKey({
-      key: Buffer.from(key.sealingPrivateKey, 'base64'),
-      format: 'der',
-      type: 'pkcs8',
-    });
+    const sealingPrivateKey = createPrivateKey({ key: Buffer.from(key.sealingPrivateKey, 'base64'), format: 'der', type: 'pkcs8' });
     if (sealingPrivateKey.asymmetricKeyType !== 'x25519') throw new TypeError('not an X25519 key');
     return { keyId: key.keyId, encryptionKey: createSecretKey(key.encryptionKey, 'base64'), sealingPrivateKey };
   } catch {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
-import { ClusterDeletedError, StoreVersionError } from './errors.ts';
-import { encodeJson, parseJson } from './store-json.ts';
+import { ClusterDeletedError } from './errors.ts';
+import { encodeJson, readJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 
 const tombstoneSchema = z.object({ deletedAt: z.number() });
@@ -13,13 +13,7 @@ export async function markDeleted(store: Store, uid: string, at: number): Promis
 
 /** Returns when the cluster was deleted, in epoch milliseconds, or undefined if it exists. */
 export async function readDeletedAt(store: Store, uid: string): Promise<number | undefined> {
-  const bytes = await store.get(tombstoneKey(uid));
-  if (bytes === undefined) return undefined;
-  const tombstone = tombstoneSchema.safeParse(parseJson(bytes));
-  if (tombstone.success) return tombstone.data.deletedAt;
-  throw new StoreVersionError(
-    `${tombstoneKey(uid)} marks the cluster as deleted, in an unknown format. Nothing was changed. Use the Slipway version that wrote it.`,
-  );
+  return (await readJson(store, tombstoneKey(uid), tombstoneSchema))?.deletedAt;
 }
 
 /** @throws ClusterDeletedError */

@@ -1,17 +1,16 @@
 import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
 import { removeFile } from './atomic-files.ts';
-import { SecretBoxError, StoreKeyFileError, StoreVersionError } from './errors.ts';
+import { SecretBoxError, StoreKeyFileError } from './errors.ts';
 import { describeSource, readKey, type KeySource } from './key-source.ts';
 import { createSecretBox, keyIdOf, type SecretBox } from './secret-box.ts';
-import { encodeJson, parseJson } from './store-json.ts';
+import { encodeJson, readJson } from './store-json.ts';
 import { createKeyFile } from './store-key.ts';
 
 const MARK_KEY = 'key-id.json';
 
 /** Identifies the store's key without revealing it. `fingerprint` detects a damaged key with the right ID. */
 const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
-type KeyMark = z.infer<typeof markSchema>;
 
 /**
  * Returns the SecretBox for a store, and refuses every key but the store's own: other workers could not read what a
@@ -20,7 +19,7 @@ type KeyMark = z.infer<typeof markSchema>;
  * @throws StoreKeyFileError
  */
 export async function unlockStore(store: Store, source: KeySource): Promise<SecretBox> {
-  const recorded = await readMark(store);
+  const recorded = await readJson(store, MARK_KEY, markSchema);
   // A store of an earlier release does not record the ID of its encryption key, but each of its encrypted secrets contains that ID.
   const secrets = recorded === undefined ? await sampleSecrets(store) : new Map<string, Samples>();
   const knownIds = recorded === undefined ? [...secrets.keys()] : [recorded.keyId];
@@ -37,7 +36,7 @@ export async function unlockStore(store: Store, source: KeySource): Promise<Secr
 
   if (secrets.size > 0 && !opensAny(box, secrets.get(key.keyId) ?? [])) throw other(knownIds);
   if (recorded === undefined) await store.createIfAbsent(MARK_KEY, encodeJson(own));
-  const mark = recorded ?? (await readMark(store)) ?? own;
+  const mark = recorded ?? (await readJson(store, MARK_KEY, markSchema)) ?? own;
   if (mark.fingerprint === own.fingerprint) return box;
   if (!madeFile) throw other([mark.keyId]);
   // A worker on another host has registered its key first. The key generated here has encrypted nothing, so it is deleted.
@@ -54,14 +53,6 @@ function refusal(keyIds: readonly string[], found: string): StoreKeyFileError {
       "Give this worker the key of the store's first worker: copy its keys/store.json, or set SLIPWAY_STORE_KEY_FILE, " +
       'SLIPWAY_STORE_KEY or SLIPWAY_STORE_KEY_COMMAND. If that key is lost, recover the clusters from their backups into a new store.',
   );
-}
-
-async function readMark(store: Store): Promise<KeyMark | undefined> {
-  const bytes = await store.get(MARK_KEY);
-  if (bytes === undefined) return undefined;
-  const mark = markSchema.safeParse(parseJson(bytes));
-  if (mark.success) return mark.data;
-  throw new StoreVersionError(`${MARK_KEY} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
 }
 
 type Samples = readonly { readonly key: string; readonly value: Uint8Array }[];

@@ -1,17 +1,16 @@
-import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
-import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
-import type { ClusterObservation } from '../../domain/state/observation.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
-import type { ClusterTables, KubernetesTable } from '../seams/cluster-tables.ts';
+import type { ClusterTables, KubernetesTable } from '../kubernetes/cluster-tables.ts';
+import type { createObserveActivities } from '../observe-activities.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
-import type { WorkflowHistories } from '../seams/workflow-histories.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
-import type { ClusterRecords } from '../store/cluster-records.ts';
+import type { WorkflowHistories } from '../temporal/workflow-histories.ts';
 import type { Findings } from './findings.ts';
 
-const nothingAllocated = 'nothing has been allocated for the cluster';
+export type Observe = ReturnType<typeof createObserveActivities>['observeCluster'];
+
+const nothingAllocated = 'the cluster has no network or addresses yet';
 
 /** Lists of the Kubernetes API that a support bundle contains, as tables like those of kubectl. */
 const lists: readonly (readonly [file: string, path: string])[] = [
@@ -22,29 +21,17 @@ const lists: readonly (readonly [file: string, path: string])[] = [
   ['daemonsets.txt', '/apis/apps/v1/daemonsets'],
 ];
 
-/** Collects the cluster's record and journal from the store, which exist even if Temporal has lost the cluster. */
-export async function collectStored(record: ClusterRecord, records: Pick<ClusterRecords, 'readJournal'>, found: Findings): Promise<void> {
-  found.json('store/record.json', record);
-  const journal = await found.attempt('store/journal.json', () => records.readJournal(record.identity.uid));
-  if (journal !== undefined) found.json('store/journal.json', journal);
-}
-
 /** Collects the state of the cluster's workflow, and live facts about the cluster. */
 export async function collectState(
   record: ClusterRecord,
-  deps: {
-    readonly histories: Pick<WorkflowHistories, 'askCluster'>;
-    readonly observe: (request: { cluster: { identity: ClusterIdentity; allocation: ClusterAllocation } }) => Promise<ClusterObservation>;
-  },
+  deps: { readonly histories: WorkflowHistories; readonly observe: Observe },
   found: Findings,
 ): Promise<void> {
   const { identity, allocation } = record;
-  const state = await found.attempt('state.json', () => deps.histories.askCluster(identity.name));
-  if (state !== undefined) found.json('state.json', state);
+  await found.attemptJson('state.json', () => deps.histories.askCluster(identity.name));
   if (record.deletedAt !== undefined) return undefined;
   if (allocation === undefined) return found.missing('observation.json', nothingAllocated);
-  const observation = await found.attempt('observation.json', () => deps.observe({ cluster: { identity, allocation } }));
-  if (observation !== undefined) found.json('observation.json', observation);
+  await found.attemptJson('observation.json', () => deps.observe({ cluster: { identity, allocation } }));
 }
 
 export async function collectKubernetes(
@@ -83,13 +70,6 @@ export async function collectMembers(
 function renderTable({ columns, rows }: KubernetesTable): string {
   const lines = [columns.map((column) => column.toUpperCase()), ...rows];
   const widths = columns.map((_, index) => Math.max(...lines.map((line) => (line[index] ?? '').length)));
-  return lines
-    .map(
-      (line) =>
-        `${line
-          .map((cell, index) => cell.padEnd(widths[index] ?? 0))
-          .join('   ')
-          .trimEnd()}\n`,
-    )
-    .join('');
+  const render = (line: readonly string[]): string => line.map((cell, index) => cell.padEnd(widths[index] ?? 0)).join('   ');
+  return lines.map((line) => `${render(line).trimEnd()}\n`).join('');
 }

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import type { WorkflowHistories } from '../seams/workflow-histories.ts';
+import type { WorkflowHistories } from '../temporal/workflow-histories.ts';
 import type { Findings } from './findings.ts';
 
 /** Compressed bytes of workflow histories after which one call stops collecting. The last history may exceed the limit. */

@@ -20,7 +20,7 @@ const onEvery: readonly MachineCommand[] = [
   {
     file: 'slipway-operations.txt',
     script:
-      'cd /var/lib/slipway/operations 2>/dev/null || { echo "no durable command has run here"; exit 0; }\n' +
+      'cd /var/lib/slipway/operations 2>/dev/null || { echo "Slipway has started no long-running command on this Machine"; exit 0; }\n' +
       'for each in */generation */started */*/status; do [ -e "$each" ] && echo "# $each" && cat "$each" && echo; done\n' +
       'for each in */*/stdout */*/stderr; do [ -s "$each" ] && echo "# $each" && tail -n 80 "$each" && echo; done; true',
   },

@@ -14,8 +14,9 @@ import { z } from 'zod';
 import { describeTime, type BackupSchedule } from '../../api/backup-schedule.ts';
 import { toTemporalCron } from '../../api/cron-times.ts';
 import { defined } from '../../api/defined.ts';
+import type { BackupFailure } from '../../domain/backup/backup-health.ts';
+import type { BackupScheduleView, ScheduleSource } from '../../domain/backup/backup-view.ts';
 import { isPauseOfPerson } from '../../domain/backup/pause-of-person.ts';
-import type { BackupSchedules } from '../seams/backup-schedules.ts';
 
 /** How to start a backup workflow. The worker provides this, because activities must not import workflows. */
 export type BackupStart = {
@@ -43,15 +44,27 @@ const argsSchema = z.looseObject({
 
 const resultSchema = z.looseObject({ notRemoved: z.string().exactOptional() });
 
-/** Manages the schedules in Temporal. Users can also see, pause and trigger them in its Web UI. */
-export function createBackupSchedules(deps: {
+export type BackupSchedules = ReturnType<typeof createBackupSchedules>;
+
+type Wanted = {
+  readonly cluster: { readonly name: string; readonly uid: string };
+  readonly schedule: BackupSchedule;
+  readonly source: ScheduleSource;
+  readonly actor: string;
+};
+
+/** Manages the Temporal schedules that start backups, at most one for each cluster. Users can also pause and trigger them in the Web UI. */
+export function createBackupSchedules({
+  client,
+  start,
+}: {
   readonly client: Pick<Client, 'schedule' | 'workflow'>;
   readonly start: BackupStart;
-}): BackupSchedules {
-  const { client, start } = deps;
+}) {
   const handleOf = (cluster: string): ScheduleHandle => client.schedule.getHandle(start.scheduleId(cluster));
   return {
-    async ensure({ cluster, schedule, source, actor }) {
+    /** Creates or updates the cluster's schedule. A pause or resume by the user stays unless `schedule.paused` has changed. */
+    async ensure({ cluster, schedule, source, actor }: Wanted): Promise<void> {
       const input = {
         cluster: cluster.name,
         uid: cluster.uid,
@@ -61,6 +74,7 @@ export function createBackupSchedules(deps: {
         schedule,
         source,
       };
+      const typedSearchAttributes = start.searchAttributes(cluster.name);
       const wanted: Pick<ScheduleOptions, 'spec' | 'action' | 'policies'> = {
         spec: { cronExpressions: [...toTemporalCron(schedule.cron)], ...defined({ timezone: schedule.timeZone }) },
         action: {
@@ -69,8 +83,8 @@ export function createBackupSchedules(deps: {
           taskQueue: start.taskQueue,
           workflowId: start.workflowId(cluster.name),
           args: [input],
-          typedSearchAttributes: start.searchAttributes(cluster.name),
-          staticSummary: `${cluster.name}: backup by the clock (${describeTime(schedule)})`,
+          typedSearchAttributes,
+          staticSummary: `${cluster.name}: scheduled backup (${describeTime(schedule)})`,
           // Ends a backup that no worker continues, because later ones would never start.
           workflowExecutionTimeout: '24 hours',
         },
@@ -81,13 +95,7 @@ export function createBackupSchedules(deps: {
       const state = { paused: schedule.paused === true, note: noteOf(schedule, actor) };
       try {
         const memo = { cluster: cluster.name };
-        await client.schedule.create({
-          scheduleId: start.scheduleId(cluster.name),
-          ...wanted,
-          state,
-          memo,
-          typedSearchAttributes: start.searchAttributes(cluster.name),
-        });
+        await client.schedule.create({ scheduleId: start.scheduleId(cluster.name), ...wanted, state, memo, typedSearchAttributes });
       } catch (error) {
         if (!(error instanceof ScheduleAlreadyRunning)) throw error;
         // Leaves an up-to-date backup schedule untouched, so that a pause or resume by the user stays.
@@ -96,21 +104,17 @@ export function createBackupSchedules(deps: {
           const last = readInput(before);
           const stays =
             last?.uid === cluster.uid && isPauseOfPerson({ last: last.schedule, wanted: schedule, pausedNow: before.state.paused });
-          return {
-            ...wanted,
-            state: { ...before.state, ...(stays ? {} : state) },
-            typedSearchAttributes: start.searchAttributes(cluster.name),
-          };
+          return { ...wanted, state: { ...before.state, ...(stays ? {} : state) }, typedSearchAttributes };
         });
       }
     },
 
-    async remove(cluster) {
-      await ifThere(() => handleOf(cluster).delete());
+    async remove(cluster: string): Promise<void> {
+      await ifThere(handleOf(cluster).delete());
     },
 
-    async find(cluster) {
-      const found = await ifThere(() => handleOf(cluster).describe());
+    async find(cluster: string): Promise<BackupScheduleView | undefined> {
+      const found = await ifThere(handleOf(cluster).describe());
       const input = found === undefined ? undefined : readInput(found);
       if (found === undefined || input === undefined) return undefined;
       return {
@@ -124,22 +128,14 @@ export function createBackupSchedules(deps: {
       };
     },
 
-    async pause(cluster, paused, note) {
-      const handle = handleOf(cluster);
-      return (await ifThere(async () => (paused ? handle.pause(note) : handle.unpause(note)).then(() => true))) ?? false;
-    },
+    /** Pauses or resumes the schedule; Temporal shows `note` with it. @returns false if there is no schedule */
+    pause: (cluster: string, paused: boolean, note: string) => succeeds(handleOf(cluster)[paused ? 'pause' : 'unpause'](note)),
 
-    async trigger(cluster) {
-      return (
-        (await ifThere(async () =>
-          handleOf(cluster)
-            .trigger(ScheduleOverlapPolicy.SKIP)
-            .then(() => true),
-        )) ?? false
-      );
-    },
+    /** Starts a backup now, unless one is running. @returns false if there is no schedule */
+    trigger: (cluster: string) => succeeds(handleOf(cluster).trigger(ScheduleOverlapPolicy.SKIP)),
 
-    async findFailure(cluster) {
+    /** Returns the failure of the cluster's most recently ended backup, scheduled or not; undefined if it succeeded. */
+    async findFailure(cluster: string): Promise<BackupFailure | undefined> {
       const query = `WorkflowType='${start.workflowType}' AND ClusterName='${cluster}' AND ExecutionStatus!='Running'`;
       // Temporal lists the most recently ended run first. If that one succeeded, there is no current failure.
       for await (const { workflowId, runId, status, startTime } of client.workflow.list({ query, pageSize: 1 })) {
@@ -172,9 +168,13 @@ function readInput({ action }: ScheduleDescription): z.infer<typeof argsSchema> 
   return argsSchema.safeParse(args[0]).data;
 }
 
-async function ifThere<T>(work: () => Promise<T>): Promise<T | undefined> {
+async function succeeds(call: Promise<void>): Promise<boolean> {
+  return (await ifThere(call.then(() => true))) ?? false;
+}
+
+async function ifThere<T>(call: Promise<T>): Promise<T | undefined> {
   try {
-    return await work();
+    return await call;
   } catch (error) {
     if (error instanceof ScheduleNotFoundError) return undefined;
     throw error;

@@ -1,12 +1,16 @@
-import { WorkflowNotFoundError, type Client } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import { defaultPayloadConverter, type Payload, type SearchAttributePair } from '@temporalio/common';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { OlderWorkflow, OlderWorkflows } from '../seams/older-workflows.ts';
+import { ifFound } from './lookups.ts';
 
 type HistoryPage = Awaited<ReturnType<Client['workflowService']['getWorkflowExecutionHistoryReverse']>>;
 type HistoryEvent = NonNullable<NonNullable<HistoryPage['history']>['events']>[number];
+
+/** A running workflow that an older Slipway version started. This version cannot replay its history. */
+export type OlderWorkflow = { readonly workflowId: string; readonly runId: string; readonly type: string };
+export type OlderWorkflows = ReturnType<typeof createOlderWorkflows>;
 
 /** How to start workflows of this version. The worker provides this, because activities must not import workflows. */
 export type TakeOverStart = {
@@ -37,7 +41,7 @@ const stateSchema = z.looseObject({
 });
 
 /** Reads the histories of older workflows as data, without replaying them. */
-export function createOlderWorkflows({ client, start }: { readonly client: Client; readonly start: TakeOverStart }): OlderWorkflows {
+export function createOlderWorkflows({ client, start }: { readonly client: Client; readonly start: TakeOverStart }) {
   const { namespace } = client.options;
 
   /** Yields the events of a workflow run, newest first. */
@@ -65,7 +69,7 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
   };
 
   return {
-    async find() {
+    async find(): Promise<readonly OlderWorkflow[]> {
       const found: OlderWorkflow[] = [];
       for await (const { workflowId, runId, type, taskQueue } of client.workflow.list({ query: "ExecutionStatus = 'Running'" })) {
         if (start.isOlder(taskQueue)) found.push({ workflowId, runId, type });
@@ -73,7 +77,8 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
       return found;
     },
 
-    async readState(run) {
+    /** Returns the last recorded state of the cluster, or undefined if its workflow never accepted a manifest. */
+    async readState(run: OlderWorkflow): Promise<ClusterState | undefined> {
       for await (const event of eventsBackwards(run)) {
         const payloads = recordedPayloads(event);
         if (payloads === undefined) continue;
@@ -89,15 +94,12 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
       return undefined;
     },
 
-    async end(workflowId) {
-      try {
-        await client.workflow.getHandle(workflowId).terminate(reason);
-      } catch (error) {
-        if (!(error instanceof WorkflowNotFoundError)) throw error;
-      }
+    async end(workflowId: string): Promise<void> {
+      await ifFound(client.workflow.getHandle(workflowId).terminate(reason));
     },
 
-    async beginAnew(run, state) {
+    /** Atomically replaces an older version's workflow run with a new one, which starts from `state`, or else from the old run's input. */
+    async beginAnew(run: OlderWorkflow, state?: ClusterState): Promise<void> {
       const args = state === undefined ? [...(await readInput(run))] : [{ name: state.identity.name, state }];
       await client.workflow.start(run.type, {
         workflowId: run.workflowId,

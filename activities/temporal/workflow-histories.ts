@@ -1,17 +1,21 @@
 import type { WorkflowClient } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
-import type { WorkflowHistories, WorkflowRun } from '../seams/workflow-histories.ts';
 
-/** Reads workflow histories from Temporal. Its list leaves out the CLI's requests that only read (ADR 26). */
+/** `status` is Temporal's name: "RUNNING", "COMPLETED", "FAILED" … */
+type WorkflowRun = { readonly workflowId: string; readonly runId: string; readonly type: string; readonly status: string };
+export type WorkflowHistories = ReturnType<typeof createWorkflowHistories>;
+
+/** Reads the histories of a cluster's workflows from Temporal. */
 export function createWorkflowHistories(deps: {
   readonly client: WorkflowClient;
   readonly clusterWorkflowId: (cluster: string) => string;
   /** Name of the query that returns the state of a running cluster's workflow. */
   readonly clusterQuery: string;
-}): WorkflowHistories {
+}) {
   const { client } = deps;
   return {
-    async list(cluster, limit) {
+    /** Lists the newest runs of the cluster's workflow and its steps, newest first. Leaves out requests that only read (ADR 26). */
+    async list(cluster: string, limit: number): Promise<readonly WorkflowRun[]> {
       const id = deps.clusterWorkflowId(cluster);
       const query = `WorkflowId = '${id}' OR WorkflowId STARTS_WITH '${id}/'`;
       const runs: WorkflowRun[] = [];
@@ -21,10 +25,11 @@ export function createWorkflowHistories(deps: {
       }
       return runs;
     },
-    async fetch({ workflowId, runId }) {
-      const history: unknown = JSON.parse(historyToJSON(await client.getHandle(workflowId, runId).fetchHistory()));
-      return history;
+    /** Returns the history in the JSON form that Temporal's tools write and replay. Secrets are not removed. */
+    async fetch({ workflowId, runId }: WorkflowRun): Promise<unknown> {
+      return JSON.parse(historyToJSON(await client.getHandle(workflowId, runId).fetchHistory()));
     },
-    askCluster: (cluster) => client.getHandle(deps.clusterWorkflowId(cluster)).query<unknown>(deps.clusterQuery),
+    /** Queries the cluster's workflow for its state. @throws if there is no such workflow */
+    askCluster: (cluster: string) => client.getHandle(deps.clusterWorkflowId(cluster)).query<unknown>(deps.clusterQuery),
   };
 }

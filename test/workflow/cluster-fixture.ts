@@ -3,7 +3,7 @@ import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import { isGrpcDeadlineError, ServiceError, WithStartWorkflowOperation, type WorkflowHandle } from '@temporalio/client';
 import type { WorkerOptions } from '@temporalio/worker';
 import { expect } from 'vitest';
-import { createStepLookup } from '../../activities/temporal/step-lookup.ts';
+import { createStepLookup } from '../../activities/temporal/lookups.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { generateManifest } from '../../api/generate/manifest.ts';
 import { parseManifest } from '../../api/read/parse-manifest.ts';

@@ -10,6 +10,7 @@ import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
 import type { createRequestActivities } from '../../activities/request-activities.ts';
 import type { createSupportActivities } from '../../activities/support-activities.ts';
+import type { StepLookup } from '../../activities/temporal/lookups.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
@@ -21,7 +22,6 @@ import { healthyFacts } from '../healthy-facts.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import type { KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
-import type { StepLookup } from '../../activities/seams/step-lookup.ts';
 
 type ControlActivities = ReturnType<typeof createRecordActivities> &
   ReturnType<typeof createRequestActivities> &

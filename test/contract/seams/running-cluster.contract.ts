@@ -6,12 +6,10 @@ import { removeStaticPodsOfLostNodes } from '../../../activities/kubernetes/lost
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import type { SnapshotPart } from '../../../activities/seams/etcd-snapshots.ts';
 import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
-import type { BootstrapRole, KubeadmStage } from '../../../domain/kubeadm/scripts.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
 import { releaseOf, versions } from '../../../node-image/versions.mjs';
-import type { ContractWorld } from './world.ts';
+import { quiet, type ContractWorld } from './world.ts';
 
-const quiet = (): void => undefined;
 /** An image that every real machine contains, so that nothing is pulled. */
 const image = `registry.k8s.io/pause:${releaseOf(versions.kubernetes).pause}`;
 const deployment = (name: string, replicas: number): DeliveredObject => ({
@@ -74,29 +72,12 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
   });
   afterAll(() => world.remove());
 
-  const run = (machine: Machine, stage: KubeadmStage, generation: number) =>
-    world.bootstrapper.run(
-      world.target(machine),
-      { stage, machine, options: world.options(machine), generation },
-      { signal: world.signal, onOutput: quiet },
-    );
-  const serve = async (...machines: readonly Machine[]): Promise<void> => {
-    const backends = machines.map(({ name, address }) => ({ name, address, port: world.apiServerPort }));
-    await world.endpoint.setBackends(world.scope, backends, world.signal);
-  };
-  const join = async (machine: Machine, role: BootstrapRole, stages: readonly KubeadmStage[], generation = 1001): Promise<void> => {
-    await world.writeBootstrapData(machine, role);
-    for (const stage of stages) expect(await run(machine, stage, generation)).toMatchObject({ exitCode: 0 });
-  };
   const reset = (machine: Machine, resetStep: number) =>
     world.bootstrapper.reset(
       world.target(machine),
       { step: resetStep, generation: resetStep * 1000 + 1 },
       { signal: world.signal, onOutput: quiet },
     );
-  const untilReady = async (): Promise<void> => {
-    while (!(await world.workload.isReady(world.access, world.signal))) await delay(100, undefined, { signal: world.signal });
-  };
 
   const observe = () => world.members.observe(world.target(first), world.signal);
   const healthyComponents = async () => {
@@ -118,20 +99,20 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
 
   describe('bootstrapping a Machine with kubeadm', () => {
     test('kubeadm fails without bootstrap data, and a repeated request returns the same failure', async () => {
-      await serve(first);
-      const failed = await run(first, 'init', 11_001);
+      await world.serve(first);
+      const failed = await world.run(first, 'init', 11_001);
       expect(failed.exitCode).not.toBe(0);
       expect(failed.stdout + failed.stderr).toContain('kubeadm.yaml');
-      expect((await run(first, 'init', 11_002)).exitCode).toBe(failed.exitCode);
+      expect((await world.run(first, 'init', 11_002)).exitCode).toBe(failed.exitCode);
     });
 
     test('after a reset and with bootstrap data, init succeeds; a repeated request returns its result, and an older attempt is refused', async () => {
       for (let time = 0; time < 2; time += 1) expect(await reset(first, 10)).toMatchObject({ exitCode: 0 });
       await world.writeBootstrapData(first, 'init');
-      expect(await run(first, 'init', 12_001)).toMatchObject({ exitCode: 0 });
-      expect(await run(first, 'init', 13_001)).toMatchObject({ exitCode: 0 });
+      expect(await world.run(first, 'init', 12_001)).toMatchObject({ exitCode: 0 });
+      expect(await world.run(first, 'init', 13_001)).toMatchObject({ exitCode: 0 });
       await expect(run(first, 'init', 12_002)).rejects.toMatchObject({ name: 'FencedAttemptError' });
-      await untilReady();
+      await world.untilApiAnswers();
     });
   });
 
@@ -153,7 +134,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
 
     test('with a network add-on, the first Node becomes Ready and reports its kubelet version', async () => {
       await world.installNetwork();
-      const node = await world.workload.waitForNodeReady(world.access, first.name, { signal: world.signal, onProgress: quiet });
+      const node = await world.untilReady(first);
       expect(node).toMatchObject({ name: first.name, ready: 'True', kubeletVersion: first.version });
       expect(Math.abs(Date.now() - node.readySince)).toBeLessThan(10 * 60_000);
       expect(await world.workload.listNodes(world.access, world.signal)).toHaveLength(1);
@@ -219,16 +200,16 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
 
     test('a second control plane joins in three commands, and votes after the second', async () => {
-      await join(second, 'join-control-plane', ['prepare', 'etcd']);
+      await world.join(second, 'join-control-plane', ['prepare', 'etcd']);
       expect((await observe()).map(({ name, learner }) => [name, learner])).toEqual(
         expect.arrayContaining([
           [first.name, false],
           [second.name, false],
         ]),
       );
-      await serve(first, second);
-      expect(await run(second, 'serve', 1001)).toMatchObject({ exitCode: 0 });
-      await world.workload.waitForNodeReady(world.access, second.name, { signal: world.signal, onProgress: quiet });
+      await world.serve(first, second);
+      expect(await world.run(second, 'serve', 1001)).toMatchObject({ exitCode: 0 });
+      await world.untilReady(second);
       const up = async () => (await world.endpoint.listBackends(world.scope, world.signal)).map(({ state }) => state);
       await expect.poll(up).toEqual(['up', 'up']);
     });
@@ -250,13 +231,13 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
 
     test('a member can be removed, and the others still work', async () => {
-      await serve(first);
+      await world.serve(first);
       const gone = (await observe()).find(({ name }) => name === second.name);
       await expect
         .poll(async () => world.members.remove(world.target(first), gone?.id ?? '', world.signal).then(() => 'removed', String))
         .toBe('removed');
       expect(await observe()).toMatchObject([{ name: first.name, healthy: true, leader: true }]);
-      await untilReady();
+      await world.untilApiAnswers();
     });
   });
 
@@ -300,17 +281,17 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
 
   describe('draining and deleting Nodes', () => {
     test('a worker Machine that was reset with kubeadm joins again only after its old Node was deleted', async () => {
-      await join(worker, 'join-worker', ['join']);
-      await world.workload.waitForNodeReady(world.access, worker.name, { signal: world.signal, onProgress: quiet });
+      await world.join(worker, 'join-worker', ['join']);
+      await world.untilReady(worker);
       expect(await reset(worker, 11)).toMatchObject({ exitCode: 0 });
       await world.writeBootstrapData(worker, 'join-worker');
-      const refused = await run(worker, 'join', 12_001);
+      const refused = await world.run(worker, 'join', 12_001);
       expect(refused.exitCode).not.toBe(0);
       expect(refused.stdout + refused.stderr).toContain(
         `a Node with name "${worker.name}" and status "Ready" already exists in the cluster`,
       );
       // Files left by the failed first attempt make kubeadm join fail until the Machine is reset.
-      const inItsWay = await run(worker, 'join', 13_001);
+      const inItsWay = await world.run(worker, 'join', 13_001);
       expect(inItsWay.stdout + inItsWay.stderr).toContain('/etc/kubernetes/bootstrap-kubelet.conf already exists');
       expect(await reset(worker, 12)).toMatchObject({ exitCode: 0 });
       await world.maintenance.deleteNode(world.access, worker.name, world.signal);
@@ -320,10 +301,10 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       const hasBegun = (generation: number) =>
         world.bootstrapper.hasBegun(world.target(worker), { stage: 'join', generation }, world.signal);
       expect(await hasBegun(14_001)).toBe(false);
-      await join(worker, 'join-worker', ['join'], 14_001);
+      await world.join(worker, 'join-worker', ['join'], 14_001);
       // The join has succeeded, so a retry runs neither kubeadm join again nor the writing of its files.
       expect([await hasBegun(14_002), await hasBegun(15_001)]).toEqual([true, true]);
-      await world.workload.waitForNodeReady(world.access, worker.name, { signal: world.signal, onProgress: quiet });
+      await world.untilReady(worker);
       await world.workload.apply(
         world.access,
         [deployment('web', 2), deployment('free', 1), budget('guard', { minAvailable: 2 })],
@@ -435,17 +416,12 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
 
     test('another Machine restores the cluster from the snapshot, with one etcd member and the Nodes that the snapshot has', async () => {
-      await serve(third);
+      await world.serve(third);
       await world.writeBootstrapData(third, 'init');
-      const restore = (generation: number) =>
-        world.bootstrapper.run(
-          world.target(third),
-          { stage: 'restore', machine: third, options: world.options(third), generation, backup: id },
-          { signal: world.signal, onOutput: quiet },
-        );
-      expect(await restore(1001)).toMatchObject({ exitCode: 0 });
-      expect(await restore(1002)).toMatchObject({ exitCode: 0 });
-      await untilReady();
+      for (const generation of [1001, 1002]) {
+        expect(await world.run(third, 'restore', generation, { backup: id })).toMatchObject({ exitCode: 0 });
+      }
+      await world.untilApiAnswers();
       expect(await world.members.observe(world.target(third), world.signal)).toMatchObject([
         { name: third.name, learner: false, peerUrls: [`https://${third.address}:2380`] },
       ]);

@@ -1,14 +1,11 @@
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { removeStaticPodsOfLostNodes } from '../../../activities/kubernetes/lost-static-pods.ts';
 import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
-import type { BootstrapRole, KubeadmStage } from '../../../domain/kubeadm/scripts.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
 import { releaseOf, versions } from '../../../node-image/versions.mjs';
 import type { ContractWorld } from './world.ts';
 
-const quiet = (): void => undefined;
 const etcdOf = (version: string): string => releaseOf(version).etcd.slice(1);
 const reference = ({ name, uid }: Machine) => ({ machine: name, machineUid: uid });
 const older = releaseBefore;
@@ -32,28 +29,13 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
     next = { ...(await world.name('cp-2', 'control-plane')), version: newer };
     worker = { ...(await world.name('w-1', 'worker')), version: older };
     await Promise.all([old, next, worker].map((machine) => world.provision(machine)));
-    await serve(old);
-    await join(old, 'init', ['init']);
-    while (!(await world.workload.isReady(world.access, world.signal))) await delay(100, undefined, { signal: world.signal });
+    await world.serve(old);
+    await world.join(old, 'init', ['init']);
+    await world.untilApiAnswers();
     await world.installNetwork();
   });
   afterAll(() => world.remove());
 
-  const serve = async (...machines: readonly Machine[]): Promise<void> => {
-    const backends = machines.map(({ name, address }) => ({ name, address, port: world.apiServerPort }));
-    await world.endpoint.setBackends(world.scope, backends, world.signal);
-  };
-  const join = async (machine: Machine, role: BootstrapRole, stages: readonly KubeadmStage[]): Promise<void> => {
-    await world.writeBootstrapData(machine, role);
-    for (const stage of stages) {
-      const command = { stage, machine, options: world.options(machine), generation: 1001 };
-      expect(await world.bootstrapper.run(world.target(machine), command, { signal: world.signal, onOutput: quiet })).toMatchObject({
-        exitCode: 0,
-      });
-    }
-  };
-  const ready = (machine: Machine) =>
-    world.workload.waitForNodeReady(world.access, machine.name, { signal: world.signal, onProgress: quiet });
   const memberVersions = async () => {
     const members = await world.members.observe(world.target(next), world.signal);
     return Object.fromEntries(members.map(({ name, version }) => [name, version]));
@@ -88,16 +70,16 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
     });
 
     test('the new control plane joins the old one with a newer etcd', async () => {
-      await join(next, 'join-control-plane', ['prepare', 'etcd']);
-      await serve(old, next);
-      await join(next, 'join-control-plane', ['serve']);
-      expect(await ready(next)).toMatchObject({ kubeletVersion: newer });
+      await world.join(next, 'join-control-plane', ['prepare', 'etcd']);
+      await world.serve(old, next);
+      await world.join(next, 'join-control-plane', ['serve']);
+      expect(await world.untilReady(next)).toMatchObject({ kubeletVersion: newer });
       expect(await memberVersions()).toEqual({ [old.name]: etcdOf(older), [next.name]: etcdOf(newer) });
     });
 
     test('a worker of the older version can still join', async () => {
-      await join(worker, 'join-worker', ['join']);
-      expect(await ready(worker)).toMatchObject({ kubeletVersion: older });
+      await world.join(worker, 'join-worker', ['join']);
+      expect(await world.untilReady(worker)).toMatchObject({ kubeletVersion: older });
     });
 
     test('upgrading the add-ons fails while an old control plane is left, and changes nothing', async () => {
@@ -111,7 +93,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       const { members, machines, maintenance, bootstrapper, scope, access, signal } = world;
       const { id = '' } = (await members.observe(world.target(next), signal)).find(({ name }) => name === old.name) ?? {};
       const own = (await members.observe(world.target(next), signal)).find(({ name }) => name === next.name);
-      await serve(next);
+      await world.serve(next);
       await members.moveLeader(world.target(next), own?.id ?? '', signal);
       await bootstrapper.stopApiServer(world.target(old), signal);
       await expect.poll(() => members.remove(world.target(next), id, signal).then(() => 'removed', String)).toBe('removed');

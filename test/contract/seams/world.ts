@@ -2,8 +2,10 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import Docker from 'dockerode';
+import { expect } from 'vitest';
 import { byProvider } from '../../../activities/by-provider.ts';
 import { flannelObjects } from '../../../activities/addons/flannel.ts';
 import { createBootstrapDataWriter } from '../../../activities/kubeadm/bootstrap-data.ts';
@@ -11,65 +13,30 @@ import { createApiClients } from '../../../activities/kubernetes/api-client.ts';
 import { apiAccess } from '../../../activities/kubernetes/api-access.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import type { SshTarget } from '../../../activities/seams/command-runner.ts';
-import type { Infrastructure, Provider } from '../../../activities/seams/provider.ts';
-import type { ApiAccess, Whereabouts } from '../../../activities/seams/workload-cluster.ts';
+import type { Infrastructure } from '../../../activities/seams/provider.ts';
+import type { Whereabouts } from '../../../activities/seams/workload-cluster.ts';
 import { sshTarget } from '../../../activities/ssh/ssh-target.ts';
-import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
-import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { directoryAddress } from '../../../api/store-address.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { createUpgradeActivities } from '../../../activities/upgrade-activities.ts';
 import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster, DesiredEndpoint } from '../../../api/desired-cluster.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { providerOf } from '../../../api/provider-name.ts';
-import type { ClusterAllocation } from '../../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../../domain/state/identity.ts';
-import { kubeadmOptions, type KubeadmOptions } from '../../../domain/kubeadm/kubeadm-options.ts';
-import type { BootstrapRole } from '../../../domain/kubeadm/scripts.ts';
+import { kubeadmOptions } from '../../../domain/kubeadm/kubeadm-options.ts';
+import type { BootstrapRole, KubeadmStage } from '../../../domain/kubeadm/scripts.ts';
 import type { Machine, MachineRole } from '../../../domain/state/machine.ts';
 import type { NodeState } from '../../../domain/node/node-update.ts';
-import { flannelImage, releaseOf, supportedMinors, versions } from '../../../node-image/versions.mjs';
+import { flannelImage, versions } from '../../../node-image/versions.mjs';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
-import { createProviderLookup, createProviders, overSsh } from '../../../workers/providers.ts';
+import { createProviderLookup, createProviders, overSsh, etcdImageTag } from '../../../workers/providers.ts';
+import { openTestStore } from '../../integration/store/open-store.ts';
 
 /** Fixture of the contract tests: one cluster and the worker's implementations for it, real or simulated depending on its manifest. */
-export type ContractWorld = Provider & {
-  readonly cluster: ClusterIdentity;
-  readonly allocation: ClusterAllocation;
-  readonly scope: { readonly cluster: ClusterIdentity; readonly allocation: ClusterAllocation };
-  readonly access: ApiAccess;
-  readonly apiServerPort: number;
-  readonly desired: DesiredCluster;
-  readonly signal: AbortSignal;
-  /** Returns a Machine with a name, an address and a port, which does not exist yet. */
-  readonly name: (suffix: string, role: MachineRole) => Promise<Machine>;
-  /** Creates the Machine, and waits until SSH reaches it. */
-  readonly provision: (machine: Machine) => Promise<void>;
-  readonly target: (machine: Machine) => SshTarget;
-  readonly options: (machine: Machine) => KubeadmOptions;
-  /** Writes the bootstrap data for that role as the worker's activity does. */
-  readonly writeBootstrapData: (machine: Machine, role: BootstrapRole) => Promise<void>;
-  /** Installs the network add-on, without which no Node is Ready. */
-  readonly installNetwork: () => Promise<void>;
-  readonly uploadConfig: (
-    machine: Machine,
-    upgrade: { readonly version: string; readonly node: string; readonly step: number },
-  ) => Promise<void>;
-  readonly upgradeAddons: (machine: Machine, upgrade: { readonly version: string; readonly step: number }) => Promise<void>;
-  readonly readNode: (node: string) => Promise<NodeState>;
-  /** Returns the data from which an installation that has lost its store can find the cluster. */
-  readonly whereabouts: () => Promise<Whereabouts>;
-  /** Switches the Machine off without a shutdown. */
-  readonly powerOff: (machine: Machine) => Promise<void>;
-  readonly markDeleted: () => Promise<void>;
-  readonly remove: () => Promise<void>;
-};
+export type ContractWorld = Awaited<ReturnType<typeof createContractWorld>>;
 
-export type Backend = {
+type Backend = {
   readonly inMemory: boolean;
   /** Path of the file with the simulator's address and credentials. Real clusters do not use it. */
   readonly simulatorAccess: string;
@@ -80,16 +47,13 @@ export type Backend = {
   readonly hosts?: (access: HostAccess) => Promise<void>;
   /** Endpoint of a cluster on SSH hosts. */
   readonly endpoint?: DesiredEndpoint;
-  /** Reads the state of a Node if there is no API server to ask. */
-  readonly readNode?: (cluster: ClusterIdentity, node: string) => Promise<NodeState>;
 };
 
-export async function createContractWorld(backend: Backend): Promise<ContractWorld> {
+export const quiet = (): void => undefined;
+
+export async function createContractWorld(backend: Backend) {
   const folder = await mkdtemp(join(tmpdir(), 'slipway-seams-'));
-  const store = await openFileStore(join(folder, 'store'));
-  const box = createSecretBox(await loadStoreKey(join(folder, 'key.json')));
-  const records = createClusterRecords(store);
-  const secrets = createClusterSecrets({ store, box });
+  const { store, box, records, secrets } = await openTestStore(folder);
   const credentials = createCredentials({ secrets, now: Date.now });
   const config = {
     store: directoryAddress(folder),
@@ -104,22 +68,16 @@ export async function createContractWorld(backend: Backend): Promise<ContractWor
   const hosts = createHostAccess({ store, box, docker });
   await backend.hosts?.(hosts);
   const providers = createProviders({ config, docker, store, records, secrets, apiClients, hosts });
-  const { third } = backend;
+  const third = backend.third?.((uid) => records.isDeleted(uid), hosts);
   const outside =
     third === undefined
       ? byProvider(providers, { ofCluster: createProviderLookup(records), ofSpec: providerOf })
       : byProvider(
-          {
-            ...providers,
-            third: overSsh(
-              third((uid) => records.isDeleted(uid), hosts),
-              { secrets, apiClients },
-            ),
-          },
+          { ...providers, third: overSsh(third, { secrets, apiClients }) },
           { ofCluster: async () => 'third', ofSpec: () => 'third' },
         );
   const writeBootstrapData = createBootstrapDataWriter({ bootstrapper: outside.bootstrapper, secrets, credentials, etcdImageTag });
-  const upgrade = createUpgradeActivities({ ...outside, credentials, etcdImageTag });
+  const upgrade = createUpgradeActivities({ ...outside, secrets, credentials, etcdImageTag });
 
   const cluster = { installation: store.id, name: `seams-${randomBytes(3).toString('hex')}`, uid: randomUUID() };
   const desired = { ...describeCluster(cluster.name, backend.inMemory), ...defined({ endpoint: backend.endpoint }) };
@@ -137,18 +95,33 @@ export async function createContractWorld(backend: Backend): Promise<ContractWor
   let address = 10;
   const task = (machine: Machine) => ({ ...scope, machine });
   const target = (machine: Machine): SshTarget => sshTarget(task(machine));
+  const access = apiAccess(scope);
+  const options = (machine: Machine) => kubeadmOptions(desired, machine, 'join');
+  const run = (machine: Machine, stage: KubeadmStage, generation: number, more: { readonly backup?: string } = {}) =>
+    outside.bootstrapper.run(
+      target(machine),
+      { stage, machine, options: options(machine), generation, ...more },
+      { signal, onOutput: quiet },
+    );
+  const writeData = async (machine: Machine, role: BootstrapRole): Promise<void> => {
+    await new MockActivityEnvironment().run(() => writeBootstrapData({ ...task(machine), desired, role }));
+  };
   return {
     ...outside,
     cluster,
     allocation,
     scope,
-    access: apiAccess(scope),
+    access,
     apiServerPort,
     desired,
     signal,
     target,
-    options: (machine) => kubeadmOptions(desired, machine, 'join'),
-    async name(suffix, role) {
+    /** Runs a stage of kubeadm. */
+    run,
+    /** Writes the bootstrap data for that role as the worker's activity does. */
+    writeBootstrapData: writeData,
+    /** Returns a Machine with a name, an address and a port, which does not exist yet. */
+    name: async (suffix: string, role: MachineRole): Promise<Machine> => {
       const name = `${cluster.name}-${suffix}`;
       const places = await outside.addresses.claimPlaces({ cluster, names: [name] });
       const owner = role === 'control-plane' ? desired.controlPlane.name : (desired.machineDeployments[0]?.name ?? '');
@@ -168,49 +141,58 @@ export async function createContractWorld(backend: Backend): Promise<ContractWor
         phaseSince: now,
       };
     },
-    async provision(machine) {
+    /** Creates the Machine, and waits until SSH reaches it. */
+    async provision(machine: Machine): Promise<void> {
       const [sshAuthorizedKey, { privateKey: sshHostKey }] = await Promise.all([
         secrets.ensureSshKey(cluster),
         secrets.ensureHostKey(cluster.uid, machine.uid),
       ]);
       const { name, uid: machineUid, infrastructure: spec, ...facts } = machine;
       await outside.machines.ensure({ ...scope, ...facts, machine: name, machineUid, spec, sshAuthorizedKey, sshHostKey }, signal);
-      await outside.machines.install?.(
-        { ...scope, machine: name, machineUid, version: machine.version, onProgress: () => undefined },
-        signal,
-      );
-      await outside.waitForSsh(target(machine), { signal, timeoutMs: 600_000, onProgress: () => undefined });
+      await outside.machines.install?.({ ...scope, machine: name, machineUid, version: machine.version, onProgress: quiet }, signal);
+      await outside.waitForSsh(target(machine), { signal, timeoutMs: 600_000, onProgress: quiet });
     },
-    async writeBootstrapData(machine, role) {
-      await new MockActivityEnvironment().run(() => writeBootstrapData({ ...task(machine), desired, role }));
+    /** Writes the bootstrap data, and expects these stages to succeed. */
+    async join(machine: Machine, role: BootstrapRole, stages: readonly KubeadmStage[], generation = 1001): Promise<void> {
+      await writeData(machine, role);
+      for (const stage of stages) expect(await run(machine, stage, generation)).toMatchObject({ exitCode: 0 });
     },
-    async installNetwork() {
+    /** Makes these Machines the load balancer's backends. */
+    async serve(...machines: readonly Machine[]): Promise<void> {
+      const backends = machines.map((machine) => ({ name: machine.name, address: machine.address, port: apiServerPort }));
+      await outside.endpoint.setBackends(scope, backends, signal);
+    },
+    async untilApiAnswers(): Promise<void> {
+      while (!(await outside.workload.isReady(access, signal))) await delay(100, undefined, { signal });
+    },
+    untilReady: (machine: Machine) => outside.workload.waitForNodeReady(access, machine.name, { signal, onProgress: quiet }),
+    /** Installs the network add-on, without which no Node is Ready. */
+    async installNetwork(): Promise<void> {
       const apiServer = { address: allocation.loadBalancerAddress, port: apiServerPort };
-      await outside.workload.apply(apiAccess(scope), flannelObjects({ podCIDR, image: flannelImage, apiServer }), signal);
+      await outside.workload.apply(access, flannelObjects({ podCIDR, image: flannelImage, apiServer }), signal);
     },
-    async uploadConfig(machine, upload) {
+    async uploadConfig(machine: Machine, upload: { version: string; node: string; step: number }): Promise<void> {
       await new MockActivityEnvironment().run(() =>
         upgrade.uploadConfig({ ...task(machine), desired, generation: upload.step * 10 + 1, ...upload }),
       );
     },
-    async upgradeAddons(machine, addons) {
+    async upgradeAddons(machine: Machine, addons: { version: string; step: number }): Promise<void> {
       await new MockActivityEnvironment().run(() =>
         upgrade.upgradeAddons({ ...task(machine), desired, generation: addons.step * 10 + 1, ...addons }),
       );
     },
-    async readNode(node) {
-      if (backend.readNode !== undefined) return backend.readNode(cluster, node);
-      const { core } = await apiClients(apiAccess(scope));
-      const { metadata, spec } = await core(signal).readNode({ name: node });
-      return { labels: metadata?.labels ?? {}, annotations: metadata?.annotations ?? {}, taints: spec?.taints ?? [] };
+    async readNode(node: string): Promise<NodeState> {
+      return (await outside.workload.readNodes(access, signal)).find(({ name }) => name === node) ?? expect.unreachable(`no Node ${node}`);
     },
-    async whereabouts() {
+    /** Returns the data from which an installation that has lost its store can find the cluster. */
+    async whereabouts(): Promise<Whereabouts> {
       const { infrastructure } = desired.controlPlane;
       const { ca } = await secrets.loadPki(cluster.uid);
-      const servers = ['https://127.0.0.1:1', apiAccess(scope).server];
+      const servers = ['https://127.0.0.1:1', access.server];
       return { uid: cluster.uid, servers, caCertificate: ca.certificatePem, infrastructure };
     },
-    powerOff: (machine) => backend.powerOff(cluster, machine),
+    /** Switches the Machine off without a shutdown. */
+    powerOff: (machine: Machine) => backend.powerOff(cluster, machine),
     markDeleted: () => records.markDeleted(cluster.uid, Date.now()),
     async remove() {
       await records.markDeleted(cluster.uid, Date.now());
@@ -227,11 +209,4 @@ function describeCluster(name: string, inMemory: boolean): DesiredCluster {
   const parsed = parseManifest(inMemory ? manifest.replaceAll(/docker: *(\{\})?/g, 'inMemory: {}') : manifest);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return parsed.cluster;
-}
-
-function etcdImageTag(kubernetesVersion: string): string | undefined {
-  // Simulated clusters and clusters with a customImage may have a version for which no etcd version is known.
-  if (!supportedMinors().some((minor) => kubernetesVersion.startsWith(`${minor}.`))) return undefined;
-  const release = releaseOf(kubernetesVersion);
-  return release.etcdImageTagIsDefault ? undefined : release.etcdImageTag;
 }

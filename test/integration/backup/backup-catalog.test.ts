@@ -1,30 +1,24 @@
 import { copyFile, mkdir, rename, symlink, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { backupKeyOf, createBackupCatalog, type BackupCatalog } from '../../../activities/backup/backup-catalog.ts';
+import { createBackupCatalog, type BackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
-import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { BackupCredentialsError } from '../../../activities/backup/errors.ts';
 import { scratchOfTest } from '../../scratch.ts';
-import { sampleObject, sampleParts, streamOf } from './sample-backup.ts';
+import { demo, openBackups, run } from './open-backups.ts';
 
 const { signal } = new AbortController();
 const key = createBackupKey(0);
-const demo = { installation: 'test', name: 'demo', uid: 'uid-demo' };
+let opened: Awaited<ReturnType<typeof openBackups>>;
 let folder: string;
 let catalog: BackupCatalog;
 
-const put = async (id: string, createdAt: number, cluster = demo): Promise<string> => {
-  const object = await sampleObject(key, sampleParts(1000), { id, createdAt, cluster });
-  const destination = createDirectoryDestination({ path: folder, create: true });
-  await destination.put(backupKeyOf(cluster, id), streamOf(object), { signal, onProgress: () => undefined });
-  return join(folder, backupKeyOf(cluster, id));
-};
+const put = (id: string, createdAt: number, cluster = demo): Promise<string> => opened.put(key, id, createdAt, cluster);
 const ids = async () => (await catalog.list({ name: 'demo' }, signal)).backups.map(({ id }) => id);
 
 beforeEach(async () => {
-  folder = scratchOfTest();
-  catalog = createBackupCatalog(createDirectoryDestination({ path: folder, create: true }));
+  opened = await openBackups();
+  [folder, catalog] = [opened.destination.location, opened.catalog];
 });
 
 describe('the catalog of backups', () => {
@@ -58,7 +52,9 @@ describe('the catalog of backups', () => {
         expect.stringContaining('truncated'),
       ]),
     );
-    await expect(catalog.open('demo', '20261121-110000-aaaaaa', signal)).rejects.toMatchObject({ name: 'ForeignBackupError' });
+    await expect(catalog.open({ name: 'demo', id: '20261121-110000-aaaaaa' }, [key], signal)).rejects.toMatchObject({
+      name: 'ForeignBackupError',
+    });
   });
 
   test('finds backups beside copies, renamed files and other clusters', async () => {
@@ -84,7 +80,7 @@ describe('the catalog of backups', () => {
   test('lists backups beside an unreadable one, and fails only if none can be read', async () => {
     await put('20261121-100000-aaaaaa', 1);
     await put('20261121-110000-aaaaaa', 2);
-    const destination = createDirectoryDestination({ path: folder, create: true });
+    const { destination } = opened;
     const refusing = (part: string): BackupCatalog =>
       createBackupCatalog({
         ...destination,
@@ -119,4 +115,12 @@ describe('the catalog of backups', () => {
       await expect(catalog.find('demo', id, signal)).rejects.toMatchObject({ name: 'BackupNotFoundError' });
     },
   );
+});
+
+test("a backup request from the schedule of an earlier cluster with the same name does not change the new cluster's schedule", async () => {
+  await expect(run(() => opened.activities.findBackupSource({ cluster: 'demo', uid: 'uid-before' }))).rejects.toMatchObject({
+    name: 'ClusterNotFoundError',
+    message: expect.stringContaining('--remove'),
+  });
+  expect(opened.schedules.remove).not.toHaveBeenCalled();
 });

@@ -137,7 +137,7 @@ describe('writing a backup', () => {
       async (bytes, onChunk) => onChunk(bytes.subarray(0, 5)).then(() => Promise.reject(new Error('the connection was lost'))),
       /the connection was lost/,
     ],
-    ['cut off', (bytes, onChunk) => onChunk(bytes.subarray(1)), /of its 300000 bytes came/],
+    ['cut off', (bytes, onChunk) => onChunk(bytes.subarray(1)), /of its 300000 bytes arrived/],
     ['too long', (bytes, onChunk) => onChunk(Buffer.concat([bytes, bytes])), /larger than its announced size of 300000 bytes/],
     ['not the announced one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
   ])('fails without a complete file if the snapshot is %s', async ([, source, message]) => {

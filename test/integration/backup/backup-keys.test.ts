@@ -1,22 +1,13 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, expect, test } from 'vitest';
-import { createBackupKeys, type BackupKeys } from '../../../activities/backup/backup-keys.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
-import { scratchOfTest } from '../../scratch.ts';
-
-let folder: string;
-let keys: BackupKeys;
-
-beforeEach(async () => {
-  folder = scratchOfTest();
-  const [store, key] = [await openFileStore(join(folder, 'store')), await loadStoreKey(join(folder, 'key.json'))];
-  keys = createBackupKeys({ store, box: createSecretBox(key), now: () => 1000 });
-});
+import { expect, test } from 'vitest';
+import { createBackupKey, type BackupKey } from '../../../activities/backup/backup-key.ts';
+import { seal } from '../../../api/secrets/sealed-box.ts';
+import { demo, openBackups, run } from './open-backups.ts';
+import { sampleId } from './sample-backup.ts';
 
 test('simultaneous requests for the first backup key get the same one, and a rotation creates another', async () => {
+  const { keys } = await openBackups();
   const asked = await Promise.all(Array.from({ length: 8 }, () => keys.ensureCurrent()));
   expect(new Set(asked.map(({ keyId }) => keyId)).size).toBe(1);
   const next = await keys.rotate();
@@ -26,6 +17,7 @@ test('simultaneous requests for the first backup key get the same one, and a rot
 });
 
 test('an export contains all backup keys, which count as exported only after the export is confirmed', async () => {
+  const { keys } = await openBackups();
   const first = await keys.ensureCurrent();
   const exported = await keys.export();
   expect(exported.keys).toEqual([first]);
@@ -41,6 +33,7 @@ test('an export contains all backup keys, which count as exported only after the
 });
 
 test('private backup keys are stored encrypted', async () => {
+  const { keys, folder } = await openBackups();
   const { privateKey } = await keys.ensureCurrent();
   const files = await readdir(folder, { recursive: true, withFileTypes: true });
   const texts = await Promise.all(
@@ -48,4 +41,46 @@ test('private backup keys are stored encrypted', async () => {
   );
   expect(texts.length).toBeGreaterThan(1);
   expect(texts.some((bytes) => bytes.includes(privateKey) || bytes.includes(Buffer.from(privateKey, 'base64')))).toBe(false);
+});
+
+test('listing backups creates no backup key, so a key imported later seals the next backup', async () => {
+  const { activities, keys } = await openBackups();
+  expect(await run(() => activities.observeBackups({ cluster: demo.name, uid: demo.uid }))).toEqual({ count: 0 });
+  expect(await keys.list()).toEqual([]);
+  const given = createBackupKey(0);
+  await keys.import([given], 'somebody');
+  expect(await keys.ensureCurrent()).toEqual(given);
+});
+
+const mine = createBackupKey(1);
+/** The key of another installation's backups. It is newer than this test's key, so new backups would use it if it were stored. */
+const anothers = createBackupKey(2);
+
+/** Creates a store without a key, and a backup sealed to the key `mine`. */
+async function setUp() {
+  const { activities, keys, box, put } = await openBackups();
+  await put(mine, sampleId);
+  const fileOf = (key: BackupKey): string =>
+    seal(box.publicKey, JSON.stringify({ kind: 'SlipwayBackupKeys', schemaVersion: 1, installation: 'before', keys: [key] }), 'backup-key');
+  const check = (key?: BackupKey) =>
+    run(() => activities.checkBackup({ cluster: 'demo', ...(key === undefined ? {} : { key: fileOf(key), actor: 'somebody' }) }));
+  return { keys, check };
+}
+
+test('a key that the user supplies and that decrypts the backup is stored, and encrypts later backups', async () => {
+  const { keys, check } = await setUp();
+  await expect(check(mine)).resolves.toMatchObject({ id: sampleId });
+  expect(await keys.view()).toMatchObject([{ keyId: mine.keyId, isCurrent: true, exported: { actor: 'somebody' } }]);
+  await expect(check()).resolves.toMatchObject({ id: sampleId });
+});
+
+test('a key that the user supplies and that does not decrypt the backup is named in the error and not stored', async () => {
+  const { keys, check } = await setUp();
+  await expect(check(anothers)).rejects.toMatchObject({
+    name: 'BackupKeyError',
+    message: expect.stringMatching(new RegExp(`encrypted with backup key ${mine.keyId}; available keys: ${anothers.keyId}`)),
+  });
+  await expect(check()).rejects.toMatchObject({ message: expect.stringContaining('available keys: none') });
+  await check(mine);
+  expect((await keys.ensureCurrent()).keyId).toBe(mine.keyId);
 });

@@ -1,16 +1,10 @@
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { clearAbandonedSeeds } from '../../../activities/store/clear-seeds.ts';
-import type { ClusterLookup } from '../../../activities/seams/cluster-lookup.ts';
-import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
-import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import type { ClusterLookup } from '../../../activities/temporal/lookups.ts';
 import { running } from '../../unit/domain/recovery/recoveries.ts';
+import { openTestStore } from '../store/open-store.ts';
 import { sampleRecord } from '../store/sample-records.ts';
-import { temporaryDirectory } from '../store/temporary-directory.ts';
 
 const nobody: ClusterLookup = { find: async () => undefined };
 /** A lookup in which only cluster "demo" exists, with the UID uid-demo. */
@@ -18,14 +12,12 @@ const demo: ClusterLookup = { find: async (name) => (name === 'demo' ? running(1
 
 /** Creates a store with a secret of the cluster with this UID, as a terminated workflow leaves it. */
 async function leaveBehind(uid: string) {
-  const folder = await temporaryDirectory();
-  const store = await openFileStore(join(folder, 'store'));
-  const secrets = createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(join(folder, 'key.json'))) });
-  const [seeds, records] = [createClusterSeeds(store), createClusterRecords(store)];
+  const { store, records, secrets } = await openTestStore();
+  const seeds = createClusterSeeds(store);
   await seeds.begin({ uid, name: 'demo', attempt: { workflowId: 'cluster/demo/recover-onto-1', runId: 'run' } });
   await secrets.internSecret(uid, 'kind: EncryptionConfiguration');
   const clear = (clusters: ClusterLookup, underWay = false) =>
-    clearAbandonedSeeds({ seeds, attempts: { isUnderWay: async () => underWay }, clusters, records, secrets, now: () => 5 });
+    clearAbandonedSeeds({ seeds, isUnderWay: async () => underWay, clusters, records, secrets, now: () => 5 });
   return { store, seeds, records, secrets, clear };
 }
 

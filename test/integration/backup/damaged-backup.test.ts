@@ -1,71 +1,28 @@
-import { randomBytes } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { MockActivityEnvironment } from '@temporalio/testing';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { backupKeyOf, createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
+import { afterEach, expect, test, vi } from 'vitest';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
-import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
-import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
-import { createBackupRequestActivities } from '../../../activities/backup-request-activities.ts';
 import { verifyBackup } from '../../../activities/backup/verify-backup.ts';
-import { createRecoveryRequestActivities } from '../../../activities/recovery-request-activities.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { scratchOfTest } from '../../scratch.ts';
-import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
+import { demo, openBackups, run } from './open-backups.ts';
 
 const key = createBackupKey(1);
-const demo = { installation: 'test', name: 'demo', uid: 'uid-demo' };
 const [older, newest] = ['20261121-100000-aaaaaa', '20261121-120000-aaaaaa'] as const;
-const { signal } = new AbortController();
-let folder: string;
 
-beforeEach(() => void (folder = scratchOfTest()));
 afterEach(() => void vi.unstubAllEnvs());
 
-/** Substitutes for etcd's programs, all of which fail. */
-const etcdTools = () => ({ etcd: '/bin/false', etcdctl: '/bin/false', etcdutl: '/bin/false' });
-const run = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
-
 async function setUp() {
-  const box = createSecretBox(await loadStoreKey(join(folder, 'key.json')));
-  const keys = createBackupKeys({ store: await openFileStore(join(folder, 'store')), box, now: () => 1000 });
+  const { activities, keys, put } = await openBackups();
   await keys.import([key], 'tester');
-  const destination = createDirectoryDestination({ path: join(folder, 'backups'), create: true });
-  for (const [index, id] of [older, newest].entries()) {
-    const object = await sampleObject(key, wholeParts(etcdSnapshot(randomBytes(512 * 8))), { id, createdAt: index, cluster: demo });
-    await destination.put(backupKeyOf(demo, id), streamOf(object), { signal, onProgress: () => undefined });
-  }
-  const catalog = createBackupCatalog(destination);
-  const schedules = {
-    ensure: async () => undefined,
-    remove: async () => undefined,
-    find: async () => undefined,
-    pause: async () => false,
-    trigger: async () => false,
-    findFailure: async () => undefined,
-  };
-  const requests = createBackupRequestActivities({
-    clusters: { find: async () => undefined },
-    catalog,
-    destination,
-    keys,
-    schedules,
-    box,
-    etcdTools,
-    now: () => 5,
-  });
-  const recovery = createRecoveryRequestActivities({ catalog, destination, keys, box });
+  await put(key, older, 0);
   return {
-    path: join(folder, 'backups', backupKeyOf(demo, newest)),
-    verify: (restore = false) => run(() => requests.verifyBackup({ cluster: 'demo', id: newest, restore })),
-    observe: () => run(() => requests.observeBackups({ cluster: 'demo', uid: demo.uid })),
-    list: () => run(() => requests.listBackups({ cluster: 'demo' })),
-    remove: () => run(() => requests.deleteBackup({ cluster: 'demo', id: newest })),
-    choose: () => run(() => recovery.checkBackup({ cluster: 'demo' })),
+    path: await put(key, newest, 1),
+    verify: (restore = false) => run(() => activities.verifyBackup({ cluster: 'demo', id: newest, restore })),
+    observe: () => run(() => activities.observeBackups({ cluster: 'demo', uid: demo.uid })),
+    list: () => run(() => activities.listBackups({ cluster: 'demo' })),
+    remove: () => run(() => activities.deleteBackup({ cluster: 'demo', id: newest })),
+    choose: () => run(() => activities.checkBackup({ cluster: 'demo' })),
   };
 }
 
@@ -80,7 +37,7 @@ test('a backup that a verification has found damaged does not count as usable un
 
   expect(await observe()).toMatchObject({ count: 1, newest: { id: older }, damaged: [newest] });
   const { backups, unreadable } = await list();
-  expect(backups).toMatchObject([{ id: newest, damaged: { at: 5, reason: expect.stringContaining('altered') } }, { id: older }]);
+  expect(backups).toMatchObject([{ id: newest, damaged: { at: 1000, reason: expect.stringContaining('altered') } }, { id: older }]);
   expect(unreadable).toEqual([]);
   expect(await choose()).toMatchObject({ id: older, passedOver: [newest] });
 
@@ -91,7 +48,7 @@ test('a backup that a verification has found damaged does not count as usable un
   expect(await choose()).not.toHaveProperty('passedOver');
 
   await writeFile(path, damaged.subarray(0, -100));
-  await expect(verify()).rejects.toMatchObject({ name: /Backup(Damaged|Truncated)Error/ });
+  await expect(verify()).rejects.toMatchObject({ name: expect.stringMatching(/Backup(Damaged|Truncated)Error/) });
   await remove();
   expect(await readdir(dirname(path))).toEqual([`${older}.slipway-backup`]);
 });
@@ -99,14 +56,14 @@ test('a backup that a verification has found damaged does not count as usable un
 test('a backup stays usable if its test restore could not even be started on the host', async () => {
   const { verify, observe, choose } = await setUp();
   await expect(verify(true)).rejects.toMatchObject({ name: 'RestoreNotTriedError' });
-  vi.stubEnv('TMPDIR', join(folder, 'not-there'));
+  vi.stubEnv('TMPDIR', join(scratchOfTest(), 'not-there'));
   await expect(verify(true)).rejects.toMatchObject({ name: 'RestoreNotTriedError', message: expect.stringContaining('ENOENT') });
   expect(await observe()).toMatchObject({ count: 2, newest: { id: newest } });
   expect(await choose()).toMatchObject({ id: newest });
 });
 
 test('verifying a backup closes its file if the host has no temporary folder for the test restore', async () => {
-  vi.stubEnv('TMPDIR', join(folder, 'not-there'));
+  vi.stubEnv('TMPDIR', join(scratchOfTest(), 'not-there'));
   const object = Readable.from([]);
   const request = { object, where: 'the backup', keys: [], bytes: 0, signal: new AbortController().signal, onPhase: () => undefined };
   await expect(verifyBackup({ ...request, restore: () => expect.unreachable() })).rejects.toMatchObject({ name: 'RestoreNotTriedError' });

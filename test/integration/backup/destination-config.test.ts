@@ -13,9 +13,9 @@ test.for<readonly [string, object]>([
 test.for<readonly [string, string]>([
   ['backups', 'is neither a path nor an S3 address'],
   ['https://example.com/backups', 'is neither a path nor an S3 address'],
-  ['s3://key:secret@backups', 'holds credentials'],
-  ['s3://Backups_1', 'names no bucket'],
-  ['s3://backups:9000', 'names no bucket'],
+  ['s3://key:secret@backups', 'must not contain credentials'],
+  ['s3://Backups_1', 'has no valid bucket name'],
+  ['s3://backups:9000', 'has no valid bucket name'],
   ['s3://backups/a b', 'has a prefix with characters other than'],
   ['s3://backups?acl=public', 'has a parameter that is neither region nor endpoint'],
   ['s3://backups?endpoint=http://a:b@host', 'has an endpoint that is not an http or https URL'],

@@ -8,21 +8,17 @@ const key = createBackupKey(0);
 const where = 'the backup';
 
 describe('reading a backup', () => {
-  test("returns the cluster's records from the backup, and passes its etcd snapshot and files on", async () => {
+  test("returns the cluster's records from the backup, and passes its etcd snapshot on", async () => {
     const parts = wholeParts(etcdSnapshot(randomBytes(512 * 700)));
-    const [snapshot, files]: [Buffer[], Buffer[]] = [[], []];
+    const snapshot: Buffer[] = [];
     const read = await readBackup({
       object: streamOf(await sampleObject(key, parts)),
       where,
       keys: [key],
       onSnapshot: async (chunk) => void snapshot.push(Buffer.from(chunk)),
-      onFiles: async (chunk) => void files.push(Buffer.from(chunk)),
     });
     expect(read).toMatchObject({ secrets: sampleSecrets, revisions: [], manifest: { recordVersion: 7 } });
-    expect([
-      Buffer.concat(snapshot).equals(parts['etcd-snapshot.db']),
-      Buffer.concat(files).equals(parts['control-plane-files.tar']),
-    ]).toEqual([true, true]);
+    expect(Buffer.concat(snapshot).equals(parts['etcd-snapshot.db'])).toBe(true);
   });
 
   test.for<readonly [string, SampleParts]>([

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createS3Destination } from '../../../activities/backup/s3-destination.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
+import { defined } from '../../../api/defined.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { s3Error, startS3Server, type S3Answer, type S3Request } from './s3-server.ts';
 
@@ -13,21 +14,18 @@ const quiet = { signal, onProgress: (): void => undefined };
 const noObjects: S3Answer = { status: 200, body: '<ListBucketResult><KeyCount>0</KeyCount></ListBucketResult>' };
 const inFrankfurt = ({ region }: S3Request): S3Answer =>
   region === 'eu-central-1' ? noObjects : s3Error(301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-central-1' });
-let server: Awaited<ReturnType<typeof startS3Server>> | undefined;
+const uploadBegun: S3Answer = {
+  status: 200,
+  body: '<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>',
+};
 
 const serve = async (
   answer: (request: S3Request) => S3Answer,
   { region, ...patience }: { readonly region?: string | undefined; readonly answerMs?: number; readonly silenceMs?: number } = {},
 ) => {
-  server = await startS3Server(answer);
-  const { endpoint, requests } = server;
-  return {
-    requests,
-    destination: createS3Destination(
-      { kind: 's3', bucket: 'backups', prefix: '', endpoint, ...(region === undefined ? {} : { region }) },
-      { answerMs: 30_000, silenceMs: 30_000, ...patience },
-    ),
-  };
+  const { endpoint, requests } = await startS3Server(answer);
+  const config = { kind: 's3', bucket: 'backups', prefix: '', endpoint, ...defined({ region }) } as const;
+  return { requests, destination: createS3Destination(config, { answerMs: 30_000, silenceMs: 30_000, ...patience }) };
 };
 
 beforeEach(() => {
@@ -36,10 +34,7 @@ beforeEach(() => {
   for (const name of ['AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE']) vi.stubEnv(name, '/dev/null');
   for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY']) vi.stubEnv(name, 'test');
 });
-afterEach(() => {
-  server?.stop();
-  vi.unstubAllEnvs();
-});
+afterEach(() => void vi.unstubAllEnvs());
 
 describe('an S3 server that accepts requests and never answers', () => {
   test('makes a request time out', async () => {
@@ -54,9 +49,7 @@ describe('an S3 server that accepts requests and never answers', () => {
     const { destination } = await serve(
       ({ method, query }) => {
         if (method === 'HEAD') return { status: query.size === 0 ? 404 : 200 };
-        return method === 'POST' && query.has('uploads')
-          ? { status: 200, body: '<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>' }
-          : 'silence';
+        return method === 'POST' && query.has('uploads') ? uploadBegun : 'silence';
       },
       { silenceMs: 300 },
     );
@@ -66,16 +59,14 @@ describe('an S3 server that accepts requests and never answers', () => {
   });
 });
 
-const listTrusting = async (bundle?: string): Promise<unknown> => {
-  vi.stubEnv('AWS_CA_BUNDLE', bundle);
-  const { endpoint = '' } = server ?? {};
-  return createS3Destination({ kind: 's3', bucket: 'backups', prefix: '', endpoint }).list('demo/', signal);
-};
-
 describe('an S3 server with a certificate of a private authority', () => {
   test('is accepted with AWS_CA_BUNDLE, and otherwise the error suggests this variable', async () => {
     const certificate = await createCertificateAuthority({ commonName: 'localhost', now: Date.now() });
-    server = await startS3Server(() => noObjects, certificate);
+    const { endpoint } = await startS3Server(() => noObjects, certificate);
+    const listTrusting = async (file?: string): Promise<unknown> => {
+      vi.stubEnv('AWS_CA_BUNDLE', file);
+      return createS3Destination({ kind: 's3', bucket: 'backups', prefix: '', endpoint }).list('demo/', signal);
+    };
     const folder = scratchOfTest();
     const [bundle, empty] = [join(folder, 'ca.pem'), join(folder, 'empty.pem')];
     await writeFile(bundle, certificate.certificatePem);
@@ -119,9 +110,7 @@ test('reading the first bytes of an empty S3 object returns no bytes', async () 
 test('a failed S3 upload returns its own error, even if its parts cannot be removed', async () => {
   const { destination } = await serve(({ method, query }) => {
     if (method === 'HEAD') return { status: 404 };
-    if (method === 'POST') {
-      return { status: 200, body: '<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>' };
-    }
+    if (method === 'POST') return uploadBegun;
     return method === 'DELETE' || !query.has('partNumber') ? s3Error(403, 'AccessDenied') : s3Error(507, 'InsufficientStorage');
   });
   await expect(destination.put('demo/a/1', Readable.from([randomBytes(20_000_000)]), quiet)).rejects.toMatchObject({

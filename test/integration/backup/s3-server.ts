@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import { onTestFinished } from 'vitest';
 import type { CertificateAndKey } from '../../../activities/pki/certificate-authority.ts';
 import { listen } from '../../listen.ts';
 
@@ -32,15 +33,12 @@ export async function startS3Server(answer: (request: S3Request) => S3Answer, ce
     certificate === undefined
       ? createServer(handle)
       : createSecureServer({ cert: certificate.certificatePem, key: certificate.privateKeyPem }, handle);
+  onTestFinished(() => {
+    server.closeAllConnections();
+    server.close();
+  });
   const port = await listen(server);
-  return {
-    endpoint: certificate === undefined ? `http://127.0.0.1:${port}` : `https://localhost:${port}`,
-    requests,
-    stop: () => {
-      server.closeAllConnections();
-      server.close();
-    },
-  };
+  return { endpoint: certificate === undefined ? `http://127.0.0.1:${port}` : `https://localhost:${port}`, requests };
 }
 
 export function s3Error(status: number, code: string, headers: Readonly<Record<string, string>> = {}): S3Answer {

@@ -1,4 +1,4 @@
-import { chmod, mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { restoreThrowaway } from '../../../activities/backup/throwaway-etcd.ts';
@@ -33,8 +33,7 @@ type Answers = {
 async function restore(answers: Answers) {
   const program = async (name: string, script: string, mode = 0o700): Promise<string> => {
     const path = join(folder, name);
-    await writeFile(path, `#!/bin/sh\n${script}\n`);
-    await chmod(path, mode);
+    await writeFile(path, `#!/bin/sh\n${script}\n`, { mode });
     return path;
   };
   const tools = {
@@ -65,7 +64,7 @@ test("if etcd is not installed, the error suggests running set-up for the backup
 
 // Answers of etcdutl 3.6.5 for snapshots with overwritten pages.
 test.for<readonly [string, Answers, RegExp]>([
-  ['a snapshot with the wrong hash', { status: status('00000001') }, /hash 00000001, the backup says 1234 and fec1a3b2/],
+  ['a snapshot with the wrong hash', { status: status('00000001') }, /hash 00000001, but the backup records 1234 and fec1a3b2/],
   ['a snapshot with the wrong revision', { status: status(expected.hash, 5) }, /revision 5/],
   ['a restored etcd with the wrong revision', { endpoint: serving(5) }, /at revision 5/],
   [

@@ -1,43 +1,28 @@
-import { createServer, type Server } from 'node:https';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse, RequestListener } from 'node:http';
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { createApiClients } from '../../../activities/kubernetes/api-client.ts';
+import { beforeEach, expect, test } from 'vitest';
 import { ANSWER_BYTES, AnswerTooLargeError } from '../../../activities/kubernetes/bounded-answers.ts';
 import { createClusterTables } from '../../../activities/kubernetes/cluster-tables.ts';
 import { PAGE_ITEMS } from '../../../activities/kubernetes/list-all.ts';
 import { createNodeMaintenance } from '../../../activities/kubernetes/node-maintenance.ts';
 import { createWorkloadCluster } from '../../../activities/kubernetes/workload-cluster.ts';
-import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
-import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
-import { listen } from '../../listen.ts';
+import { startApiServer } from './api-server.ts';
 
 const { signal } = new AbortController();
-let server: Server;
-let access: { readonly clusterUid: string; readonly server: string };
-let clientsOf: ReturnType<typeof createApiClients>;
-let answer: (request: IncomingMessage, response: ServerResponse) => void;
 /** Bytes of the fake API server's last response that the client has read or that are buffered. */
 let sent = 0;
 
-beforeAll(async () => {
-  const now = Date.now();
-  const pki = await createClusterPki(now);
-  const credentials = createCredentials({ secrets: { loadPki: async () => pki }, now: Date.now });
-  // The server uses the authority's own certificate, whose name is "kubernetes".
-  clientsOf = createApiClients({
-    credentials: { ...credentials, adminKubeconfig: (uid, of) => credentials.adminKubeconfig(uid, { ...of, tlsServerName: 'kubernetes' }) },
-    now: Date.now,
-  });
-  server = createServer({ cert: pki.ca.certificatePem, key: pki.ca.privateKeyPem }, (request, response) => answer(request, response));
-  const port = await listen(server);
-  access = { clusterUid: 'one', server: `https://127.0.0.1:${port}` };
-});
 beforeEach(() => void (sent = 0));
-afterAll(() => {
-  server.closeAllConnections();
-  server.close();
-});
+
+async function serve(answer: RequestListener) {
+  const { access, clientsOf } = await startApiServer(answer);
+  return {
+    access,
+    workload: createWorkloadCluster(clientsOf),
+    maintenance: createNodeMaintenance(clientsOf),
+    tables: createClusterTables(clientsOf),
+  };
+}
 
 function* pieces(beginning: string): Generator<Buffer> {
   yield Buffer.from(beginning);
@@ -48,45 +33,35 @@ function* pieces(beginning: string): Generator<Buffer> {
 const endless =
   (beginning: string) =>
   (_request: IncomingMessage, response: ServerResponse): void => {
-    response.setHeader('content-type', 'application/json');
     const source = Readable.from(pieces(beginning));
     response.on('close', () => source.destroy());
     source.pipe(response);
   };
 
-test.each([
-  ['a list', async () => createWorkloadCluster(clientsOf).listNodes(access, signal), '/api/v1/nodes'],
-  ['a readiness check', async () => createWorkloadCluster(clientsOf).isReady(access, signal), '/api/v1/namespaces/kube-system'],
-  ['a table', async () => createClusterTables(clientsOf).list(access, '/api/v1/events', signal), '/api/v1/events'],
-  [
-    'a watch',
-    async () => createWorkloadCluster(clientsOf).waitForNodeReady(access, 'a', { signal, onProgress: () => undefined }),
-    '/api/v1/nodes',
-  ],
-  [
-    'a write of an object',
-    async () => createWorkloadCluster(clientsOf).apply(access, [{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }], signal),
-    '/api/v1',
-  ],
+const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } };
+
+test.each<[string, (served: Awaited<ReturnType<typeof serve>>) => Promise<unknown>, string]>([
+  ['a list', ({ workload, access }) => workload.listNodes(access, signal), '/api/v1/nodes'],
+  ['a readiness check', ({ workload, access }) => workload.isReady(access, signal), '/api/v1/namespaces/kube-system'],
+  ['a table', ({ tables, access }) => tables.list(access, '/api/v1/events', signal), '/api/v1/events'],
+  ['a watch', ({ workload, access }) => workload.waitForNodeReady(access, 'a', { signal, onProgress: () => undefined }), '/api/v1/nodes'],
+  ['a write of an object', ({ workload, access }) => workload.apply(access, [service], signal), '/api/v1'],
 ])('an endless API server response to %s is refused, and the error names server, limit and remedy', async (_what, ask, path) => {
-  answer = endless('{"kind":');
-  const refused = await ask().then(
-    () => undefined,
-    (error: unknown) => error,
-  );
+  const served = await serve(endless('{"kind":'));
+  const refused = await ask(served).catch((error: unknown) => error);
   expect(refused).toBeInstanceOf(AnswerTooLargeError);
   expect(String(refused)).toMatch(
-    new RegExp(String.raw`API server at ${access.server} answered ${path} with more than \d+ MiB.*kubectl get --raw ${path}\b`),
+    new RegExp(String.raw`API server at ${served.access.server} answered ${path} with more than \d+ MiB.*kubectl get --raw ${path}\b`),
   );
   expect(sent).toBeLessThan(2 * ANSWER_BYTES);
 });
 
 test('an endless error message of the API server is refused', async () => {
-  answer = (request, response) => {
+  const { access, maintenance } = await serve((request, response) => {
     response.statusCode = 500;
     endless('no')(request, response);
-  };
-  await expect(createNodeMaintenance(clientsOf).cordon(access, 'a', signal)).rejects.toThrow(AnswerTooLargeError);
+  });
+  await expect(maintenance.cordon(access, 'a', signal)).rejects.toThrow(AnswerTooLargeError);
 });
 
 test.each([
@@ -94,12 +69,11 @@ test.each([
   [429, true],
   [403, false],
 ])('an API server that answers with %i counts as busy: %s', async (code, isBusy) => {
-  answer = (_request, response) => {
+  const { access, maintenance } = await serve((_request, response) => {
     response.statusCode = code;
-    response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify({ kind: 'Status', message: 'etcdserver: leader changed' }));
-  };
-  const asked = createNodeMaintenance(clientsOf).taintBreakfix(access, 'a', signal);
+  });
+  const asked = maintenance.taintBreakfix(access, 'a', signal);
   const busy = { name: 'ApiBusyError', message: expect.stringMatching(/answered \S+ with \d+: etcdserver: leader changed$/) };
   await expect(asked).rejects.toMatchObject(isBusy ? busy : { name: 'Error', code });
 });
@@ -107,22 +81,21 @@ test.each([
 test('the Kubernetes client reads long lists in pages', async () => {
   const pods = Array.from({ length: 3 }, (_, index) => ({ metadata: { name: `pod-${index}` } }));
   const asked: string[] = [];
-  answer = (request, response) => {
-    const { searchParams } = new URL(request.url ?? '', access.server);
+  const { access, maintenance } = await serve((request, response) => {
+    const { searchParams } = new URL(request.url ?? '', 'https://localhost');
     asked.push(`${searchParams.get('limit')} ${searchParams.get('fieldSelector')}`);
     const from = Number(searchParams.get('continue') ?? 0);
     const more = from + 1 < pods.length ? { continue: String(from + 1) } : {};
-    response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify({ apiVersion: 'v1', kind: 'PodList', metadata: more, items: pods.slice(from, from + 1) }));
-  };
-  const found = await createNodeMaintenance(clientsOf).listPods(access, 'a', signal);
+  });
+  const found = await maintenance.listPods(access, 'a', signal);
   expect(found.map(({ name }) => name)).toEqual(['pod-0', 'pod-1', 'pod-2']);
   expect(asked).toEqual(Array.from({ length: 3 }, () => `${PAGE_ITEMS} spec.nodeName=a`));
 });
 
 test('a table that the API server returns in several pages has the columns once and the rows of all pages', async () => {
-  answer = (request, response) => {
-    const next = new URL(request.url ?? '', access.server).searchParams.get('continue') === '' ? { continue: 'b' } : {};
+  const { access, tables } = await serve((request, response) => {
+    const next = new URL(request.url ?? '', 'https://localhost').searchParams.get('continue') === '' ? { continue: 'b' } : {};
     const name = 'continue' in next ? 'first' : 'second';
     response.end(
       JSON.stringify({
@@ -132,8 +105,8 @@ test('a table that the API server returns in several pages has the columns once 
         rows: [{ cells: [name], object: { metadata: { namespace: 'shop' } } }],
       }),
     );
-  };
-  await expect(createClusterTables(clientsOf).list(access, '/api/v1/pods', signal)).resolves.toEqual({
+  });
+  await expect(tables.list(access, '/api/v1/pods', signal)).resolves.toEqual({
     columns: ['Namespace', 'Name'],
     rows: [
       ['shop', 'first'],
@@ -153,13 +126,13 @@ test('waits for a Node to be Ready, also if events arrive in pieces', async () =
     { type: 'DELETED', object: node('True') },
     { type: 'MODIFIED', object: node('True') },
   ];
-  answer = (request, response) => {
+  const { access, workload } = await serve((request, response) => {
     expect(request.url).toBe('/api/v1/nodes?watch=true&fieldSelector=metadata.name%3Da&timeoutSeconds=60');
     const bytes = Buffer.from(events.map((event) => `${JSON.stringify(event)}\n`).join(''));
     Readable.from(Array.from(bytes, (_, at) => bytes.subarray(at, at + 1))).pipe(response);
-  };
+  });
   const said: string[] = [];
-  const ready = await createWorkloadCluster(clientsOf).waitForNodeReady(access, 'a', { signal, onProgress: (text) => said.push(text) });
+  const ready = await workload.waitForNodeReady(access, 'a', { signal, onProgress: (text) => said.push(text) });
   expect(ready).toMatchObject({ name: 'ä', ready: 'True' });
   expect(said).toEqual(['Node a to register', 'Node a: Kubelet: says so']);
 });

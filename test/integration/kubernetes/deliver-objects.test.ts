@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { deliverObjects, sortForCreate } from '../../../activities/kubernetes/deliver-objects.ts';
+import { deliverObjects } from '../../../activities/kubernetes/deliver-objects.ts';
 import { ApiBusyError } from '../../../activities/kubernetes/errors.ts';
 import { UnknownKindError, type ObjectApi } from '../../../activities/kubernetes/object-api.ts';
 import { readObjects } from '../../../api/delivered-objects.ts';
@@ -22,9 +22,11 @@ function apiThat(answers: Readonly<Record<string, Error>>) {
 
 const request = { signal: new AbortController().signal };
 
-test('applying a ClusterResourceSet creates namespaces and custom resource definitions first, and the other objects in their order', () => {
-  const sorted = sortForCreate(objectsOf('Deployment', 'Secret', 'Namespace', 'Service', 'CustomResourceDefinition'));
-  expect(sorted.map(({ kind }) => kind)).toEqual(['Namespace', 'CustomResourceDefinition', 'Secret', 'Deployment', 'Service']);
+test('a ClusterResourceSet with Reconcile applies namespaces and custom resource definitions first, and the other objects in their order', async () => {
+  const { api, calls } = apiThat({});
+  const objects = objectsOf('Deployment', 'Secret', 'Namespace', 'Service', 'CustomResourceDefinition');
+  await deliverObjects({ ...request, api, objects, strategy: 'Reconcile' });
+  expect(calls).toEqual(['apply Namespace', 'apply CustomResourceDefinition', 'apply Secret', 'apply Deployment', 'apply Service']);
 });
 
 test('a ClusterResourceSet with ApplyOnce does not change existing objects', async () => {
@@ -33,18 +35,12 @@ test('a ClusterResourceSet with ApplyOnce does not change existing objects', asy
   expect(calls).toEqual(['create Namespace', 'create Service']);
 });
 
-test('a ClusterResourceSet with Reconcile updates existing objects', async () => {
-  const { api, calls } = apiThat({});
-  await deliverObjects({ ...request, api, objects: objectsOf('Service'), strategy: 'Reconcile' });
-  expect(calls).toEqual(['apply Service']);
-});
-
 test('a failed object of a ClusterResourceSet does not prevent the others, and the error names it without its content', async () => {
   const unknown = new UnknownKindError('v1', 'Canary');
   const { api, calls } = apiThat({ Namespace: refusal(422), Installation: unknown });
   const delivered = deliverObjects({ ...request, api, objects: objectsOf('Namespace', 'Installation', 'Service'), strategy: 'ApplyOnce' });
   await expect(delivered).rejects.toThrow(
-    /^2 objects could not be made: Namespace namespace: the API server answered 422 \(a field is not valid\); Installation installation: the API server does not know this kind \(yet\)$/,
+    /^2 objects could not be applied: Namespace namespace: the API server answered 422 \(a field is not valid\); Installation installation: the API server does not know this kind \(yet\)$/,
   );
   expect(calls).toHaveLength(3);
 });

@@ -9,17 +9,6 @@ const request = {
 };
 
 test('the objects of the network add-on match the golden file', async () => {
-  await expect(
-    flannelObjects(request)
-      .map((object) => stringify(object))
-      .join('---\n'),
-  ).toMatchFileSnapshot('../../golden/addons/flannel.yaml');
-});
-
-test('every object of the network add-on has the fields that Kubernetes needs', () => {
-  const objects = flannelObjects(request);
-  expect(objects).toHaveLength(6);
-  for (const object of objects) {
-    expect(object).toMatchObject({ apiVersion: expect.any(String), kind: expect.any(String), metadata: { name: expect.any(String) } });
-  }
+  const documents = flannelObjects(request).map((object) => stringify(object));
+  await expect(documents.join('---\n')).toMatchFileSnapshot('../../golden/addons/flannel.yaml');
 });

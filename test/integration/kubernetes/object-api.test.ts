@@ -1,10 +1,9 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { createConfiguration, ServerConfiguration } from '@kubernetes/client-node';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readObjects } from '../../../api/delivered-objects.ts';
-import { ObjectApi, UnknownKindError, type Sending } from '../../../activities/kubernetes/object-api.ts';
-import { listen } from '../../listen.ts';
+import { UnknownKindError, type Sending } from '../../../activities/kubernetes/object-api.ts';
+import { startApiServer } from './api-server.ts';
 
 /**
  * Sample objects with kinds for which the client library has other names, a field that it does not know, and a name with capital letters.
@@ -54,31 +53,21 @@ const types: Readonly<Record<Sending, string>> = {
 };
 type Received = { readonly request: string; readonly type: string | undefined; readonly body: unknown };
 
-let server: Server;
-let api: ObjectApi;
-const received: Received[] = [];
-
-async function remember(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const body = await text(request);
-  received.push({ request: `${request.method} ${request.url}`, type: request.headers['content-type'], body: JSON.parse(body) });
-  response.end(body);
-}
-
-beforeAll(async () => {
-  server = createServer((request, response) => {
-    const resources = known[request.url ?? ''];
-    response.setHeader('content-type', 'application/json');
-    if (request.method === 'GET') {
-      response.end(JSON.stringify({ kind: 'APIResourceList', resources: resources ?? [] }));
-      return;
-    }
-    remember(request, response).catch(() => response.destroy());
+async function serve() {
+  const received: Received[] = [];
+  const remember = async (request: IncomingMessage): Promise<string> => {
+    if (request.method === 'GET') return JSON.stringify({ kind: 'APIResourceList', resources: known[request.url ?? ''] ?? [] });
+    const body = await text(request);
+    received.push({ request: `${request.method} ${request.url}`, type: request.headers['content-type'], body: JSON.parse(body) });
+    return body;
+  };
+  const { access, clientsOf } = await startApiServer((request, response) => {
+    remember(request)
+      .then((body) => response.end(body))
+      .catch(() => response.destroy());
   });
-  const port = await listen(server);
-  api = new ObjectApi(createConfiguration({ baseServer: new ServerConfiguration(`http://127.0.0.1:${port}`, {}) }));
-});
-beforeEach(() => received.splice(0));
-afterAll(() => server.close());
+  return { received, api: (await clientsOf(access)).objects(new AbortController().signal) };
+}
 
 test.each([
   ['NetworkPolicy', policy, 'create', 'POST /apis/networking.k8s.io/v1/namespaces/shop/networkpolicies?fieldManager=slipway'],
@@ -101,12 +90,14 @@ test.each([
   async (_kind, manifest, how, request) => {
     const [object] = readObjects(manifest) ?? [];
     if (object === undefined) throw new Error('not read');
+    const { api, received } = await serve();
     await api.send(object, how);
     expect(received).toEqual([{ request, type: types[how], body: object }]);
   },
 );
 
 test('applying an object of a kind that the API server does not know yet names the kind, and sends nothing', async () => {
+  const { api, received } = await serve();
   await expect(api.send({ apiVersion: 'networking.k8s.io/v1', kind: 'Gateway', metadata: { name: 'a' } }, 'create')).rejects.toThrow(
     UnknownKindError,
   );

@@ -11,7 +11,8 @@ const cluster = { installation: 'i', name: 'demo', uid: 'u' };
 /** Runs one attempt of the activity. */
 function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandResult>): Promise<unknown> {
   const activities = createRecoveryActivities({
-    readBackup: notAsked,
+    catalog: { open: notAsked },
+    keys: { list: notAsked },
     snapshots: { deliver: notAsked },
     bootstrapper: { stopControlPlane: answer },
     maintenance: { deleteNode: notAsked, listPods: notAsked, deletePod: notAsked },

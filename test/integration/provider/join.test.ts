@@ -5,13 +5,13 @@ import { createDirectoryDestination } from '../../../activities/backup/directory
 import { createJoinActivities, joinInstallation, listProviderHosts } from '../../../activities/provider-hosts/join.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { HostAwayError } from '../../../activities/temporal/run-on-host.ts';
-import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 type Joining = Parameters<typeof joinInstallation>[0];
 
 /** Returns an installation that provider host "a" has joined, with Docker engine "first" and backup directory "shared". */
 async function installation() {
-  const folder = await temporaryDirectory();
+  const folder = scratchOfTest();
   const store = await openFileStore(join(folder, 'store'));
   const backups = (name: string) => createDirectoryDestination({ path: join(folder, name), create: true });
   const other = createJoinActivities(backups('shared'));

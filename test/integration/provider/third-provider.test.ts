@@ -1,12 +1,12 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { describeAddresses } from '../../contract/provider/addresses.contract.ts';
 import { describeEndpoint } from '../../contract/provider/endpoint.contract.ts';
 import { describeImages } from '../../contract/provider/images.contract.ts';
 import { describeMachines } from '../../contract/provider/machines.contract.ts';
 import { createContractWorld, type ContractWorld } from '../../contract/seams/world.ts';
+import { scratchOfFile } from '../../scratch.ts';
 import { createOwnedHosts } from './owned-hosts.ts';
 
 /** A script that answers like systemctl on a started Machine. */
@@ -17,13 +17,9 @@ const sudo = '#!/bin/sh\nshift\nexec "$@"\n';
 
 /** Adds a provider that the product does not know to the table of providers, and creates Machines with it. */
 describe('a provider that is not part of the product', () => {
-  let folder = '';
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'slipway-hosts-'));
-    await writeFile(join(folder, 'systemctl'), systemctl, { mode: 0o755 });
-    await writeFile(join(folder, 'sudo'), sudo, { mode: 0o755 });
-  });
-  afterAll(() => rm(folder, { recursive: true }));
+  const folder = scratchOfFile();
+  writeFileSync(join(folder, 'systemctl'), systemctl, { mode: 0o755 });
+  writeFileSync(join(folder, 'sudo'), sudo, { mode: 0o755 });
 
   const create = async (): Promise<ContractWorld> => {
     let hosts: ReturnType<typeof createOwnedHosts> | undefined;

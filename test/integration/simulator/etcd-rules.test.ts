@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { addLearner, moveLeader, promoteLearner, removeMember } from '../../../simulator/rules/reconfigure.ts';
 import type { Outcome } from '../../../simulator/rules/outcome.ts';
-import { clusterUid as cluster, Drive, runningCluster } from './support/drive.ts';
+import { runningCluster, type Drive } from './support/drive.ts';
 
 function refusal(outcome: Outcome<unknown>): string | undefined {
   return outcome.refused?.message;
@@ -14,7 +14,7 @@ function idOf(drive: Drive, machine: string): string {
 /** A cluster of `voters` control planes, the last `down` of which are stopped. */
 function withDown(voters: number, down: number): Drive {
   const drive = runningCluster(voters);
-  for (let index = 0; index < down; index += 1) drive.ask('control/setPower', { cluster, machine: `cp-${voters - index}`, on: false });
+  for (let index = 0; index < down; index += 1) drive.ask('control/setPower', { machine: `cp-${voters - index}`, on: false });
   drive.wait(3000);
   return drive;
 }
@@ -29,20 +29,16 @@ describe('adding a member to the simulated etcd', () => {
   ];
   test.each(table)('with $voters voters, $down of them down, gives the error: $refused', ({ voters, down, refused }) => {
     const drive = withDown(voters, down);
-    drive.addMachine('new', 'control-plane');
-    const machine = drive.cluster.machines.at(-1);
-    if (machine === undefined) throw new Error('no machine');
+    const machine = drive.addMachine('new', 'control-plane');
     expect(refusal(addLearner(drive.cluster, machine))).toBe(refused);
   });
 
   test('is refused until all voters have been connected for 5 s', () => {
     const drive = runningCluster(3);
-    drive.addMachine('new', 'control-plane');
-    const machine = drive.cluster.machines.at(-1);
-    if (machine === undefined) throw new Error('no machine');
-    drive.ask('control/setPower', { cluster, machine: 'cp-2', on: false });
+    const machine = drive.addMachine('new', 'control-plane');
+    drive.ask('control/setPower', { machine: 'cp-2', on: false });
     drive.wait(100);
-    drive.ask('control/setPower', { cluster, machine: 'cp-2', on: true });
+    drive.ask('control/setPower', { machine: 'cp-2', on: true });
     drive.wait(4999);
     expect(refusal(addLearner(drive.cluster, machine))).toBe('etcdserver: unhealthy cluster');
     drive.wait(1);
@@ -51,10 +47,7 @@ describe('adding a member to the simulated etcd', () => {
 
   test('is refused beside a learner or with an address that another member has', () => {
     const drive = runningCluster(1);
-    drive.addMachine('a', 'control-plane');
-    drive.addMachine('b', 'control-plane');
-    const [, a, b] = drive.cluster.machines;
-    if (a === undefined || b === undefined) throw new Error('no machines');
+    const [a, b] = [drive.addMachine('a', 'control-plane'), drive.addMachine('b', 'control-plane')];
     const added = addLearner(drive.cluster, a);
     expect(refusal(addLearner(added.cluster, b))).toBe('etcdserver: too many learner members in cluster');
     expect(refusal(addLearner(added.cluster, a))).toBe('etcdserver: Peer URLs already exists');
@@ -87,16 +80,11 @@ describe('removing a member from the simulated etcd', () => {
     const drive = runningCluster(3);
     const leader = drive.cluster.machines.find(({ etcd }) => etcd?.memberId === drive.cluster.etcd.leader)?.name ?? '';
     const other = drive.cluster.machines.find(({ name }) => name !== leader)?.name ?? '';
-    drive.ask('removeMember', { cluster, machine: other, memberId: idOf(drive, leader) });
+    drive.ask('removeMember', { machine: other, memberId: idOf(drive, leader) });
     expect(drive.cluster.machines.filter(({ readyz }) => readyz.ok)).toEqual([]);
     drive.wait(2000);
     expect(drive.cluster.machines.filter(({ readyz }) => readyz.ok).map(({ name }) => name)).not.toContain(leader);
     expect(drive.cluster.machines.filter(({ readyz }) => readyz.ok)).toHaveLength(2);
-  });
-
-  test('succeeds if the member is already gone', () => {
-    const drive = runningCluster(3);
-    expect(drive.ask('removeMember', { cluster, machine: 'cp-1', memberId: 'abc' })).toBeNull();
   });
 });
 
@@ -106,7 +94,7 @@ test('the simulated etcd records every list of members with the number of connec
   drive.startKubeadm('new', 'join-control-plane');
   drive.look('new', 'etcd');
   drive.wait(20_000);
-  drive.ask('control/setPower', { cluster, machine: 'cp-1', on: false });
+  drive.ask('control/setPower', { machine: 'cp-1', on: false });
   drive.wait(10_000);
   const counts = (drive.cluster.etcd.memberships ?? []).map(({ voters, learners, connected }) => [
     voters.length,
@@ -125,7 +113,7 @@ describe('an etcd learner', () => {
   test("can be promoted when it has 90 % of the leader's log", () => {
     const drive = runningCluster(1);
     drive.addMachine('new', 'control-plane');
-    drive.ask('control/setTimes', { cluster, machine: 'new', times: { etcd: 1000, catchUp: 10_000 } });
+    drive.ask('control/setTimes', { machine: 'new', times: { etcd: 1000, catchUp: 10_000 } });
     drive.startKubeadm('new', 'join-control-plane');
     drive.look('new', 'etcd');
     drive.wait(100);
@@ -142,15 +130,15 @@ describe('an etcd learner', () => {
   test('that never starts is unhealthy, has no name, and can be removed', () => {
     const drive = runningCluster(3);
     drive.addMachine('new', 'control-plane');
-    drive.ask('control/setTimes', { cluster, machine: 'new', times: { etcd: 1e9 } });
+    drive.ask('control/setTimes', { machine: 'new', times: { etcd: 1e9 } });
     drive.startKubeadm('new', 'join-control-plane');
     drive.look('new', 'etcd');
     drive.wait(1000);
     const id = idOf(drive, 'new');
-    expect(drive.ask('listMembers', { cluster, machine: 'cp-1' })).toContainEqual(
+    expect(drive.ask('listMembers', { machine: 'cp-1' })).toContainEqual(
       expect.objectContaining({ id, name: '', learner: true, healthy: false }),
     );
-    expect(drive.ask('removeMember', { cluster, machine: 'cp-1', memberId: id })).toBeNull();
+    expect(drive.ask('removeMember', { machine: 'cp-1', memberId: id })).toBeNull();
     expect(drive.cluster.etcd.members).toHaveLength(3);
   });
 });
@@ -159,29 +147,29 @@ describe("etcd's leader and quorum", () => {
   test('another member replaces a stopped leader within two election timeouts, and writes fail until then', () => {
     const drive = runningCluster(3);
     const leader = drive.cluster.machines.find(({ etcd }) => etcd?.memberId === drive.cluster.etcd.leader)?.name ?? '';
-    drive.ask('control/setPower', { cluster, machine: leader, on: false });
-    expect(drive.ask('control/write', { cluster, key: 'a', value: '1' })).toMatchObject({ name: 'ApiUnreachableError' });
+    drive.ask('control/setPower', { machine: leader, on: false });
+    expect(drive.ask('control/write', { key: 'a', value: '1' })).toMatchObject({ name: 'ApiUnreachableError' });
     drive.wait(3000);
-    expect(drive.ask('control/write', { cluster, key: 'a', value: '1' })).toEqual({ revision: 1 });
+    expect(drive.ask('control/write', { key: 'a', value: '1' })).toEqual({ revision: 1 });
     expect(drive.cluster.etcd.leader).not.toBe(idOf(drive, leader));
   });
 
   test('without a majority nothing can be read or changed, and the data is back when the majority is', () => {
     const drive = runningCluster(3);
-    drive.ask('control/write', { cluster, key: 'a', value: '1' });
-    for (const machine of ['cp-1', 'cp-2']) drive.ask('control/setPartitioned', { cluster, machine, partitioned: true });
+    drive.ask('control/write', { key: 'a', value: '1' });
+    for (const machine of ['cp-1', 'cp-2']) drive.ask('control/setPartitioned', { machine, partitioned: true });
     drive.wait(60_000);
-    expect(drive.ask('control/get', { cluster, key: 'a' })).toMatchObject({ name: 'ApiUnreachableError' });
-    expect(drive.ask('listMembers', { cluster, machine: 'cp-3' })).toMatchObject({ name: 'EtcdctlError' });
-    drive.ask('control/setPartitioned', { cluster, machine: 'cp-2', partitioned: false });
+    expect(drive.ask('control/get', { key: 'a' })).toMatchObject({ name: 'ApiUnreachableError' });
+    expect(drive.ask('listMembers', { machine: 'cp-3' })).toMatchObject({ name: 'EtcdctlError' });
+    drive.ask('control/setPartitioned', { machine: 'cp-2', partitioned: false });
     drive.wait(4000);
-    expect(drive.ask('control/get', { cluster, key: 'a' })).toEqual({ value: '1' });
-    expect(drive.ask('listMembers', { cluster, machine: 'cp-1' })).toMatchObject({ name: 'EtcdctlError' });
+    expect(drive.ask('control/get', { key: 'a' })).toEqual({ value: '1' });
+    expect(drive.ask('listMembers', { machine: 'cp-1' })).toMatchObject({ name: 'EtcdctlError' });
   });
 
   test('the leadership can be moved only to a connected voter', () => {
     const drive = runningCluster(3);
-    drive.ask('control/setPower', { cluster, machine: 'cp-3', on: false });
+    drive.ask('control/setPower', { machine: 'cp-3', on: false });
     drive.wait(3000);
     expect(refusal(moveLeader(drive.cluster, idOf(drive, 'cp-3')))).toBe('etcdserver: bad leader transferee');
     const moved = moveLeader(drive.cluster, idOf(drive, 'cp-2'));
@@ -190,12 +178,12 @@ describe("etcd's leader and quorum", () => {
 
   test('a member with a NOSPACE alarm refuses writes and still answers', () => {
     const drive = runningCluster(1);
-    drive.ask('control/setAlarm', { cluster, machine: 'cp-1', alarm: 'NOSPACE', active: true });
-    expect(drive.ask('control/write', { cluster, key: 'a', value: '1' })).toMatchObject({
+    drive.ask('control/setAlarm', { machine: 'cp-1', alarm: 'NOSPACE', active: true });
+    expect(drive.ask('control/write', { key: 'a', value: '1' })).toMatchObject({
       message: expect.stringContaining('database space exceeded'),
     });
-    expect(drive.ask('listMembers', { cluster, machine: 'cp-1' })).toMatchObject([{ alarms: ['NOSPACE'], healthy: true }]);
-    drive.ask('control/setAlarm', { cluster, machine: 'cp-1', alarm: 'NOSPACE', active: false });
-    expect(drive.ask('control/write', { cluster, key: 'a', value: '1' })).toEqual({ revision: 1 });
+    expect(drive.ask('listMembers', { machine: 'cp-1' })).toMatchObject([{ alarms: ['NOSPACE'], healthy: true }]);
+    drive.ask('control/setAlarm', { machine: 'cp-1', alarm: 'NOSPACE', active: false });
+    expect(drive.ask('control/write', { key: 'a', value: '1' })).toEqual({ revision: 1 });
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { WorkloadObject } from '../../../simulator/protocol.ts';
-import { clusterUid as cluster, runningCluster, type Drive } from './support/drive.ts';
+import { runningCluster, type Drive } from './support/drive.ts';
 
 const namespace = 'shop';
 
@@ -19,7 +19,7 @@ function budget(name: string, limits: { readonly minAvailable?: number; readonly
 
 function withObjects(...objects: readonly WorkloadObject[]): Drive {
   const drive = runningCluster(1, 2);
-  drive.ask('apply', { cluster, objects: [...objects] });
+  drive.ask('apply', { objects: [...objects] });
   return drive;
 }
 
@@ -27,7 +27,7 @@ function evictFirst(drive: Drive): unknown {
   const pod = drive.cluster.workloads.pods.find(
     (candidate) => candidate.namespace === namespace && candidate.terminatingSince === undefined,
   );
-  return drive.ask('evictPod', { cluster, namespace, name: pod?.name ?? 'none' });
+  return drive.ask('evictPod', { namespace, name: pod?.name ?? 'none' });
 }
 
 describe('the eviction API', () => {
@@ -45,24 +45,24 @@ describe('the eviction API', () => {
 
   test('a budget for one unavailable Pod allows the next eviction only when the replacement is running', () => {
     const drive = withObjects(deployment('web', 3), budget('b', { maxUnavailable: 1 }));
-    for (const node of ['w-1', 'w-2']) drive.ask('cordonNode', { cluster, node, unschedulable: true });
+    for (const node of ['w-1', 'w-2']) drive.ask('cordonNode', { node, unschedulable: true });
     expect(evictFirst(drive)).toMatchObject({ status: 201 });
     expect(evictFirst(drive)).toMatchObject({ status: 429, cause: expect.stringContaining('needs 2 healthy pods and has 2 currently') });
-    drive.ask('cordonNode', { cluster, node: 'w-2', unschedulable: false });
+    drive.ask('cordonNode', { node: 'w-2', unschedulable: false });
     drive.wait(10_000);
     expect(evictFirst(drive)).toMatchObject({ status: 201 });
   });
 
   test('evicting a Pod that does not exist is answered with 404', () => {
-    expect(withObjects().ask('evictPod', { cluster, namespace, name: 'gone' })).toMatchObject({ status: 404 });
+    expect(withObjects().ask('evictPod', { namespace, name: 'gone' })).toMatchObject({ status: 404 });
   });
 });
 
 test('an evicted Pod ends after its grace period, and is created again on another Node', () => {
   const drive = withObjects(deployment('web', 2));
-  drive.ask('cordonNode', { cluster, node: 'w-1', unschedulable: true });
+  drive.ask('cordonNode', { node: 'w-1', unschedulable: true });
   const [pod] = podsOn(drive, 'w-1');
-  drive.ask('evictPod', { cluster, namespace, name: pod ?? '' });
+  drive.ask('evictPod', { namespace, name: pod ?? '' });
   drive.wait(9999);
   expect(podsOn(drive, 'w-1')).toHaveLength(1);
   drive.wait(1);
@@ -72,11 +72,11 @@ test('an evicted Pod ends after its grace period, and is created again on anothe
 
 test('DaemonSet Pods run on every Node and static Pods on control planes, and neither are moved', () => {
   const drive = withObjects({ kind: 'DaemonSet', namespace, name: 'logs', replicas: 0, labels: {}, emptyDir: false, graceSeconds: 1 });
-  expect(drive.ask('listPods', { cluster, node: 'w-1' })).toMatchObject([
+  expect(drive.ask('listPods', { node: 'w-1' })).toMatchObject([
     { namespace: 'kube-system', owner: 'DaemonSet' },
     { namespace, owner: 'DaemonSet' },
   ]);
-  expect(drive.ask('listPods', { cluster, node: 'cp-1' })).toHaveLength(2 + 4);
+  expect(drive.ask('listPods', { node: 'cp-1' })).toHaveLength(2 + 4);
   evictFirst(drive);
   drive.wait(2000);
   expect(drive.cluster.nodes.map(({ name }) => podsOn(drive, name).length)).toEqual([1, 1, 1]);
@@ -84,12 +84,12 @@ test('DaemonSet Pods run on every Node and static Pods on control planes, and ne
 
 test('a deleted Pod on an unreachable Node stays until the Node is marked as out of service', () => {
   const drive = withObjects(deployment('web', 2));
-  drive.ask('control/setPower', { cluster, machine: 'w-1', on: false });
+  drive.ask('control/setPower', { machine: 'w-1', on: false });
   drive.wait(60_000);
   const [pod] = podsOn(drive, 'w-1');
-  drive.ask('deletePod', { cluster, namespace, name: pod ?? '', graceSeconds: 1 });
+  drive.ask('deletePod', { namespace, name: pod ?? '', graceSeconds: 1 });
   drive.wait(600_000);
   expect(podsOn(drive, 'w-1')).toHaveLength(1);
-  drive.ask('declareOutOfService', { cluster, node: 'w-1' });
+  drive.ask('declareOutOfService', { node: 'w-1' });
   expect(podsOn(drive, 'w-1')).toHaveLength(0);
 });

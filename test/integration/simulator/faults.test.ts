@@ -1,35 +1,29 @@
 import { describe, expect, test } from 'vitest';
 import { draw } from '../../../simulator/rules/random.ts';
 import { chooseTiming } from '../../../simulator/rules/timing.ts';
-import { clusterUid as cluster, runningCluster } from './support/drive.ts';
+import { runningCluster } from './support/drive.ts';
 
 describe('a fault injected into the simulator', () => {
   test('affects only its operation and machine, and as often as requested', () => {
     const drive = runningCluster(1, 2);
-    drive.ask('control/addFault', {
-      cluster,
-      id: 'f',
-      operation: 'listMembers',
-      machine: 'cp-1',
-      effect: { kind: 'fail', message: 'on purpose' },
-      times: 2,
-    });
-    expect(drive.ask('listNodes', { cluster })).toHaveLength(3);
+    const effect = { kind: 'fail', message: 'on purpose' } as const;
+    drive.ask('control/addFault', { id: 'f', operation: 'listMembers', machine: 'cp-1', effect, times: 2 });
+    expect(drive.ask('listNodes')).toHaveLength(3);
     for (let time = 0; time < 2; time += 1) {
-      expect(drive.ask('listMembers', { cluster, machine: 'cp-1' })).toMatchObject({
+      expect(drive.ask('listMembers', { machine: 'cp-1' })).toMatchObject({
         name: 'InjectedFaultError',
         message: expect.stringContaining('on purpose'),
       });
     }
-    expect(drive.ask('listMembers', { cluster, machine: 'cp-1' })).toHaveLength(1);
+    expect(drive.ask('listMembers', { machine: 'cp-1' })).toHaveLength(1);
   });
 
   test('with times "always" lasts until faults are cleared', () => {
     const drive = runningCluster(1);
-    drive.ask('control/addFault', { cluster, id: 'f', operation: 'apiReady', effect: { kind: 'fail' }, times: 'always' });
-    for (let time = 0; time < 20; time += 1) expect(drive.ask('apiReady', { cluster })).toMatchObject({ name: 'InjectedFaultError' });
-    drive.ask('control/clearFaults', { cluster });
-    expect(drive.ask('apiReady', { cluster })).toBe(true);
+    drive.ask('control/addFault', { id: 'f', operation: 'apiReady', effect: { kind: 'fail' }, times: 'always' });
+    for (let time = 0; time < 20; time += 1) expect(drive.ask('apiReady')).toMatchObject({ name: 'InjectedFaultError' });
+    drive.ask('control/clearFaults');
+    expect(drive.ask('apiReady')).toBe(true);
   });
 
   test.each([
@@ -42,8 +36,8 @@ describe('a fault injected into the simulator', () => {
     'with the effect $effect, the answer arrives $delivery, and the call has taken effect: $cordoned',
     ({ effect, delivery, cordoned }) => {
       const drive = runningCluster(1, 1);
-      drive.ask('control/addFault', { cluster, id: 'f', operation: 'cordonNode', effect, times: 1 });
-      const performed = drive.perform('cordonNode', { cluster, node: 'w-1', unschedulable: true });
+      drive.ask('control/addFault', { id: 'f', operation: 'cordonNode', effect, times: 1 });
+      const performed = drive.perform('cordonNode', { node: 'w-1', unschedulable: true });
       expect(performed.delivery.kind).toBe(delivery);
       expect(drive.cluster.nodes.find(({ name }) => name === 'w-1')?.unschedulable).toBe(cordoned);
     },
@@ -52,8 +46,8 @@ describe('a fault injected into the simulator', () => {
 
 function outcomes(seed: string): readonly boolean[] {
   const drive = runningCluster(1);
-  drive.ask('control/setChaos', { cluster, seed, failureRate: 0.3, lateRate: 0, lateMilliseconds: 0 });
-  return Array.from({ length: 400 }, () => drive.ask('apiReady', { cluster }) === true);
+  drive.ask('control/setChaos', { seed, failureRate: 0.3, lateRate: 0, lateMilliseconds: 0 });
+  return Array.from({ length: 400 }, () => drive.ask('apiReady') === true);
 }
 
 describe('random faults in the simulator', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clusterUid as cluster, Drive, runningCluster } from './support/drive.ts';
+import { runningCluster, firstMachine } from './support/drive.ts';
 
 function seconds(startup: number, startupJitter = 0) {
   return { startupMilliseconds: startup * 1000, startupJitter };
@@ -7,30 +7,24 @@ function seconds(startup: number, startupJitter = 0) {
 
 describe('simulated kubeadm init', () => {
   test('takes the durations of the manifest, plus those of etcd, HAProxy and the kubelet', () => {
-    const drive = new Drive();
-    drive.ask('ensureLoadBalancer', { cluster, apiServerPort: 6443 });
-    drive.addMachine('cp-1', 'control-plane', { vm: seconds(2), etcd: seconds(3), apiServer: seconds(4), node: seconds(5) });
-    drive.serveFrom(['cp-1']);
-    expect(drive.ask('waitForSsh', { cluster, machine: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
+    const drive = firstMachine('cp-1', { vm: seconds(2), etcd: seconds(3), apiServer: seconds(4), node: seconds(5) });
+    expect(drive.ask('waitForSsh', { machine: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
     expect(drive.startKubeadm('cp-1', 'init')).toMatchObject({ name: 'SshUnreachableError' });
     drive.wait(2000);
-    expect(drive.ask('waitForSsh', { cluster, machine: 'cp-1', waitMs: 0 })).toEqual({ done: true });
+    expect(drive.ask('waitForSsh', { machine: 'cp-1', waitMs: 0 })).toEqual({ done: true });
     const { exitCode, took } = drive.bootstrap('cp-1', 'init');
     expect(exitCode).toBe(0);
     expect(took).toBeGreaterThanOrEqual(7000);
     // HAProxy checks its servers once a second.
     expect(took).toBeLessThanOrEqual(8100);
     drive.addNetwork();
-    expect(drive.ask('waitForNode', { cluster, node: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
+    expect(drive.ask('waitForNode', { node: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
     drive.wait(5000);
-    expect(drive.ask('waitForNode', { cluster, node: 'cp-1', waitMs: 0 })).toMatchObject({ done: true, node: { ready: 'True' } });
+    expect(drive.ask('waitForNode', { node: 'cp-1', waitMs: 0 })).toMatchObject({ done: true, node: { ready: 'True' } });
   });
 
   test('fails without bootstrap data, and succeeds with it after a reset', () => {
-    const drive = new Drive();
-    drive.ask('ensureLoadBalancer', { cluster, apiServerPort: 6443 });
-    drive.addMachine('cp-1', 'control-plane');
-    drive.serveFrom(['cp-1']);
+    const drive = firstMachine();
     drive.look('cp-1', 'init', 11_001);
     expect(drive.look('cp-1', 'init', 11_002)).toMatchObject({ exitCode: 1, output: expect.stringContaining('kubeadm.yaml') });
     expect(drive.bootstrap('cp-1', 'init', 12_001)).toMatchObject({ exitCode: 0 });
@@ -64,11 +58,11 @@ describe('simulated kubeadm join', () => {
   ])('that fails in phase $phase leaves $members etcd members, and succeeds after removal and reset', ({ phase, members }) => {
     const drive = runningCluster(1);
     drive.addMachine('cp-2', 'control-plane');
-    drive.ask('control/addFault', { cluster, id: 'f', operation: `kubeadm/${phase}`, effect: { kind: 'fail' }, times: 1 });
+    drive.ask('control/addFault', { id: 'f', operation: `kubeadm/${phase}`, effect: { kind: 'fail' }, times: 1 });
     expect(drive.bootstrap('cp-2', 'join-control-plane', 11_001)).toMatchObject({ exitCode: 1, output: expect.stringContaining(phase) });
     expect(drive.cluster.etcd.members).toHaveLength(members);
     drive.wait(10_000);
-    expect(drive.ask('removeMember', { cluster, machine: 'cp-1', memberId: drive.member('cp-2')?.id ?? 'none' })).toBeNull();
+    expect(drive.ask('removeMember', { machine: 'cp-1', memberId: drive.member('cp-2')?.id ?? 'none' })).toBeNull();
     expect(drive.reset('cp-2', 11_001)).toMatchObject({ exitCode: 0 });
     expect(drive.look('cp-2', 'prepare', 10_999)).toMatchObject({ name: 'FencedAttemptError' });
     expect(drive.bootstrap('cp-2', 'join-control-plane', 12_001)).toMatchObject({ exitCode: 0 });
@@ -78,7 +72,7 @@ describe('simulated kubeadm join', () => {
   test('gives up a learner that does not catch up, and leaves it behind', () => {
     const drive = runningCluster(1);
     drive.addMachine('cp-2', 'control-plane');
-    drive.ask('control/setTimes', { cluster, machine: 'cp-2', times: { catchUp: 1e9 } });
+    drive.ask('control/setTimes', { machine: 'cp-2', times: { catchUp: 1e9 } });
     expect(drive.bootstrap('cp-2', 'join-control-plane')).toMatchObject({ exitCode: 1, took: 120_000 });
     expect(drive.member('cp-2')).toMatchObject({ learner: true });
   });
@@ -86,12 +80,12 @@ describe('simulated kubeadm join', () => {
   test('ends if its machine stops, which then needs a reset before the next join', () => {
     const drive = runningCluster(1);
     drive.addMachine('w-1', 'worker');
-    drive.ask('control/addFault', { cluster, id: 'f', operation: 'kubeadm/kubelet', effect: { kind: 'hang' }, times: 1 });
+    drive.ask('control/addFault', { id: 'f', operation: 'kubeadm/kubelet', effect: { kind: 'hang' }, times: 1 });
     drive.startKubeadm('w-1', 'join-worker', 11_001);
     drive.wait(500);
-    drive.ask('control/setPower', { cluster, machine: 'w-1', on: false });
+    drive.ask('control/setPower', { machine: 'w-1', on: false });
     expect(drive.look('w-1', 'join', 11_002)).toMatchObject({ name: 'SshUnreachableError' });
-    drive.ask('control/setPower', { cluster, machine: 'w-1', on: true });
+    drive.ask('control/setPower', { machine: 'w-1', on: true });
     expect(drive.look('w-1', 'join', 11_003)).toMatchObject({ exitCode: 255 });
     expect(drive.bootstrap('w-1', 'join-worker', 12_001)).toMatchObject({ exitCode: 1, output: expect.stringContaining('already exists') });
     drive.reset('w-1', 12_001);
@@ -101,22 +95,22 @@ describe('simulated kubeadm join', () => {
 
 test('a Node is Unknown 50 s after its machine has stopped, and Ready again when it is back', () => {
   const drive = runningCluster(1, 2);
-  drive.ask('control/setPower', { cluster, machine: 'w-1', on: false });
+  drive.ask('control/setPower', { machine: 'w-1', on: false });
   drive.wait(49_999);
   expect(drive.cluster.nodes.map(({ ready }) => ready)).toEqual(['True', 'True', 'True']);
   drive.wait(1);
   expect(drive.cluster.nodes.map(({ ready }) => ready)).toEqual(['True', 'Unknown', 'True']);
-  drive.ask('control/setPower', { cluster, machine: 'w-1', on: true });
+  drive.ask('control/setPower', { machine: 'w-1', on: true });
   expect(drive.cluster.nodes.map(({ ready }) => ready)).toEqual(['True', 'True', 'True']);
 });
 
 test('the simulated load balancer notices a stopped machine after one second at most', () => {
   const drive = runningCluster(3);
-  drive.ask('control/setPower', { cluster, machine: 'cp-2', on: false });
-  const states = (): unknown => drive.ask('listBackends', { cluster });
+  drive.ask('control/setPower', { machine: 'cp-2', on: false });
+  const states = (): unknown => drive.ask('listBackends');
   drive.wait(1000);
   expect(states()).toMatchObject([{ name: 'cp-1' }, { name: 'cp-2', state: 'down' }, { name: 'cp-3' }]);
-  drive.ask('control/setPower', { cluster, machine: 'cp-2', on: true });
+  drive.ask('control/setPower', { machine: 'cp-2', on: true });
   drive.wait(4000);
   expect(states()).toMatchObject([{ state: 'up' }, { state: 'up' }, { state: 'up' }]);
 });

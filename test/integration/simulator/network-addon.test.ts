@@ -3,14 +3,11 @@ import { parseAllDocuments } from 'yaml';
 import { flannelObjects } from '../../../activities/addons/flannel.ts';
 import { makesNodesReady } from '../../../activities/simulator/pod-network.ts';
 import { NAMESPACE, NETWORK } from '../../unit/api/support/provided-documents.ts';
-import { clusterUid as cluster, Drive, runningCluster } from './support/drive.ts';
+import { runningCluster, firstMachine, type Drive } from './support/drive.ts';
 
 /** A cluster of one control plane without a network add-on. Its worker's Node needs 5 s to be Ready. */
 function bareCluster(): Drive {
-  const drive = new Drive();
-  drive.ask('ensureLoadBalancer', { cluster, apiServerPort: 6443 });
-  drive.addMachine('cp-1', 'control-plane');
-  drive.serveFrom(['cp-1']);
+  const drive = firstMachine();
   drive.bootstrap('cp-1', 'init');
   drive.addMachine('w-1', 'worker', { node: { startupMilliseconds: 5000, startupJitter: 0 } });
   drive.bootstrap('w-1', 'join-worker');
@@ -40,23 +37,10 @@ test('the state of a simulated cluster does not change while it waits for a netw
 test('a simulated cluster restored from a backup has the network add-on that it had when the backup was taken', () => {
   const drive = runningCluster(1);
   const id = '20261121-144055-x7k2p9';
-  const snapshot = JSON.stringify(drive.ask('takeSnapshot', { cluster, machine: 'cp-1', id }));
-  const next = new Drive();
-  next.ask('ensureLoadBalancer', { cluster, apiServerPort: 6443 });
-  next.addMachine('cp-9', 'control-plane');
-  next.serveFrom(['cp-9']);
-  next.ask('deliverSnapshot', { cluster, machine: 'cp-9', id, snapshot });
-  next.ask('writeFiles', { cluster, machine: 'cp-9', role: 'init', paths: [] });
-  next.ask('runCommand', {
-    cluster,
-    machine: 'cp-9',
-    operation: 'kubeadm-restore',
-    stage: 'restore',
-    generation: 1001,
-    backup: id,
-    waitMs: 0,
-  });
-  expect(next.untilEnded('cp-9', 'restore')).toMatchObject({ exitCode: 0 });
+  const snapshot = JSON.stringify(drive.ask('takeSnapshot', { machine: 'cp-1', id }));
+  const next = firstMachine('cp-9');
+  next.ask('deliverSnapshot', { machine: 'cp-9', id, snapshot });
+  expect(next.restore('cp-9', id)).toMatchObject({ exitCode: 0 });
   expect(readiness(next)).toMatchObject({ 'cp-9': 'True' });
 });
 

@@ -1,13 +1,13 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { createSimulatorClient, type SimulatorClient, longPoll } from '../../../activities/simulator/client.ts';
+import { createSimulatorClient, longPoll, type SimulatorClient } from '../../../activities/simulator/client.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 const main = fileURLToPath(new URL('../../../simulator/main.ts', import.meta.url));
 const access = z.object({ address: z.string(), token: z.string(), pid: z.number() });
@@ -15,14 +15,11 @@ const uid = 'uid-1';
 
 type Home = { readonly folder: string; readonly accessFile: string; readonly stateFile: string; readonly client: SimulatorClient };
 
-async function createHome(): Promise<Home> {
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-simulator-'));
+function createHome(): Home {
+  const folder = scratchOfTest();
   const accessFile = join(folder, 'access.json');
   const client = createSimulatorClient({ accessFile });
-  onTestFinished(async () => {
-    client.close();
-    await rm(folder, { recursive: true, force: true });
-  });
+  onTestFinished(client.close);
   return { folder, accessFile, stateFile: join(folder, 'state.json'), client };
 }
 
@@ -40,14 +37,14 @@ async function stop(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-const quick = { signal: new AbortController().signal, answer: z.unknown() };
+const { signal } = new AbortController();
 
 async function allocate({ client }: Home): Promise<unknown> {
-  return client.call('allocate', { cluster: uid, name: 'demo', installation: 'i', avoid: [] }, quick);
+  return client.send('allocate', { cluster: uid, name: 'demo', installation: 'i', avoid: [] }, signal);
 }
 
 test("only the simulator's user can read its address and token, and no other token is accepted", async () => {
-  const home = await createHome();
+  const home = createHome();
   await start(home);
   expect((await stat(home.accessFile)).mode & 0o777).toBe(0o600);
   const { address, token } = access.parse(JSON.parse(await readFile(home.accessFile, 'utf8')));
@@ -65,23 +62,23 @@ test("only the simulator's user can read its address and token, and no other tok
 });
 
 test('the simulator keeps its clusters over a restart, and clients find the new process', async () => {
-  const home = await createHome();
+  const home = createHome();
   const first = await start(home);
   const allocated = await allocate(home);
-  await home.client.call('claimPorts', { cluster: uid, names: ['a'] }, quick);
-  await home.client.call('deleteCluster', { cluster: 'gone' }, quick);
+  await home.client.send('claimPorts', { cluster: uid, names: ['a'] }, signal);
+  await home.client.send('deleteCluster', { cluster: 'gone' }, signal);
   await stop(first);
   expect(existsSync(home.accessFile)).toBe(false);
   expect((await stat(home.stateFile)).mode & 0o777).toBe(0o600);
 
   await start(home);
   expect(await allocate(home)).toEqual(allocated);
-  await expect(home.client.call('apiReady', { cluster: 'gone' }, quick)).rejects.toMatchObject({ name: 'ClusterDeletedError' });
-  await expect(home.client.call('apiReady', { cluster: 'never' }, quick)).rejects.toMatchObject({ name: 'UnknownClusterError' });
+  await expect(home.client.send('apiReady', { cluster: 'gone' }, signal)).rejects.toMatchObject({ name: 'ClusterDeletedError' });
+  await expect(home.client.send('apiReady', { cluster: 'never' }, signal)).rejects.toMatchObject({ name: 'UnknownClusterError' });
 });
 
 test("without a running simulator, the client's error says how to start one", async () => {
-  const home = await createHome();
+  const home = createHome();
   await expect(allocate(home)).rejects.toMatchObject({
     name: 'SimulatorUnreachableError',
     message: expect.stringContaining('slipway up --simulator'),
@@ -94,7 +91,7 @@ test("without a running simulator, the client's error says how to start one", as
 });
 
 test('the simulator ends when its home folder was removed, and writes nothing there', async () => {
-  const home = await createHome();
+  const home = createHome();
   const child = await start(home);
   const ended = once(child, 'exit');
   await rm(home.folder, { recursive: true });
@@ -103,25 +100,23 @@ test('the simulator ends when its home folder was removed, and writes nothing th
 });
 
 test('a hanging call to the simulator ends when its caller aborts, and a delayed answer arrives later', async () => {
-  const home = await createHome();
+  const home = createHome();
   await start(home);
   await allocate(home);
   const fault = { cluster: uid, operation: 'ensureNetwork', times: 1 };
-  await home.client.call('control/addFault', { ...fault, id: 'a', effect: { kind: 'hang' } }, quick);
-  await expect(home.client.call('ensureNetwork', { cluster: uid }, { ...quick, signal: AbortSignal.timeout(200) })).rejects.toThrow(
-    /timeout|aborted/i,
-  );
+  await home.client.send('control/addFault', { ...fault, id: 'a', effect: { kind: 'hang' } }, signal);
+  await expect(home.client.send('ensureNetwork', { cluster: uid }, AbortSignal.timeout(200))).rejects.toThrow(/timeout|aborted/i);
   // Simulated time is a hundred times as fast, so 30 s take 300 ms.
-  await home.client.call('control/addFault', { ...fault, id: 'b', effect: { kind: 'late', milliseconds: 30_000 } }, quick);
+  await home.client.send('control/addFault', { ...fault, id: 'b', effect: { kind: 'late', milliseconds: 30_000 } }, signal);
   const startedAt = performance.now();
-  await home.client.call('ensureNetwork', { cluster: uid }, quick);
+  await home.client.send('ensureNetwork', { cluster: uid }, signal);
   expect(performance.now() - startedAt).toBeGreaterThan(250);
 
   const times = { vm: { startupMilliseconds: 60_000, startupJitter: 0 } };
   const facts = { role: 'worker', owner: 'o', version: 'v1.34.4', address: '10.0.0.10', sshPort: 1, times } as const;
-  await home.client.call('ensureMachine', { cluster: uid, machine: 'w', uid: 'w', ...facts }, quick);
-  const poll = (waitMs: number) => home.client.send('waitForSsh', { cluster: uid, machine: 'w', waitMs }, quick.signal);
+  await home.client.send('ensureMachine', { cluster: uid, machine: 'w', uid: 'w', ...facts }, signal);
+  const poll = (waitMs: number) => home.client.send('waitForSsh', { cluster: uid, machine: 'w', waitMs }, signal);
   const wait = longPoll(poll, () => undefined);
-  await home.client.call('control/advance', { milliseconds: 60_000 }, quick);
+  await home.client.send('control/advance', { milliseconds: 60_000 }, signal);
   await wait;
 });

@@ -1,53 +1,39 @@
 import { describe, expect, test } from 'vitest';
 import { endpointAnswers } from '../../../simulator/rules/endpoint.ts';
-import { clusterUid as cluster, Drive, runningCluster } from './support/drive.ts';
+import { runningCluster, type Drive } from './support/drive.ts';
 
 const id = '20261121-144055-x7k2p9';
-const write = (drive: Drive, key: string): unknown => drive.ask('control/write', { cluster, key, value: key });
+const write = (drive: Drive, key: string): unknown => drive.ask('control/write', { key, value: key });
 
 /** A cluster that has lost two of three control planes for good. The third one is stopped, and a new Machine has the snapshot. */
 function lost(): Drive {
   const drive = runningCluster(3);
   write(drive, 'before');
-  const snapshot = JSON.stringify(drive.ask('takeSnapshot', { cluster, machine: 'cp-1', id }));
+  const snapshot = JSON.stringify(drive.ask('takeSnapshot', { machine: 'cp-1', id }));
   write(drive, 'after');
-  for (const machine of ['cp-2', 'cp-3']) drive.ask('control/setPower', { cluster, machine, on: false });
+  for (const machine of ['cp-2', 'cp-3']) drive.ask('control/setPower', { machine, on: false });
   drive.wait(3000);
-  drive.ask('stopControlPlane', { cluster, machine: 'cp-1' });
+  drive.ask('stopControlPlane', { machine: 'cp-1' });
   drive.addMachine('cp-4', 'control-plane');
   drive.serveFrom(['cp-4']);
-  drive.ask('deliverSnapshot', { cluster, machine: 'cp-4', id, snapshot });
+  drive.ask('deliverSnapshot', { machine: 'cp-4', id, snapshot });
   return drive;
-}
-
-function restore(drive: Drive, backup = id): { readonly exitCode: number; readonly output: string } {
-  drive.ask('writeFiles', { cluster, machine: 'cp-4', role: 'init', paths: [] });
-  drive.ask('runCommand', {
-    cluster,
-    machine: 'cp-4',
-    operation: 'kubeadm-restore',
-    stage: 'restore',
-    generation: 1001,
-    backup,
-    waitMs: 0,
-  });
-  return drive.untilEnded('cp-4', 'restore');
 }
 
 describe('a simulated control plane that was stopped', () => {
   test('does not answer, and does not start again with its Machine', () => {
     const drive = runningCluster(1);
-    drive.ask('stopControlPlane', { cluster, machine: 'cp-1' });
-    for (const on of [false, true]) drive.ask('control/setPower', { cluster, machine: 'cp-1', on });
+    drive.ask('stopControlPlane', { machine: 'cp-1' });
+    for (const on of [false, true]) drive.ask('control/setPower', { machine: 'cp-1', on });
     drive.wait(30_000);
     expect(endpointAnswers(drive.cluster)).toBe(false);
-    expect(drive.ask('stopControlPlane', { cluster, machine: 'cp-1' })).toBeNull();
+    expect(drive.ask('stopControlPlane', { machine: 'cp-1' })).toBeNull();
   });
 
   test('causes an error if its Machine cannot be reached', () => {
     const drive = runningCluster(1);
-    drive.ask('control/setPower', { cluster, machine: 'cp-1', on: false });
-    expect(drive.ask('stopControlPlane', { cluster, machine: 'cp-1' })).toMatchObject({ name: 'SshUnreachableError' });
+    drive.ask('control/setPower', { machine: 'cp-1', on: false });
+    expect(drive.ask('stopControlPlane', { machine: 'cp-1' })).toMatchObject({ name: 'SshUnreachableError' });
   });
 });
 
@@ -55,7 +41,7 @@ describe('a simulated snapshot', () => {
   test("restores the cluster's data of that time with one new member and a higher revision", () => {
     const drive = lost();
     const { revision } = drive.cluster.etcd;
-    expect(restore(drive)).toMatchObject({ exitCode: 0 });
+    expect(drive.restore('cp-4', id)).toMatchObject({ exitCode: 0 });
     expect(drive.cluster.etcd.members.map(({ name, learner }) => ({ name, learner }))).toEqual([{ name: 'cp-4', learner: false }]);
     expect(drive.cluster.etcd.values).toMatchObject({ before: 'before' });
     expect(drive.cluster.etcd.values).not.toHaveProperty('after');
@@ -65,11 +51,14 @@ describe('a simulated snapshot', () => {
   });
 
   test('that was not copied to the Machine makes kubeadm fail', () => {
-    expect(restore(lost(), '20261121-144055-aaaaaa')).toMatchObject({ exitCode: 1, output: expect.stringContaining('etcd-snapshot.db') });
+    expect(lost().restore('cp-4', '20261121-144055-aaaaaa')).toMatchObject({
+      exitCode: 1,
+      output: expect.stringContaining('etcd-snapshot.db'),
+    });
   });
 
   test('that is not from this etcd is refused', () => {
     const drive = lost();
-    expect(drive.ask('deliverSnapshot', { cluster, machine: 'cp-4', id, snapshot: 'etcd' })).toMatchObject({ name: 'SnapshotFailedError' });
+    expect(drive.ask('deliverSnapshot', { machine: 'cp-4', id, snapshot: 'etcd' })).toMatchObject({ name: 'SnapshotFailedError' });
   });
 });

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hasQuorum, isConnected, voters } from '../../../simulator/rules/members.ts';
 import { settle } from '../../../simulator/rules/settle.ts';
-import { clusterUid as cluster, isRefusal, runningCluster, type Drive } from './support/drive.ts';
+import { isRefusal, runningCluster, type Drive } from './support/drive.ts';
 import { howMany } from '../../how-many.ts';
 
 /** A random event in a simulated cluster. `machine` chooses a Machine, modulo their number. */
@@ -26,23 +26,23 @@ function happen(drive: Drive, event: Happening): unknown {
     case 'wait':
       return drive.wait(event.milliseconds);
     case 'power':
-      return drive.ask('control/setPower', { cluster, machine: at(event.machine), on: event.on });
+      return drive.ask('control/setPower', { machine: at(event.machine), on: event.on });
     case 'partition':
-      return drive.ask('control/setPartitioned', { cluster, machine: at(event.machine), partitioned: event.partitioned });
+      return drive.ask('control/setPartitioned', { machine: at(event.machine), partitioned: event.partitioned });
     case 'remove':
-      return drive.ask('removeMember', { cluster, machine: at(event.via), memberId: drive.member(at(event.machine))?.id ?? 'none' });
+      return drive.ask('removeMember', { machine: at(event.via), memberId: drive.member(at(event.machine))?.id ?? 'none' });
     case 'lead':
-      return drive.ask('moveLeader', { cluster, machine: at(event.via), memberId: drive.member(at(event.machine))?.id ?? 'none' });
+      return drive.ask('moveLeader', { machine: at(event.via), memberId: drive.member(at(event.machine))?.id ?? 'none' });
     case 'join': {
       const name = `new-${drive.cluster.etcd.membersEver}-${drive.cluster.machines.length}`;
       drive.addMachine(name, 'control-plane');
-      if (event.slow) drive.ask('control/setTimes', { cluster, machine: name, times: { etcd: 3000, catchUp: 8000 } });
+      if (event.slow) drive.ask('control/setTimes', { machine: name, times: { etcd: 3000, catchUp: 8000 } });
       drive.startKubeadm(name, 'join-control-plane');
       drive.look(name, 'etcd');
       return drive.look(name, 'serve');
     }
     case 'delete':
-      return drive.ask('deleteMachine', { cluster, machine: at(event.machine), uid: `uid-${at(event.machine)}` });
+      return drive.ask('deleteMachine', { machine: at(event.machine), uid: `uid-${at(event.machine)}` });
   }
 }
 

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { beforeAll, describe } from 'vitest';
-import { z } from 'zod';
 import { createSimulatorClient } from '../../../activities/simulator/client.ts';
 import { describeAddresses } from '../../contract/provider/addresses.contract.ts';
 import { describeEndpoint } from '../../contract/provider/endpoint.contract.ts';
@@ -12,14 +11,6 @@ import { createContractWorld } from '../../contract/seams/world.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { startSimulator } from '../../start-simulator.ts';
 import { unlessItHangs } from '../../workflow/simulator-calls.ts';
-
-const texts = z.record(z.string(), z.string());
-const simulatedNode = z.object({
-  name: z.string(),
-  labels: texts,
-  annotations: texts,
-  taints: z.array(z.object({ key: z.string(), value: z.string().exactOptional(), effect: z.string() })).default([]),
-});
 
 /** test/contract/provider/docker.test.ts and test/full/seams.test.ts run the same suites with real machines. */
 describe('simulated machines', () => {
@@ -34,17 +25,7 @@ describe('simulated machines', () => {
       inMemory: true,
       simulatorAccess,
       powerOff: async ({ uid }, { name }) => {
-        await client.call('control/setPower', { cluster: uid, machine: name, on: false }, { signal: unlessItHangs(), answer: z.null() });
-      },
-      readNode: async ({ uid }, name) => {
-        const { nodes } = await client.call(
-          'control/read',
-          { cluster: uid },
-          { signal: unlessItHangs(), answer: z.object({ nodes: z.array(simulatedNode) }) },
-        );
-        const node = nodes.find((candidate) => candidate.name === name);
-        if (node === undefined) throw new Error(`there is no Node ${name}`);
-        return node;
+        await client.send('control/setPower', { cluster: uid, machine: name, on: false }, unlessItHangs());
       },
     });
   };

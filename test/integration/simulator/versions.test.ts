@@ -1,18 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { clusterUid as cluster, Drive, runningCluster } from './support/drive.ts';
+import { runningCluster, firstMachine, type Drive } from './support/drive.ts';
 
 const ended = (drive: Drive, name: string, stage: 'upload-config' | 'addons', version: string, step = 1) => {
-  const request = { cluster, machine: name, operation: `kubeadm-${stage}-${step}`, stage, version, generation: 1001, waitMs: 0 };
+  const request = { machine: name, operation: `kubeadm-${stage}-${step}`, stage, version, generation: 1001, waitMs: 0 };
   drive.ask('runCommand', request);
   return drive.ask('runCommand', request);
 };
-const etcdVersions = (drive: Drive): unknown => drive.ask('listMembers', { cluster, machine: 'cp-1' });
+const etcdVersions = (drive: Drive): unknown => drive.ask('listMembers', { machine: 'cp-1' });
 
 function clusterOf(version: string): Drive {
-  const drive = new Drive();
-  drive.ask('ensureLoadBalancer', { cluster, apiServerPort: 6443 });
-  drive.addMachine('cp-1', 'control-plane', {}, version);
-  drive.serveFrom(['cp-1']);
+  const drive = firstMachine('cp-1', {}, version);
   expect(drive.bootstrap('cp-1', 'init')).toMatchObject({ exitCode: 0 });
   drive.wait(6000);
   return drive;
@@ -27,7 +24,7 @@ describe('versions of simulated Machines', () => {
   ])('Kubernetes %s has etcd %s, and tests can set another version', (kubernetes, etcd) => {
     const drive = clusterOf(kubernetes);
     expect(etcdVersions(drive)).toMatchObject([{ version: etcd }]);
-    drive.ask('control/setEtcdVersion', { cluster, machine: 'cp-1', version: '3.5.24' });
+    drive.ask('control/setEtcdVersion', { machine: 'cp-1', version: '3.5.24' });
     expect(etcdVersions(drive)).toMatchObject([{ version: '3.5.24' }]);
     expect(drive.cluster).toMatchObject({ uploadedVersion: kubernetes, addonsVersion: kubernetes });
   });
@@ -77,7 +74,7 @@ describe('versions of simulated Machines', () => {
       exitCode: 3,
       output: expect.stringContaining('[cp-1] have not been upgraded'),
     });
-    drive.ask('deleteNode', { cluster, node: 'cp-1' });
+    drive.ask('deleteNode', { node: 'cp-1' });
     expect(ended(drive, 'cp-2', 'addons', 'v1.34.4', 2)).toMatchObject({ exitCode: 0 });
     expect(drive.cluster.addonsVersion).toBe('v1.34.4');
   });
@@ -86,8 +83,8 @@ describe('versions of simulated Machines', () => {
 test('simulated certificates are valid for only a year from the start of a control plane, and a kubeadm reset removes them', () => {
   const drive = runningCluster(1);
   const year = 365 * 24 * 60 * 60_000;
-  expect(drive.ask('readCertificates', { cluster, machine: 'cp-1' })).toEqual({ validForMs: expect.closeTo(year, -6) });
+  expect(drive.ask('readCertificates', { machine: 'cp-1' })).toEqual({ validForMs: expect.closeTo(year, -6) });
   drive.wait(1000);
   drive.reset('cp-1');
-  expect(drive.ask('readCertificates', { cluster, machine: 'cp-1' })).toMatchObject({ name: 'CertificateUnreadableError' });
+  expect(drive.ask('readCertificates', { machine: 'cp-1' })).toMatchObject({ name: 'CertificateUnreadableError' });
 });

@@ -5,17 +5,17 @@ import { createLedger } from '../../../activities/autoscaler/ledger.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { clusterKey } from '../../../activities/store/store-keys.ts';
 import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { input } from '../../unit/domain/autoscaler/support/inputs.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 test('a stored input of the autoscaler can be loaded unchanged, with its limit of 320 cores', async () => {
-  const ledger = createLedger(await openFileStore(await temporaryDirectory()));
+  const ledger = createLedger(await openFileStore(scratchOfTest()));
   const stored = input({ settings: { coresTotal: { min: cores(0), max: cores(320) } } });
   expect(await ledger.load('uid-1', await ledger.add('uid-1', stored))).toEqual(stored);
 });
 
 test('an autoscaler input that an older release stored with the default of 320,000 without a unit has no limit on cores', async () => {
-  const store = await openFileStore(await temporaryDirectory());
+  const store = await openFileStore(scratchOfTest());
   const older = { ...input({}), settings: { ...DEFAULT_SETTINGS, coresTotal: { min: 0, max: 320_000 } } };
   await store.put(clusterKey('uid-1', 'autoscaler', 'then.input.json.gz'), gzipSync(JSON.stringify(older)));
   expect(await createLedger(store).load('uid-1', 'then')).toEqual(input({}));

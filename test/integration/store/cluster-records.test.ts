@@ -6,11 +6,11 @@ import { createClusterRecords } from '../../../activities/store/cluster-records.
 import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
 import { PlainSecretError, RecordConflictError, StoreKeyError, StoreVersionError } from '../../../activities/store/errors.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { sampleDesired, sampleEntry, sampleMachine, sampleRecord } from './sample-records.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 async function openRecords() {
-  const directory = await temporaryDirectory();
+  const directory = scratchOfTest();
   const store = await openFileStore(directory);
   return { directory, store, records: createClusterRecords(store), installation: store.id };
 }
@@ -161,14 +161,18 @@ test('a cluster name keeps its reserved UID until the cluster is deleted, also f
   expect(next).not.toContain(uid);
 });
 
-test('the recorded deletion of a cluster is final, and keeps the time of the first request', async () => {
+test('the recorded deletion of a cluster is final, and keeps the time of the first request, the record and the journal', async () => {
   const { records, installation } = await openRecords();
   await records.save(sampleRecord({ installation, version: 1 }));
+  await records.appendJournal('uid-1', sampleEntry('1'));
   expect(await records.isDeleted('uid-1')).toBe(false);
   await records.markDeleted('uid-1', 5_000);
   await records.markDeleted('uid-1', 6_000);
   expect(await records.isDeleted('uid-1')).toBe(true);
-  await records.save({ ...sampleRecord({ installation, version: 2 }) });
+  expect((await records.load('uid-1'))?.identity.name).toBe('demo');
+  await records.appendJournal('uid-1', sampleEntry('2'));
+  expect(await records.readJournal('uid-1')).toHaveLength(2);
+  await records.save(sampleRecord({ installation, version: 2 }));
   expect((await records.load('uid-1'))?.deletedAt).toBe(5_000);
 });
 
@@ -268,16 +272,6 @@ test('an incomplete line in the journal affects no other entry', async () => {
   await appendFile(join(directory, 'data', 'clusters', 'uid-1', 'journal.jsonl'), '{"id":"2","at":1');
   await records.appendJournal('uid-1', sampleEntry('2'), sampleEntry('3'));
   expect((await records.readJournal('uid-1')).map(({ id }) => id)).toEqual(['1', '2', '3']);
-});
-
-test('journal and record are kept after the cluster was deleted', async () => {
-  const { records, installation } = await openRecords();
-  await records.save(sampleRecord({ installation, version: 1 }));
-  await records.appendJournal('uid-1', sampleEntry('1'));
-  await records.markDeleted('uid-1', 5_000);
-  await records.appendJournal('uid-1', sampleEntry('2'));
-  expect(await records.readJournal('uid-1')).toHaveLength(2);
-  expect((await records.load('uid-1'))?.identity.name).toBe('demo');
 });
 
 function scaledTo(replicas: number) {

@@ -4,7 +4,6 @@ import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Store } from '../../../activities/seams/store.ts';
-import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSecrets, type ClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import {
   ClusterDeletedError,
@@ -13,25 +12,11 @@ import {
   SecretNotFoundError,
   StoreKeyError,
 } from '../../../activities/store/errors.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { ClusterIdentity } from '../../../domain/state/identity.ts';
 import { anyCharacter } from '../../any-character.ts';
+import { openTestStore } from './open-store.ts';
 import { runTogether } from './processes.ts';
 import { sampleEntry } from './sample-records.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
-
-async function openSecrets() {
-  const folder = await temporaryDirectory();
-  const directory = join(folder, 'store');
-  const keyFile = join(folder, 'key.json');
-  const store = await openFileStore(directory);
-  const box = createSecretBox(await loadStoreKey(keyFile));
-  const identity = { installation: store.id, name: 'demo', uid: 'uid-1' };
-  const records = createClusterRecords(store);
-  return { directory, keyFile, store, box, identity, records, secrets: createClusterSecrets({ store, box }) };
-}
 
 /** Returns the names and contents of all files below a directory. */
 async function everything(directory: string): Promise<string> {
@@ -46,7 +31,7 @@ async function ensureAndLoad(secrets: ClusterSecrets, identity: ClusterIdentity)
 }
 
 test("a cluster's certificates and SSH key are created only once", async () => {
-  const { secrets, identity } = await openSecrets();
+  const { secrets, identity } = await openTestStore();
   const first = await ensureAndLoad(secrets, identity);
   expect(first.ssh.publicKey).toMatch(/^ssh-ed25519 [A-Za-z0-9+/=]+ slipway-demo$/);
   expect(await ensureAndLoad(secrets, identity)).toEqual(first);
@@ -55,7 +40,7 @@ test("a cluster's certificates and SSH key are created only once", async () => {
 });
 
 test('simultaneous callers get the same certificates and keys for a cluster', async () => {
-  const { secrets, identity } = await openSecrets();
+  const { secrets, identity } = await openTestStore();
   const answers = await Promise.all(Array.from({ length: 12 }, () => ensureAndLoad(secrets, identity)));
   expect(new Set(answers.map((answer) => JSON.stringify(answer))).size).toBe(1);
   const hosts = await Promise.all(Array.from({ length: 12 }, () => secrets.ensureHostKey('uid-1', 'machine-1')));
@@ -63,7 +48,7 @@ test('simultaneous callers get the same certificates and keys for a cluster', as
 });
 
 test('simultaneous processes get the same certificates and keys for a cluster', async () => {
-  const { secrets, directory, keyFile } = await openSecrets();
+  const { secrets, directory, keyFile } = await openTestStore();
   const jobs = Array.from({ length: 3 }, () => ({ kind: 'ensureSecrets' as const, directory, keyFile, uid: 'uid-9' }));
   const answers = (await runTogether(jobs)).map((answer) => JSON.stringify(answer));
   expect(new Set(answers).size).toBe(1);
@@ -71,7 +56,7 @@ test('simultaneous processes get the same certificates and keys for a cluster', 
 });
 
 test('each Machine has its own SSH host key, which never changes', async () => {
-  const { secrets } = await openSecrets();
+  const { secrets } = await openTestStore();
   const one = await secrets.ensureHostKey('uid-1', 'machine-1');
   expect(one.fingerprint).toMatch(/^SHA256:[A-Za-z0-9+/]{43}$/);
   expect(await secrets.ensureHostKey('uid-1', 'machine-1')).toEqual(one);
@@ -80,13 +65,13 @@ test('each Machine has its own SSH host key, which never changes', async () => {
 });
 
 test.each(['a/b', '../x', '', 'A'])("refuses %j as a Machine's UID", async (machineUid) => {
-  const { secrets, store } = await openSecrets();
+  const { secrets, store } = await openTestStore();
   await expect(secrets.ensureHostKey('uid-1', machineUid)).rejects.toThrow(StoreKeyError);
   expect(await store.list('clusters/')).toEqual([]);
 });
 
 test('equal secret texts get the same reference, which resolves to the text', async () => {
-  const { secrets } = await openSecrets();
+  const { secrets } = await openTestStore();
   await fc.assert(
     fc.asyncProperty(fc.string({ unit: anyCharacter }), async (plain) => {
       const ref = await secrets.internSecret('uid-1', plain);
@@ -101,14 +86,14 @@ test('equal secret texts get the same reference, which resolves to the text', as
 test.each(['', 'canary-4a', 'uid-1/canary-4a', `../x/${'0'.repeat(64)}`, `uid-1/../${'0'.repeat(64)}`])(
   'refuses %j as a reference to a secret, and does not repeat it in the error',
   async (ref) => {
-    const { secrets } = await openSecrets();
+    const { secrets } = await openTestStore();
     const refusal = new SecretNotFoundError('the value is not a reference to a secret');
     await expect(secrets.resolveSecret(ref)).rejects.toThrow(refusal);
   },
 );
 
 test('the store lists all secret texts of one cluster, and none of another', async () => {
-  const { secrets } = await openSecrets();
+  const { secrets } = await openTestStore();
   for (const plain of ['one', 'two', 'one']) await secrets.internSecret('uid-1', plain);
   await secrets.internSecret('uid-2', 'three');
   expect((await secrets.listInterned('uid-1')).toSorted()).toEqual(['one', 'two']);
@@ -116,14 +101,14 @@ test('the store lists all secret texts of one cluster, and none of another', asy
 });
 
 test('the error for a missing secret names it', async () => {
-  const { secrets } = await openSecrets();
+  const { secrets } = await openTestStore();
   const ref = `uid-1/${'0'.repeat(64)}`;
   await expect(secrets.resolveSecret(ref)).rejects.toThrow(SecretNotFoundError);
   await expect(secrets.loadPki('uid-1')).rejects.toThrow('the store holds no secret clusters/uid-1/secrets/pki');
 });
 
 test("no secret can be read in the store's files", async () => {
-  const { secrets, identity, directory, records } = await openSecrets();
+  const { secrets, identity, directory, records } = await openTestStore();
   await secrets.ensure(identity);
   await secrets.ensureHostKey('uid-1', 'machine-1');
   await secrets.internSecret('uid-1', 'canary-e7d2');
@@ -139,7 +124,7 @@ test("no secret can be read in the store's files", async () => {
 });
 
 test('after its deletion, a cluster has no secrets and gets no new ones', async () => {
-  const { secrets, identity, store, records } = await openSecrets();
+  const { secrets, identity, store, records } = await openTestStore();
   await secrets.ensure(identity);
   await secrets.ensureHostKey('uid-1', 'machine-1');
   const ref = await secrets.internSecret('uid-1', 'canary');
@@ -165,7 +150,7 @@ test('after its deletion, a cluster has no secrets and gets no new ones', async 
 test('a cluster deleted while its secrets are created keeps none of them', async () => {
   // Deletes the cluster just before the nth call to the store, for each n.
   for (let stopBefore = 1; stopBefore <= 10; stopBefore += 1) {
-    const { secrets, store, box, identity, records } = await openSecrets();
+    const { secrets, store, box, identity, records } = await openTestStore();
     let calls = 0;
     const pausing = new Proxy(store, {
       get(target, property: keyof Store) {
@@ -189,7 +174,7 @@ test('a cluster deleted while its secrets are created keeps none of them', async
 });
 
 test('refuses a stored secret that was changed or exchanged, and does not show it', async () => {
-  const { secrets, store } = await openSecrets();
+  const { secrets, store } = await openTestStore();
   const one = await secrets.internSecret('uid-1', 'canary-a');
   const [target = ''] = await store.list('clusters/uid-1/secrets/interned/');
   await secrets.internSecret('uid-1', 'canary-b');
@@ -201,7 +186,7 @@ test('refuses a stored secret that was changed or exchanged, and does not show i
 });
 
 test('a cluster made from a backup gets the secrets chosen from that backup, and new ones for the rest', async () => {
-  const { secrets, identity } = await openSecrets();
+  const { secrets, identity } = await openTestStore();
   const old = { ...identity, uid: 'uid-old' };
   await secrets.ensure(old);
   const pki = await secrets.loadPki('uid-old');

@@ -6,11 +6,11 @@ import { copyStore } from '../../../activities/store/copy-store.ts';
 import { StoreCopyError } from '../../../activities/store/errors.ts';
 import { openFileStore, openFileValues } from '../../../activities/store/file-store.ts';
 import { readKeyFile } from '../../../activities/store/store-key.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { slipwayIn } from '../../unit/cli/support/run-slipway.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 async function prepare() {
-  const [source, folder] = [await openFileStore(await temporaryDirectory()), await temporaryDirectory()];
+  const [source, folder] = [await openFileStore(scratchOfTest()), scratchOfTest()];
   for (const key of ['a', 'b/c', 'd']) await source.put(key, Buffer.from(`value ${key}`));
   const destination = await openFileValues(folder, { create: true });
   const copy = (values: StoreValues = destination, from: StoreValues = source) =>
@@ -26,7 +26,7 @@ test('an interrupted copy of a store cannot be opened, and copying again complet
   };
   await expect(copy({ ...destination, put })).rejects.toThrow('interrupted');
   await expect(openFileStore(folder)).rejects.toThrow('is a copy that was not finished');
-  await expect(copy(destination, await openFileStore(await temporaryDirectory()))).rejects.toThrow('destination is not empty');
+  await expect(copy(destination, await openFileStore(scratchOfTest()))).rejects.toThrow('destination is not empty');
   await source.delete('d');
   expect(await copy()).toMatchObject({ id: source.id, count: 2, bytes: 16 });
   expect(await (await openFileStore(folder)).list('')).toEqual(['a', 'b/c', 'copied.json', 'store.json']);
@@ -63,7 +63,7 @@ test.each([
     (store) => [['up'], { SLIPWAY_STORE: store }, 'SLIPWAY_STORE is not a store address'] satisfies [string[], object, string],
   ),
 ])('slipway %j with the environment %j is refused before anything is created', async (args, env, message) => {
-  const home = await temporaryDirectory();
+  const home = scratchOfTest();
   const { code, stderr } = await slipwayIn(home)(args, { env });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(message) });
   expect(stderr).not.toContain('canary');
@@ -71,7 +71,7 @@ test.each([
 });
 
 test('slipway store key generate writes a private file, and never overwrites one', async () => {
-  const home = await temporaryDirectory();
+  const home = scratchOfTest();
   const file = join(home, 'key.json');
   expect(await slipwayIn(home)(['store', 'key', 'generate', '-f', file])).toMatchObject({ code: 0, stdout: '' });
   expect((await stat(file)).mode & 0o777).toBe(0o600);

@@ -5,16 +5,16 @@ import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { StoreKeyError, StoreUnavailableError, StoreVersionError } from '../../../activities/store/errors.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { nextMessage, runTogether, startProcess } from './processes.ts';
 import { describeStoreContract } from './store-contract.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
-const openNew = async () => openFileStore(join(await temporaryDirectory(), 'store'));
+const openNew = async () => openFileStore(join(scratchOfTest(), 'store'));
 
 describeStoreContract('the file store', openNew);
 
 test("only the owner can read the store's files, whatever the umask", async () => {
-  const root = join(await temporaryDirectory(), 'store');
+  const root = join(scratchOfTest(), 'store');
   const before = process.umask(0);
   try {
     const store = await openFileStore(root);
@@ -33,34 +33,34 @@ test("only the owner can read the store's files, whatever the umask", async () =
 });
 
 test('the store refuses a directory that other users can write to, and says how to change that', async () => {
-  const root = await temporaryDirectory();
+  const root = scratchOfTest();
   await chmod(root, 0o770);
   await expect(openFileStore(root)).rejects.toThrow(`Run: chmod go-w ${root}`);
   expect(await readdir(root)).toEqual([]);
 });
 
 test('the store refuses a path that is no directory', async () => {
-  const file = join(await temporaryDirectory(), 'file');
+  const file = join(scratchOfTest(), 'file');
   await writeFile(file, '');
   await expect(openFileStore(file)).rejects.toThrow(StoreUnavailableError);
 });
 
 test("the store's ID stays the same when it is opened again", async () => {
-  const root = await temporaryDirectory();
+  const root = scratchOfTest();
   const first = await openFileStore(root);
   expect((await openFileStore(root)).id).toBe(first.id);
   expect((await openNew()).id).not.toBe(first.id);
 });
 
 test('processes that open a new store at the same time get the same ID', async () => {
-  const directory = join(await temporaryDirectory(), 'new', 'store');
+  const directory = join(scratchOfTest(), 'new', 'store');
   const ids = await runTogether(Array.from({ length: 4 }, () => ({ kind: 'open' as const, directory })));
   expect(new Set(ids).size).toBe(1);
   expect(ids[0]).toBe((await openFileStore(directory)).id);
 });
 
 test('refuses a store of a later schema version, and does not change it', async () => {
-  const root = await temporaryDirectory();
+  const root = scratchOfTest();
   const store = await openFileStore(root);
   await store.put('store.json', Buffer.from(JSON.stringify({ schemaVersion: 2, id: store.id, more: true })));
   await expect(openFileStore(root)).rejects.toThrow(StoreVersionError);
@@ -70,14 +70,14 @@ test('refuses a store of a later schema version, and does not change it', async 
 test.each(['', 'no json', '{"schemaVersion":1}', '{"schemaVersion":1,"id":"x"}'])(
   'refuses a store whose identity file contains %j',
   async (content) => {
-    const root = await temporaryDirectory();
+    const root = scratchOfTest();
     await (await openFileStore(root)).put('store.json', Buffer.from(content));
     await expect(openFileStore(root)).rejects.toThrow(StoreUnavailableError);
   },
 );
 
 test('exactly one of several processes can create the same key in the file store', async () => {
-  const directory = await temporaryDirectory();
+  const directory = scratchOfTest();
   const keys = Array.from({ length: 30 }, (_, index) => `race/${index}`);
   const jobs = Array.from({ length: 3 }, (_, index) => ({
     kind: 'createIfAbsent' as const,
@@ -91,7 +91,7 @@ test('exactly one of several processes can create the same key in the file store
 });
 
 test('lines that several processes append to the file store are never mixed', async () => {
-  const directory = await temporaryDirectory();
+  const directory = scratchOfTest();
   await runTogether([1, 2, 3].map((writer) => ({ kind: 'appendLines' as const, directory, key: 'log', lines: linesOf(writer) })));
   const bytes = await (await openFileStore(directory)).get('log');
   const written = Buffer.from(bytes ?? [])
@@ -105,7 +105,7 @@ test('lines that several processes append to the file store are never mixed', as
 });
 
 test('a line appended to the file store after an incomplete line is kept separate', async () => {
-  const root = await temporaryDirectory();
+  const root = scratchOfTest();
   const store = await openFileStore(root);
   await store.appendLine('log', 'one');
   await appendFile(join(root, 'data', 'log'), 'tor');
@@ -134,7 +134,7 @@ test('readers of the file store never see an incomplete value', async () => {
 });
 
 test('a process that is killed while writing to the file store leaves a complete value and no temporary file', async () => {
-  const directory = await temporaryDirectory();
+  const directory = scratchOfTest();
   const store = await openFileStore(directory);
   const size = 2_000_000;
   await store.put('big', Buffer.alloc(size, 65));
@@ -155,7 +155,7 @@ test('a process that is killed while writing to the file store leaves a complete
 });
 
 test('opening the store removes the temporary files of processes that have ended, and no others', async () => {
-  const root = await temporaryDirectory();
+  const root = scratchOfTest();
   await openFileStore(root);
   const [dead, alive] = [join(root, 'tmp', '1-dead'), join(root, 'tmp', '2-alive')];
   await writeFile(dead, 'x');
@@ -178,7 +178,7 @@ test('the file store refuses a key that is also a folder of other keys', async (
 });
 
 test('a file system error in the store names the key and the operation, but not the value', async () => {
-  const root = await temporaryDirectory();
+  const root = scratchOfTest();
   const store = await openFileStore(root);
   // A folder in place of a file prevents the write for root, too.
   await mkdir(join(root, 'data', 'k'), { recursive: true });

@@ -10,11 +10,11 @@ import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { parseStoreAddress } from '../../../api/store-address.ts';
 import { openStore, type OpenStore } from '../../../workers/open-store.ts';
 import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { slipwayIn } from '../../unit/cli/support/run-slipway.ts';
 import { postgresPassword, startPostgres, type PostgresServer } from './postgres-server.ts';
 import { sampleEntry } from './sample-records.ts';
 import { describeStoreContract } from './store-contract.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 let server: PostgresServer;
 beforeAll(async () => {
@@ -95,7 +95,7 @@ describe('slipway store copy', () => {
   const copied = z.object({ id: z.string(), count: z.number(), digest: z.string() });
 
   test("copies a release's store to PostgreSQL and back, with its ID, records, journal and secrets", async () => {
-    const home = await temporaryDirectory();
+    const home = scratchOfTest();
     await unpackReleasedHome('8f7c8551', home);
     const [place, back] = [await server.newPlace(), join(home, 'back')];
     const slipway = slipwayIn(home);
@@ -126,7 +126,7 @@ describe('slipway store copy', () => {
   });
 
   test('creates nothing if the source is no store', async () => {
-    const [home, place] = [await temporaryDirectory(), await server.newPlace()];
+    const [home, place] = [scratchOfTest(), await server.newPlace()];
     const ended = await slipwayIn(home)(['store', 'copy', '--to', join(home, 'new')], { env: { SLIPWAY_STORE: place } });
     expect(ended.stderr).toContain(`there is no store in ${withoutPassword(place)}`);
     expect(existsSync(join(home, 'new'))).toBe(false);

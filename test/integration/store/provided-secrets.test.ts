@@ -1,19 +1,11 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
-import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
+import { openTestStore } from './open-store.ts';
 
 async function openSecrets() {
-  const folder = await temporaryDirectory();
-  const store = await openFileStore(join(folder, 'store'));
-  const secrets = createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(join(folder, 'key.json'))) });
-  const intern = async (plain: string) => ({ ref: await secrets.internSecret('uid-1', plain) });
-  return { secrets, intern, identity: { installation: store.id, name: 'demo', uid: 'uid-1' } };
+  const { secrets, identity } = await openTestStore();
+  return { secrets, identity, intern: async (plain: string) => ({ ref: await secrets.internSecret('uid-1', plain) }) };
 }
 
 test('a cluster uses the certificates that its manifest provides, and gets new ones for the rest', async () => {

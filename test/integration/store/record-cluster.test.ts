@@ -1,47 +1,26 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createRecordActivities } from '../../../activities/record-activities.ts';
-import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
-import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { newCluster, startOperation } from '../../../domain/state/accept-command.ts';
 import { scale } from '../../../domain/commands/scale.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { accepted } from '../../unit/domain/support/clusters.ts';
+import { openTestStore } from './open-store.ts';
 import { sampleDesired } from './sample-records.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 const owner = { role: 'worker', name: 'demo-md-0' } as const;
 const now = Date.UTC(2026, 10, 21);
 
 /** Opens a worker's activities for a store. Each call simulates a different worker. */
-async function openWorker(directory: string) {
-  const store = await openFileStore(directory);
-  const records = createClusterRecords(store);
-  const secrets = createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(join(directory, 'key'))) });
-  const activities = createRecordActivities({
-    records,
-    secrets,
-    steps: { find: async () => undefined },
-    schedules: { remove: async () => undefined },
-    now: () => now,
-  });
-  const placement = { installation: store.id, uid: 'uid-1', host: 'local' };
-  return {
-    records,
-    activities,
-    created: startOperation(newCluster({ placement, desired: sampleDesired(), now }), {
-      verb: 'create',
-      actor: 'ada@laptop',
-      onFailure: 'block',
-      now,
-    }),
-  };
+async function openWorker(folder: string) {
+  const { store, records, secrets } = await openTestStore(folder);
+  const schedules = { remove: async () => undefined };
+  const activities = createRecordActivities({ records, secrets, schedules, now: () => now }, { find: async () => undefined });
+  const cluster = newCluster({ placement: { installation: store.id, uid: 'uid-1', host: 'local' }, desired: sampleDesired(), now });
+  return { records, activities, created: startOperation(cluster, { verb: 'create', actor: 'ada@laptop', onFailure: 'block', now }) };
 }
 
 test('the store keeps each accepted specification with its author and reason, whichever Temporal worker records it', async () => {
-  const directory = await temporaryDirectory();
+  const directory = scratchOfTest();
   const { activities, records, created } = await openWorker(directory);
   await activities.recordCluster({ state: created, journal: [] });
   await activities.recordCluster({ state: { ...created, version: created.version + 1 }, journal: [] });
@@ -59,7 +38,7 @@ test('the store keeps each accepted specification with its author and reason, wh
 });
 
 test('the store refuses a second writer with another specification under the same revision', async () => {
-  const directory = await temporaryDirectory();
+  const directory = scratchOfTest();
   const { activities, created } = await openWorker(directory);
   await activities.recordCluster({ state: created, journal: [] });
   const other = await openWorker(directory);

@@ -1,24 +1,17 @@
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import * as fc from 'fast-check';
-import { beforeAll, expect, test } from 'vitest';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { expect, test } from 'vitest';
 import { seal, SealedBoxError } from '../../../api/secrets/sealed-box.ts';
 import { SecretBoxError } from '../../../activities/store/errors.ts';
-import { createSecretBox, type SecretBox } from '../../../activities/store/secret-box.ts';
+import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import { scratchOfFile } from '../../scratch.ts';
 
 const CANARY = 'canary-b20f6e';
-let box: SecretBox;
-let foreign: SecretBox;
-
-beforeAll(async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-box-'));
-  box = createSecretBox(await loadStoreKey(join(folder, 'own.json')));
-  foreign = createSecretBox(await loadStoreKey(join(folder, 'foreign.json')));
-  await rm(folder, { recursive: true });
-});
+const folder = scratchOfFile();
+const box = createSecretBox(await loadStoreKey(join(folder, 'own.json')));
+const foreign = createSecretBox(await loadStoreKey(join(folder, 'foreign.json')));
 
 function refusal(open: () => unknown): Error {
   try {

@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { StoreKeyFileError } from '../../../activities/store/errors.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { runTogether } from './processes.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 test('creates the store key once, in a file that only its owner can read', async () => {
-  const folder = join(await temporaryDirectory(), 'new');
+  const folder = join(scratchOfTest(), 'new');
   const path = join(folder, 'key.json');
   const made = await loadStoreKey(path);
   expect((await stat(path)).mode & 0o777).toBe(0o600);
@@ -22,17 +22,17 @@ test('creates the store key once, in a file that only its owner can read', async
 });
 
 test('simultaneous callers in one or several processes get the same store key', async () => {
-  const here = join(await temporaryDirectory(), 'key.json');
+  const here = join(scratchOfTest(), 'key.json');
   const keys = await Promise.all(Array.from({ length: 20 }, () => loadStoreKey(here)));
   expect(new Set(keys.map(({ keyId }) => keyId)).size).toBe(1);
 
-  const path = join(await temporaryDirectory(), 'key.json');
+  const path = join(scratchOfTest(), 'key.json');
   const ids = await runTogether(Array.from({ length: 4 }, () => ({ kind: 'loadKey' as const, path })));
   expect(new Set(ids)).toEqual(new Set([(await loadStoreKey(path)).keyId]));
 });
 
 test.each([0o640, 0o604, 0o644, 0o660, 0o601])('refuses a store key file with mode %o, and says how to change it', async (mode) => {
-  const path = join(await temporaryDirectory(), 'key.json');
+  const path = join(scratchOfTest(), 'key.json');
   await loadStoreKey(path);
   await chmod(path, mode);
   const refusal = loadStoreKey(path);
@@ -43,7 +43,7 @@ test.each([0o640, 0o604, 0o644, 0o660, 0o601])('refuses a store key file with mo
 });
 
 test('loading the store key does not change a file without a valid key, and does not show its content in the error', async () => {
-  const path = join(await temporaryDirectory(), 'key.json');
+  const path = join(scratchOfTest(), 'key.json');
   await loadStoreKey(path);
   const good = z.record(z.string(), z.unknown()).parse(JSON.parse(await readFile(path, 'utf8')));
   const bad = [
@@ -65,13 +65,13 @@ test('loading the store key does not change a file without a valid key, and does
 });
 
 test("refuses a folder in place of the store key's file", async () => {
-  const path = join(await temporaryDirectory(), 'key.json');
+  const path = join(scratchOfTest(), 'key.json');
   await mkdir(path, { mode: 0o700 });
   await expect(loadStoreKey(path)).rejects.toThrow(StoreKeyFileError);
 });
 
 test('logging or serializing a store key does not show it', async () => {
-  const path = join(await temporaryDirectory(), 'key.json');
+  const path = join(scratchOfTest(), 'key.json');
   const key = await loadStoreKey(path);
   const secret = key.encryptionKey.export().toString('base64');
   expect(await readFile(path, 'utf8')).toContain(secret);

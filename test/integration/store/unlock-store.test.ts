@@ -10,15 +10,15 @@ import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 /** The default key file of a host that has none yet. */
 async function newHost() {
-  return { kind: 'file', path: join(await temporaryDirectory(), 'keys', 'store.json'), create: true } as const;
+  return { kind: 'file', path: join(scratchOfTest(), 'keys', 'store.json'), create: true } as const;
 }
 
 async function usedStore() {
-  const [store, first] = [await openFileStore(await temporaryDirectory()), await newHost()];
+  const [store, first] = [await openFileStore(scratchOfTest()), await newHost()];
   const box = await unlockStore(store, first);
   return { store, first, box, keyId: (await loadStoreKey(first.path)).keyId, text: await readFile(first.path, 'utf8') };
 }
@@ -30,14 +30,14 @@ test('a second host that opens an encrypted store generates no key of its own, a
 });
 
 test("of several hosts that start on a new store at the same time, one sets the store's encryption key and the others are refused", async () => {
-  const [store, hosts] = [await openFileStore(await temporaryDirectory()), await Promise.all([1, 2, 3, 4].map(newHost))];
+  const [store, hosts] = [await openFileStore(scratchOfTest()), await Promise.all([1, 2, 3, 4].map(newHost))];
   const started = (await Promise.allSettled(hosts.map((host) => unlockStore(store, host)))).map(({ status }) => status === 'fulfilled');
   expect(started.filter(Boolean)).toHaveLength(1);
   expect(hosts.map(({ path }) => existsSync(path))).toEqual(started);
 });
 
 test('workers of one host that start on a new store at the same time get the same key', async () => {
-  const [store, host] = [await openFileStore(await temporaryDirectory()), await newHost()];
+  const [store, host] = [await openFileStore(scratchOfTest()), await newHost()];
   const boxes = await Promise.all([1, 2, 3, 4].map(() => unlockStore(store, host)));
   expect(new Set(boxes.map(({ publicKey }) => publicKey)).size).toBe(1);
 });
@@ -74,7 +74,7 @@ test.each<[KeySource, string]>([
   [{ kind: 'command', command: 'echo canary' }, 'the output of SLIPWAY_STORE_KEY_COMMAND contains no valid store key'],
   [{ kind: 'command', command: 'echo canary; echo canary >&2; exit 7' }, 'SLIPWAY_STORE_KEY_COMMAND failed (exit status 7)'],
 ])('unlocking a store refuses the key source %j without quoting its content, and records no key', async (source, message) => {
-  const store = await openFileStore(await temporaryDirectory());
+  const store = await openFileStore(scratchOfTest());
   const error: unknown = await unlockStore(store, source).catch((caught: unknown) => caught);
   expect(error).toBeInstanceOf(StoreKeyFileError);
   expect(String(error)).toContain(message);
@@ -84,7 +84,7 @@ test.each<[KeySource, string]>([
 
 describe('a store that has secrets but no record of its key', () => {
   test.each(['8bf4e5a', '8f7c8551'])('written by release %s accepts only the key of its secrets, and records it', async (release) => {
-    const home = await temporaryDirectory();
+    const home = scratchOfTest();
     await unpackReleasedHome(release, home);
     const [store, path] = [await openFileStore(join(home, 'store')), join(home, 'keys', 'store.json')];
     const [{ keyId }, before, second, other] = [await loadStoreKey(path), await store.list(''), await newHost(), await usedStore()];
@@ -98,7 +98,7 @@ describe('a store that has secrets but no record of its key', () => {
   });
 
   test('accepts the key that replaced a lost one', async () => {
-    const [store, lost, present] = [await openFileStore(await temporaryDirectory()), await newHost(), await newHost()];
+    const [store, lost, present] = [await openFileStore(scratchOfTest()), await newHost(), await newHost()];
     await store.put('a', createSecretBox(await loadStoreKey(lost.path)).encrypt('old', 'a'));
     await store.put('b', createSecretBox(await loadStoreKey(present.path)).encrypt('new', 'b'));
     await unlockStore(store, present);

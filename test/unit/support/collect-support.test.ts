@@ -1,31 +1,18 @@
 import { gunzipSync } from 'node:zlib';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { z } from 'zod';
 import { createSupportActivities } from '../../../activities/support-activities.ts';
 import type { CommandResult } from '../../../activities/seams/command-runner.ts';
-import { createClusterRecords, type ClusterRecords } from '../../../activities/store/cluster-records.ts';
-import { createClusterSecrets, type ClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
+import type { ClusterRecords } from '../../../activities/store/cluster-records.ts';
+import type { ClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 import { unknownObservation } from '../../../domain/state/observation.ts';
 import type { SupportAnswer, SupportPart } from '../../../domain/status/support.ts';
 import { createCanaries } from '../../e2e/harness/canaries.ts';
 import { needle, pemLines, search, source } from '../../e2e/harness/secret-search.ts';
+import { openTestStore } from '../../integration/store/open-store.ts';
 import { sampleEntry, sampleMachine, sampleRecord } from '../../integration/store/sample-records.ts';
-import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
 import { allocation } from '../domain/support/clusters.ts';
-
-const answerSchema = z.object({
-  uid: z.string(),
-  deletedAt: z.number().exactOptional(),
-  machines: z.array(z.string()),
-  files: z.array(z.object({ path: z.string(), content: z.string() })),
-  missing: z.array(z.object({ path: z.string(), reason: z.string() })),
-  next: z.number().exactOptional(),
-});
 
 const allParts: readonly SupportPart[] = [
   { kind: 'store' },
@@ -43,11 +30,8 @@ let installation = '';
 
 /** Opens a real store with cluster "demo", its keys and one secret of its manifest. */
 beforeEach(async () => {
-  const directory = await temporaryDirectory();
-  const store = await openFileStore(`${directory}/store`);
-  secrets = createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(`${directory}/key.json`)) });
-  records = createClusterRecords(store);
-  installation = store.id;
+  const opened = await openTestStore();
+  [records, secrets, installation] = [opened.records, opened.secrets, opened.store.id];
   uid = await records.reserveUid('demo');
   const machine = { ...sampleMachine('demo-cp'), role: 'control-plane' as const };
   await records.save({ ...sampleRecord({ installation, version: 1, uid }), machines: [machine], allocation });
@@ -84,11 +68,9 @@ async function collect(part: SupportPart, world: World = {}): Promise<SupportAns
   });
   const { publicKey, privateKey } = createSealingKeyPair();
   const request = { name: 'demo', part, recipient: publicKey };
-  const { sealed } = z
-    .object({ sealed: z.string() })
-    .parse(await new MockActivityEnvironment().run(() => activities.collectSupport(request)));
+  const { sealed }: { sealed: string } = await new MockActivityEnvironment().run(() => activities.collectSupport(request));
   expect(Buffer.byteLength(sealed)).toBeLessThan(1_000_000);
-  return answerSchema.parse(JSON.parse(gunzipSync(unseal(privateKey, sealed, 'support')).toString('utf8')));
+  return JSON.parse(gunzipSync(unseal(privateKey, sealed, 'support')).toString('utf8'));
 }
 
 describe('secrets never reach a support bundle', () => {

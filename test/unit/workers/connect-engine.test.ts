@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { connectEngine } from '../../../workers/connect-engine.ts';
 import { describeEndpoint, dockerEndpoint } from '../../../node-image/docker-endpoint.mjs';
+import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;
 const chosen = (more?: NodeJS.ProcessEnv): string => describeEndpoint(dockerEndpoint(env(more)));
@@ -22,11 +22,10 @@ const createContext = (name: string, host: string): void => {
 const useContext = (name: string): void => writeFileSync(join(folder, 'config.json'), JSON.stringify({ auths: {}, currentContext: name }));
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'docker config '));
+  folder = join(scratchOfTest(), 'docker config');
   createContext('rootless', 'unix:///run/user/1000/docker.sock');
   createContext('lab', 'tcp://192.0.2.1:2375');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the worker's Docker engine", () => {
   test('is the one that the docker command would use', () => {

@@ -1,30 +1,35 @@
+import { expect } from 'vitest';
 import type { ClusterOperation } from '../../../../simulator/operations.ts';
 import { perform, type Performed } from '../../../../simulator/perform.ts';
-import type { RequestOf } from '../../../../simulator/protocol.ts';
+import { parseRequest, type RequestOf } from '../../../../simulator/protocol.ts';
+import { findMachine } from '../../../../simulator/rules/machines.ts';
 import { newCluster } from '../../../../simulator/rules/new-cluster.ts';
 import { settle } from '../../../../simulator/rules/settle.ts';
 import type { Refusal } from '../../../../simulator/rules/outcome.ts';
-import type { SimulatedCluster } from '../../../../simulator/rules/state.ts';
+import type { SimulatedCluster, SimulatedMachine } from '../../../../simulator/rules/state.ts';
 
 const uid = 'uid-1';
 const start = 1_700_000_000_000;
 
-export type Times = RequestOf<'ensureMachine'>['times'];
+/** A request without the cluster's UID, which the drive adds. */
+type Fields<O extends ClusterOperation> = Omit<RequestOf<O>, 'cluster'>;
+type Times = RequestOf<'ensureMachine'>['times'];
 
 /** A simulated cluster whose time the test controls. */
 export class Drive {
   cluster: SimulatedCluster = newCluster({ uid, name: 'demo', installation: 'test', now: start });
   now = start;
 
-  perform<O extends ClusterOperation>(operation: O, request: RequestOf<O>): Performed {
+  perform<O extends ClusterOperation>(operation: O, fields?: Fields<O>): Performed {
+    const request = parseRequest(operation, { cluster: uid, ...fields });
     const performed = perform(this.cluster, { operation, request, now: this.now });
     this.cluster = performed.cluster;
     return performed;
   }
 
   /** Calls an operation of the simulator. Returns its value, or the error if it was refused. */
-  ask<O extends ClusterOperation>(operation: O, request: RequestOf<O>): unknown {
-    const { answer } = this.perform(operation, request);
+  ask<O extends ClusterOperation>(operation: O, fields?: Fields<O>): unknown {
+    const { answer } = this.perform(operation, fields);
     return 'refused' in answer ? answer.refused : answer.value;
   }
 
@@ -33,20 +38,21 @@ export class Drive {
     this.cluster = settle(this.cluster, this.now);
   }
 
-  addMachine(name: string, role: 'control-plane' | 'worker', times: Times = {}, version = 'v1.34.4'): void {
+  addMachine(name: string, role: 'control-plane' | 'worker', times: Times = {}, version = 'v1.34.4'): SimulatedMachine {
     const index = this.cluster.machines.length;
     const facts = { owner: 'owner', version, address: `10.0.0.${10 + index}`, sshPort: 27_000 + index };
-    this.ask('ensureMachine', { cluster: uid, machine: name, uid: `uid-${name}`, role, times, ...facts });
+    this.ask('ensureMachine', { machine: name, uid: `uid-${name}`, role, times, ...facts });
+    return findMachine(this.cluster, name) ?? expect.unreachable(`Machine ${name} was not created`);
   }
 
   /** Writes the bootstrap data for this role, and begins its first command. */
   startKubeadm(name: string, role: Role, generation = 1001): unknown {
-    this.ask('writeFiles', { cluster: uid, machine: name, role, paths: [] });
+    this.ask('writeFiles', { machine: name, role, paths: [] });
     return this.look(name, stagesOf[role][0], generation);
   }
 
   look(name: string, stage: Stage, generation = 1001): unknown {
-    return this.ask('runCommand', { cluster: uid, machine: name, operation: `kubeadm-${stage}`, stage, generation, waitMs: 0 });
+    return this.ask('runCommand', { machine: name, operation: `kubeadm-${stage}`, stage, generation, waitMs: 0 });
   }
 
   /** Runs all commands of a bootstrap until one fails. `took` is in simulated milliseconds. */
@@ -74,15 +80,22 @@ export class Drive {
     return this.untilEnded(name, 'reset', generation);
   }
 
+  /** Restores a snapshot that was delivered to the Machine. */
+  restore(name: string, backup: string): Ended {
+    this.ask('writeFiles', { machine: name, role: 'init', paths: [] });
+    this.ask('runCommand', { machine: name, operation: 'kubeadm-restore', stage: 'restore', generation: 1001, backup, waitMs: 0 });
+    return this.untilEnded(name, 'restore');
+  }
+
   addNetwork(): void {
-    this.ask('apply', { cluster: uid, objects: [], network: true });
+    this.ask('apply', { objects: [], network: true });
   }
 
   serveFrom(names: readonly string[]): void {
     const backends = this.cluster.machines
       .filter(({ name }) => names.includes(name))
       .map(({ name, address }) => ({ name, address, port: 6443 }));
-    this.ask('setBackends', { cluster: uid, backends });
+    this.ask('setBackends', { backends });
   }
 
   member(machine: string) {
@@ -104,14 +117,21 @@ function isEnded(answer: unknown): answer is Ended {
   return typeof answer === 'object' && answer !== null && 'exitCode' in answer && 'output' in answer;
 }
 
+/** A load balancer and its only backend, the control-plane Machine `name`, on which kubeadm has not run. */
+export function firstMachine(name = 'cp-1', times: Times = {}, version?: string): Drive {
+  const drive = new Drive();
+  drive.ask('ensureLoadBalancer', { apiServerPort: 6443 });
+  drive.addMachine(name, 'control-plane', times, version);
+  drive.serveFrom([name]);
+  return drive;
+}
+
 /** A running cluster of Machines cp-1 … and w-1 …, whose etcd members have been connected long enough for changes. */
 export function runningCluster(controlPlanes: number, workers = 0): Drive {
-  const drive = new Drive();
-  drive.ask('ensureLoadBalancer', { cluster: uid, apiServerPort: 6443 });
+  const drive = firstMachine();
   const names = Array.from({ length: controlPlanes }, (_, index) => `cp-${index + 1}`);
   for (const [index, name] of names.entries()) {
-    drive.addMachine(name, 'control-plane');
-    if (index === 0) drive.serveFrom(names);
+    if (index > 0) drive.addMachine(name, 'control-plane');
     const ended = drive.bootstrap(name, index === 0 ? 'init' : 'join-control-plane');
     if (ended.exitCode !== 0) throw new Error(ended.output);
     if (index === 0) drive.addNetwork();
@@ -125,8 +145,6 @@ export function runningCluster(controlPlanes: number, workers = 0): Drive {
   drive.wait(6000);
   return drive;
 }
-
-export const clusterUid = uid;
 
 export function isRefusal(answer: unknown): answer is Refusal {
   return typeof answer === 'object' && answer !== null && 'name' in answer && 'message' in answer;

@@ -1,0 +1,31 @@
+import type { BackupCatalog } from './backup/backup-catalog.ts';
+import type { BackupKeys } from './backup/backup-keys.ts';
+import type { ClusterCredentials } from './pki/cluster-credentials.ts';
+import type { BackupDestination } from './seams/backup-destination.ts';
+import type { Infrastructure, Provider } from './seams/provider.ts';
+import type { ClusterRecords } from './store/cluster-records.ts';
+import type { ClusterSecrets } from './store/cluster-secrets.ts';
+import type { SecretBox } from './store/secret-box.ts';
+import type { BackupSchedules } from './temporal/backup-schedules.ts';
+import type { ClusterLookup } from './temporal/lookups.ts';
+
+/** What a worker gives its activities (workers/dependencies.ts). Calls about a cluster's Machines reach that cluster's provider. */
+export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
+  readonly provider: Infrastructure;
+  /** ID of the store. */
+  readonly installation: string;
+  /** This worker's provider host. */
+  readonly host: string;
+  readonly records: ClusterRecords;
+  readonly secrets: ClusterSecrets;
+  readonly credentials: ClusterCredentials;
+  readonly box: SecretBox;
+  readonly clusters: ClusterLookup;
+  /** True if a workflow manages a cluster of this name. Unlike `clusters.find`, needs no answer from that workflow. */
+  readonly isManaged: (cluster: string) => Promise<boolean>;
+  readonly destination: BackupDestination;
+  readonly catalog: BackupCatalog;
+  readonly keys: BackupKeys;
+  readonly schedules: BackupSchedules;
+  readonly now: () => number;
+};

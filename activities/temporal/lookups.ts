@@ -1,0 +1,53 @@
+import { WorkflowNotFoundError, type WorkflowClient } from '@temporalio/client';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { StepReport } from '../../domain/state/step.ts';
+
+/** Returns the result of a call about a workflow, or undefined if Temporal has no such workflow. */
+export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns false for a workflow that has ended or that Temporal does not know. Without `runId`, asks about its latest run. */
+export async function isRunning(client: WorkflowClient, workflowId: string, runId?: string): Promise<boolean> {
+  return (await ifFound(client.getHandle(workflowId, runId).describe()))?.status.name === 'RUNNING';
+}
+
+export type ClusterLookup = {
+  /** Asks a cluster's workflow for its state. Returns undefined if no workflow manages a cluster of this name. */
+  readonly find: (name: string) => Promise<ClusterState | undefined>;
+};
+
+export function createClusterLookup(
+  client: WorkflowClient,
+  ids: { readonly workflowId: (name: string) => string; readonly query: string },
+): ClusterLookup {
+  return {
+    async find(name) {
+      const id = ids.workflowId(name);
+      // Temporal also answers queries for workflows that have ended, so this checks the status first.
+      return (await isRunning(client, id)) ? ifFound(client.getHandle(id).query<ClusterState>(ids.query)) : undefined;
+    },
+  };
+}
+
+export type StepLookup = ReturnType<typeof createStepLookup>;
+
+/** Asks Temporal how a step's workflow ended, in case its report did not reach the cluster workflow. */
+export function createStepLookup(client: WorkflowClient) {
+  return {
+    /** Returns undefined while the step runs. A step that Temporal does not know counts as cancelled. */
+    async find({ stepId, generation }: Pick<StepReport, 'stepId' | 'generation'>): Promise<StepReport | undefined> {
+      const handle = client.getHandle<() => Promise<StepReport>>(stepId);
+      const status = (await ifFound(handle.describe()))?.status.name;
+      if (status === 'RUNNING') return undefined;
+      const report = status === 'COMPLETED' ? await ifFound(handle.result()) : undefined;
+      // A report of another generation comes from an earlier run of the step. The requested run never started, so it counts as cancelled.
+      return report?.generation === generation ? report : { stepId, generation, outcome: { kind: 'cancelled' }, phases: [] };
+    },
+  };
+}

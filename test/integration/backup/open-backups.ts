@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import { vi } from 'vitest';
+import { createBackupRequestActivities } from '../../../activities/backup-request-activities.ts';
+import { backupKeyOf, createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
+import type { BackupKey } from '../../../activities/backup/backup-key.ts';
+import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
+import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
+import { createRecoveryRequestActivities } from '../../../activities/recovery-request-activities.ts';
+import { running } from '../../unit/domain/recovery/recoveries.ts';
+import { openTestStore } from '../store/open-store.ts';
+import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
+
+export const demo = { installation: 'test', name: 'demo', uid: 'uid-demo' };
+
+/** Runs an activity as a worker does. */
+export const run = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
+
+const now = () => 1000;
+
+/** Substitutes for etcd's programs, all of which fail. */
+const etcdTools = () => ({ etcd: '/bin/false', etcdctl: '/bin/false', etcdutl: '/bin/false' });
+
+/** Opens a store without backup keys and an empty backup directory, with the activities that use them. Cluster "demo" exists. */
+export async function openBackups() {
+  const { folder, store, box } = await openTestStore();
+  const destination = createDirectoryDestination({ path: join(folder, 'backups'), create: true });
+  const schedules = {
+    ensure: async () => undefined,
+    remove: vi.fn<() => Promise<void>>(),
+    find: async () => undefined,
+    pause: async () => false,
+    trigger: async () => false,
+    findFailure: async () => undefined,
+  };
+  const [catalog, keys] = [createBackupCatalog(destination), createBackupKeys({ store, box, now })];
+  const services = { box, destination, catalog, keys, schedules, now, clusters: { find: async () => running(1, 0) } };
+  return {
+    ...services,
+    folder,
+    activities: { ...createBackupRequestActivities(services, etcdTools), ...createRecoveryRequestActivities(services) },
+    /** Stores a valid backup, and returns the path of its file. */
+    put: async (key: BackupKey, id: string, createdAt = 0, cluster = demo): Promise<string> => {
+      const object = await sampleObject(key, wholeParts(etcdSnapshot(Buffer.alloc(512 * 8, id))), { id, createdAt, cluster });
+      await destination.put(backupKeyOf(cluster, id), streamOf(object), {
+        signal: new AbortController().signal,
+        onProgress: () => undefined,
+      });
+      return join(destination.location, backupKeyOf(cluster, id));
+    },
+  };
+}

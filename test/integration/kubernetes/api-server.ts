@@ -1,0 +1,28 @@
+import type { RequestListener } from 'node:http';
+import { createServer } from 'node:https';
+import { onTestFinished } from 'vitest';
+import { createApiClients } from '../../../activities/kubernetes/api-client.ts';
+import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
+import { listen } from '../../listen.ts';
+
+// The server uses the authority's own certificate, whose name is "kubernetes".
+const { certificatePem: cert, privateKeyPem: key } = await createCertificateAuthority({ commonName: 'kubernetes', now: Date.now() });
+
+/** Starts an HTTPS server that answers in place of an API server until the test ends, and returns the worker's clients for it. */
+export async function startApiServer(answer: RequestListener) {
+  const listener = createServer({ cert, key }, (request, response) =>
+    answer(request, response.setHeader('content-type', 'application/json')),
+  );
+  onTestFinished(() => {
+    listener.closeAllConnections();
+    listener.close();
+  });
+  const server = `https://127.0.0.1:${await listen(listener)}`;
+  const kubeconfig = JSON.stringify({
+    clusters: [{ name: 'a', cluster: { server, 'certificate-authority-data': btoa(cert), 'tls-server-name': 'kubernetes' } }],
+    contexts: [{ name: 'a', context: { cluster: 'a' } }],
+    'current-context': 'a',
+  });
+  const clientsOf = createApiClients({ credentials: { adminKubeconfig: async () => kubeconfig }, now: Date.now });
+  return { access: { clusterUid: 'one', server }, clientsOf };
+}
