@@ -11,7 +11,7 @@ import { ownerOf, ownersIn } from '../state/owner.ts';
 import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
 import { touches, withDesired } from './change-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
-import { older } from '../version/oldest-version.ts';
+import { isOlder } from '../version/oldest-version.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
 
@@ -61,9 +61,8 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
 /** Returns why the control plane cannot return to the version of `desired`. Empty: it can. */
 function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly string[] {
   const inPlace = noWayBackInPlace(state, desired);
-  const { version } = desired.controlPlane;
-  const isDowngrade = older(version, state.desired.controlPlane.version) === version;
-  return inPlace.length === 0 && isDowngrade ? noWayBack(state, desired) : inPlace;
+  const isUpgrade = isOlder(state.desired.controlPlane.version, desired.controlPlane.version);
+  return inPlace.length === 0 && !isUpgrade ? noWayBack(state, desired) : inPlace;
 }
 
 /** Ends a Blocked patch. Installed updates stay, and its step has uncordoned the Node already. */

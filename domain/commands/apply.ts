@@ -55,7 +55,7 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   if (unreachable !== undefined) return unreachable;
   const versions = decideClusterVersions({ desired, machines: state.machines, known: knownReleases });
   if (versions.action === 'refuse') return refuse('ChangeNotSupported', ...versions.reasons);
-  const coreDns = checkCoreDns({ current: state.desired, wanted: desired });
+  const coreDns = checkCoreDns(state.desired, desired);
   if (coreDns !== undefined) return refuse('ChangeNotSupported', coreDns);
   const conflict = mayChange(state, scopeOfChanges(changes, [state.desired, desired]));
   if (conflict !== undefined) return conflict;

@@ -17,7 +17,7 @@ export type RevisionSummary = Omit<Revision, 'desired'> & {
 };
 
 export type UndoTargetChoice =
-  | { readonly action: 'found'; readonly target: UndoTarget; readonly reasons: readonly string[] }
+  | { readonly action: 'found'; readonly target: UndoTarget }
   | { readonly action: 'none'; readonly reasons: readonly string[] };
 
 /** Maximum size of the revision history in one answer, as JSON. It is far below Temporal's limit for one payload. */
@@ -70,9 +70,7 @@ export function chooseUndoTarget(
   if (toRevision !== undefined) {
     const found = revisions.find(({ revision }) => revision === toRevision);
     const known = revisions.map(({ revision }) => revision).join(', ');
-    return found === undefined
-      ? { action: 'none', reasons: [`there is no revision ${toRevision}; there are ${known}`] }
-      : choose(found, 'it was asked for');
+    return found === undefined ? { action: 'none', reasons: [`there is no revision ${toRevision}; there are ${known}`] } : choose(found);
   }
   const earlier = revisions.filter(({ revision }) => revision < current.revision);
   const found = earlier.findLast(({ desired }) => isOther(current.desired, desired, owner));
@@ -86,7 +84,7 @@ export function chooseUndoTarget(
       ],
     };
   }
-  return choose(found, `it is the newest before revision ${current.revision} with another template`);
+  return choose(found);
 }
 
 /**
@@ -105,8 +103,8 @@ function restartSince(
   )?.revision;
 }
 
-function choose({ revision, desired }: Revision, reason: string): UndoTargetChoice {
-  return { action: 'found', target: { revision, desired }, reasons: [reason] };
+function choose({ revision, desired }: Revision): UndoTargetChoice {
+  return { action: 'found', target: { revision, desired } };
 }
 
 function isOther(current: DesiredCluster, earlier: DesiredCluster, owner: Owner | undefined): boolean {

@@ -1,5 +1,5 @@
 import { nameOf } from './decide-drain.ts';
-import { decideVolumeDetach, type AttachedVolume } from './decide-volume-detach.ts';
+import { decideVolumeDetach, type AttachedVolume, type WaitDecision } from './decide-volume-detach.ts';
 import type { DrainPod } from './drain-pod.ts';
 
 /**
@@ -9,11 +9,6 @@ import type { DrainPod } from './drain-pod.ts';
  * plane.
  */
 export const releaseTimeoutMs = 95_000;
-
-export type ReleaseDecision =
-  | { readonly action: 'done' }
-  | { readonly action: 'wait'; readonly waitingFor: readonly string[] }
-  | { readonly action: 'giveUp'; readonly left: readonly string[] };
 
 /**
  * Decides whether the Node of a lost Machine can be deleted. While the Node exists with the out-of-service taint,
@@ -25,7 +20,7 @@ export function decideRelease(facts: {
   readonly pods: readonly DrainPod[];
   readonly attached: readonly AttachedVolume[];
   readonly elapsedMs: number;
-}): ReleaseDecision {
+}): WaitDecision {
   const { pods, attached, elapsedMs } = facts;
   const ending = pods.filter((pod) => pod.deletingSince !== undefined && !pod.mirror);
   const claimsOfLeftPods = pods.filter((pod) => !ending.includes(pod)).flatMap(({ claims = [] }) => claims);

@@ -15,30 +15,23 @@ export type VolumeDetachFacts = {
   readonly timeoutMs?: number;
 };
 
-export type VolumeDetachDecision =
-  | { readonly action: 'done'; readonly reasons: readonly string[] }
-  | { readonly action: 'wait'; readonly waitingFor: readonly string[]; readonly reasons: readonly string[] }
-  /** The Machine is removed although these volumes are attached. Removing its infrastructure detaches them. */
-  | { readonly action: 'giveUp'; readonly left: readonly string[]; readonly reasons: readonly string[] };
+/** Whether a removal waits any longer. `giveUp`: the Machine is removed although `left` remains. */
+export type WaitDecision =
+  | { readonly action: 'done' }
+  | { readonly action: 'wait'; readonly waitingFor: readonly string[] }
+  | { readonly action: 'giveUp'; readonly left: readonly string[] };
 
 /**
  * Decides whether the Machine's removal still has to wait for volumes. It does not wait if the kubelet that would
  * unmount them does not answer (Cluster API machine_controller.go, shouldWaitForNodeVolumes), nor for volumes of Pods
- * that the drain does not evict.
+ * that the drain does not evict. Removing the Machine's infrastructure detaches the volumes that are left.
  */
-export function decideVolumeDetach(facts: VolumeDetachFacts): VolumeDetachDecision {
+export function decideVolumeDetach(facts: VolumeDetachFacts): WaitDecision {
   const { attached, claimsOfLeftPods, reachable, elapsedMs, timeoutMs = 0 } = facts;
   const waitingFor = attached.filter(({ claim }) => claim === undefined || !claimsOfLeftPods.includes(claim)).map(describe);
-  if (waitingFor.length === 0) {
-    return { action: 'done', reasons: [attached.length === 0 ? 'no volume is attached' : 'only volumes of Pods that stay are attached'] };
-  }
-  if (!reachable) {
-    return { action: 'giveUp', left: waitingFor, reasons: ['its Node does not answer, so its volumes would never be detached'] };
-  }
-  if (timeoutMs > 0 && elapsedMs >= timeoutMs) {
-    return { action: 'giveUp', left: waitingFor, reasons: [`nodeVolumeDetachTimeoutSeconds of ${timeoutMs / 1000} s is over`] };
-  }
-  return { action: 'wait', waitingFor, reasons: ['volumes are attached yet'] };
+  if (waitingFor.length === 0) return { action: 'done' };
+  const isOver = timeoutMs > 0 && elapsedMs >= timeoutMs;
+  return !reachable || isOver ? { action: 'giveUp', left: waitingFor } : { action: 'wait', waitingFor };
 }
 
 function describe({ name, claim }: AttachedVolume): string {

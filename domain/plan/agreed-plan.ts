@@ -33,7 +33,7 @@ const ordered: readonly StepKind[] = [
 
 export type PlanFollowed =
   /** The next steps match the plan that the user confirmed. `state` keeps only the rest of that plan. */
-  | { readonly action: 'follow'; readonly state: ClusterState; readonly reasons: readonly string[] }
+  | { readonly action: 'follow'; readonly state: ClusterState }
   /** The steps deviate from the plan that the user confirmed. `agreedIn` is the ID of the operation with that plan. */
   | { readonly action: 'stop'; readonly agreedIn: string; readonly reasons: readonly string[] };
 
@@ -78,7 +78,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
       },
     });
   }
-  return { action: 'follow', state: followed, reasons: [] };
+  return { action: 'follow', state: followed };
 }
 
 /**

@@ -71,7 +71,7 @@ export function nameMissingMachines(request: {
         name = `${owner.name}-${nameSuffix(newUid())}`;
       } while (taken.has(name));
       taken.add(name);
-      const failureDomain = owner.role === 'worker' ? owner.failureDomain : places[index]?.failureDomain;
+      const failureDomain = owner.role === 'worker' ? owner.failureDomain : places[index];
       return {
         name,
         uid: newUid(),

@@ -1,5 +1,4 @@
-import { componentHealthy, etcdMemberHealthy, etcdMembersKnown, noMachineDeleting } from '../quorum/checks.ts';
-import { componentConditions } from '../quorum/control-plane-view.ts';
+import { componentsHealthy, etcdMemberHealthy, etcdMembersKnown, noMachineDeleting } from '../quorum/checks.ts';
 import { whyNoPowerCycle } from '../remediation/restart-safety.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
@@ -38,7 +37,7 @@ function waitForControlPlane(state: ClusterState, next: Machine | undefined, fac
   const joined = view.machines.filter(hasJoined);
   const checks = [
     noMachineDeleting(view),
-    ...componentConditions.map((type) => componentHealthy(type, joined)),
+    ...componentsHealthy(joined),
     view.etcd.known ? etcdMemberHealthy(view, joined) : etcdMembersKnown(view),
   ];
   const failing = failingReasons(checks);

@@ -39,13 +39,9 @@ export const machineDownError = 'MachineDownError';
 const longestPauseMs = 5_000;
 
 export type AfterFailure =
-  | { readonly action: 'retry'; readonly afterMs: number; readonly reasons: readonly string[] }
-  | {
-      readonly action: 'stop';
-      /** State of the Machine, if it caused the failure. */ readonly machine?: 'stopped' | 'absent';
-      /** How long the phase has waited in vain, in milliseconds. */ readonly waitedMs?: number;
-      readonly reasons: readonly string[];
-    };
+  | { readonly action: 'retry'; readonly afterMs: number }
+  /** `machine`: state of the Machine, if it caused the failure. `waitedMs`: how long the phase has waited in vain. */
+  | { readonly action: 'stop'; readonly machine?: 'stopped' | 'absent'; readonly waitedMs?: number };
 
 /** Decides whether a failed phase is retried or stops its step. A stopped step waits for a person. */
 export function decideAfterFailure(failure: {
@@ -59,13 +55,8 @@ export function decideAfterFailure(failure: {
   readonly machine?: MachineFound;
 }): AfterFailure {
   const { error, patience, times, failingForMs, machine } = failure;
-  if (!passingErrors.includes(error)) return { action: 'stop', reasons: [`${error} is not a temporary error`] };
-  if (patience === 'none') return { action: 'stop', reasons: ['the step has a fallback'] };
-  if (machine === 'absent') return { action: 'stop', machine, reasons: ["the Machine's container or host no longer exists"] };
-  if (machine === 'stopped' && patience === 'whileItRuns') return { action: 'stop', machine, reasons: ['the Machine is switched off'] };
-  if (failingForMs >= patienceMs) {
-    return { action: 'stop', waitedMs: failingForMs, reasons: [`it has failed for ${Math.round(failingForMs / 60_000)} minutes`] };
-  }
-  const afterMs = Math.min(longestPauseMs, 1000 * 2 ** (times - 1));
-  return { action: 'retry', afterMs, reasons: [`${error} is usually temporary`] };
+  if (!passingErrors.includes(error) || patience === 'none') return { action: 'stop' };
+  if (machine === 'absent' || (machine === 'stopped' && patience === 'whileItRuns')) return { action: 'stop', machine };
+  if (failingForMs >= patienceMs) return { action: 'stop', waitedMs: failingForMs };
+  return { action: 'retry', afterMs: Math.min(longestPauseMs, 1000 * 2 ** (times - 1)) };
 }

@@ -1,11 +1,11 @@
 import { condition, type Condition } from '../state/conditions.ts';
 import { hasJoined } from '../state/machine.ts';
 import {
+  componentConditions,
   componentOf,
   isOperational,
   memberOf,
   strayMembers,
-  type ComponentCondition,
   type ControlPlaneMachine,
   type ControlPlaneView,
 } from './control-plane-view.ts';
@@ -15,8 +15,7 @@ import { describeMembership, countMembership, hasLostQuorum } from './membership
 import { targetMembershipSafe, type MembershipChange } from './target-membership.ts';
 
 /** Result of one check for one Machine. False and Unknown both mean that the change has to wait. */
-
-type Finding = { readonly name: string; readonly status: Condition['status']; readonly message: string };
+type Finding = Pick<Condition, 'status' | 'message'>;
 
 export function certificatesAvailable({ certificates }: ControlPlaneView): Condition {
   const type = 'CertificatesAvailable';
@@ -27,11 +26,8 @@ export function certificatesAvailable({ certificates }: ControlPlaneView): Condi
 
 export function noMachineDeleting(view: ControlPlaneView, except?: string): Condition {
   const deleting = view.machines.filter(({ name, phase }) => phase === 'Deleting' && name !== except);
-  return answer(
-    'NoMachineDeleting',
-    'MachineDeleting',
-    deleting.map(({ name }) => `${name} is being removed`),
-  );
+  const problems = deleting.map(({ name }) => `${name} is being removed`);
+  return answer('NoMachineDeleting', 'MachineDeleting', problems);
 }
 
 export function oneChangeAtATime(view: ControlPlaneView, own?: string): Condition {
@@ -42,22 +38,17 @@ export function oneChangeAtATime(view: ControlPlaneView, own?: string): Conditio
   return answer('NoChangeInFlight', 'ChangeInFlight', problems);
 }
 
-export function componentHealthy(type: ComponentCondition, machines: readonly ControlPlaneMachine[]): Condition {
-  return gather(
-    type,
-    machines.map((machine) => ({ name: machine.name, ...componentOf(machine, type) })),
-  );
+/** Returns one check for each component, over all these Machines. */
+export function componentsHealthy(machines: readonly ControlPlaneMachine[]): readonly Condition[] {
+  return componentConditions.map((type) => gather(type, machines, (machine) => componentOf(machine, type)));
 }
 
 /** Checks that each of these Machines has an etcd member that votes, answers and has no alarm. */
 export function etcdMemberHealthy(view: ControlPlaneView, machines: readonly ControlPlaneMachine[]): Condition {
-  return gather(
-    'EtcdMemberHealthy',
-    machines.map((machine) => ({ name: machine.name, ...judgeMember(memberOf(view, machine)) })),
-  );
+  return gather('EtcdMemberHealthy', machines, (machine) => judgeMember(memberOf(view, machine)));
 }
 
-function judgeMember(member: EtcdMember | undefined): Omit<Finding, 'name'> {
+function judgeMember(member: EtcdMember | undefined): Finding {
   if (member === undefined) return { status: 'False', message: 'it has no etcd member' };
   if (member.learner) return { status: 'False', message: 'its etcd member is still a learner' };
   if (isSound(member)) return { status: 'True', message: '' };
@@ -133,12 +124,8 @@ export function controlPlaneOperational(view: ControlPlaneView, without?: string
  * own command.
  */
 export function moreThanOneReplica(view: ControlPlaneView, machine: ControlPlaneMachine): Condition {
-  const others = view.machines.filter((other) => other.name !== machine.name && hasJoined(other));
-  return answer(
-    'MoreThanOneReplica',
-    'LastReplica',
-    others.length > 0 ? [] : [`${machine.name} is the only control-plane Machine that has joined`],
-  );
+  const isLast = !view.machines.some((other) => other.name !== machine.name && hasJoined(other));
+  return answer('MoreThanOneReplica', 'LastReplica', isLast ? [`${machine.name} is the only control-plane Machine that has joined`] : []);
 }
 
 function answer(type: string, reason: string, problems: readonly string[]): Condition {
@@ -148,10 +135,11 @@ function answer(type: string, reason: string, problems: readonly string[]): Cond
 }
 
 /**
- * Combines findings into one condition: False if any is False, else Unknown if any is Unknown, else True. The message
+ * Combines the Machines' findings into one condition: False if any is False, else Unknown if any is Unknown, else True. The message
  * lists only the Machines that failed.
  */
-function gather(type: string, findings: readonly Finding[]): Condition {
+function gather(type: string, machines: readonly ControlPlaneMachine[], judge: (machine: ControlPlaneMachine) => Finding): Condition {
+  const findings = machines.map((machine) => ({ name: machine.name, ...judge(machine) }));
   const status = (['False', 'Unknown'] as const).find((candidate) => findings.some((finding) => finding.status === candidate));
   if (status === undefined) return condition(type, 'True', { reason: type });
   const message = findings

@@ -39,9 +39,9 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   readonly deleteFirst?: boolean;
   /** True if a health check says that the Machine needs a remediation, even if its components look healthy. */
   readonly sick?: boolean;
-  /** Health of the Machine's control-plane components and Node: one condition for each type in `componentConditions`. */
   /** True if an upgrade in place has stopped after kubeadm started. */
   readonly halfUpgraded?: boolean;
+  /** Health of the Machine's control-plane components and Node: one condition for each type in `componentConditions`. */
   readonly conditions: readonly Condition[];
 };
 

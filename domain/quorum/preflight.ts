@@ -1,7 +1,7 @@
 import { failingReasons, type Condition } from '../state/conditions.ts';
 import {
+  componentsHealthy,
   certificatesAvailable,
-  componentHealthy,
   controlPlaneOperational,
   etcdAcceptsMember,
   etcdHasQuorum,
@@ -14,7 +14,7 @@ import {
   oneChangeAtATime,
 } from './checks.ts';
 import { hasJoined } from '../state/machine.ts';
-import { componentConditions, memberOf, type ControlPlaneMachine, type ControlPlaneView } from './control-plane-view.ts';
+import type { ControlPlaneMachine, ControlPlaneView } from './control-plane-view.ts';
 import { etcdUpgradeSafe } from '../version/etcd-upgrade.ts';
 import { isMemberOf, type EtcdMember } from './etcd-member.ts';
 
@@ -48,71 +48,83 @@ export type PreflightResult = {
  */
 export function preflight(view: ControlPlaneView, request: PreflightRequest): PreflightResult {
   if (view.machines.length === 0) return { action: 'go', checks: [], reasons: ['there is no control-plane Machine yet'] };
-  const isMissed = request.kind === 'scaleUp' && request.isMissed === true;
-  return conclude(checksFor[request.kind](view, request.machine, isMissed));
+  const checks = checksFor(view, request);
+  const reasons = failingReasons(checks);
+  return reasons.length === 0 ? { action: 'go', checks, reasons: ['every preflight check passes'] } : { action: 'wait', checks, reasons };
 }
 
-type Checks = (view: ControlPlaneView, machine: ControlPlaneMachine | undefined, isMissed: boolean) => readonly Condition[];
+function checksFor(view: ControlPlaneView, request: PreflightRequest): readonly Condition[] {
+  switch (request.kind) {
+    case 'scaleUp':
+      return scaleUpChecks(view, request.machine, request.isMissed === true);
+    case 'scaleDown':
+      return scaleDownChecks(view, request.machine);
+    case 'upgrade':
+      return upgradeChecks(view, request.machine);
+    case 'remediate':
+      return remediationChecks(view, request.machine);
+  }
+}
 
-const checksFor: Readonly<Record<PreflightRequest['kind'], Checks>> = {
-  scaleUp: (view, machine, isMissed) => {
-    const joined = view.machines.filter((other) => hasJoined(other) && other.name !== machine?.name);
-    const settled = joined.filter(({ phase }) => phase === 'Running');
-    return [
-      certificatesAvailable(view),
-      noMachineDeleting(view),
-      oneChangeAtATime(view, machine?.name),
-      // A replacement may join as long as one control plane is operational, because waiting would not repair the others. Cluster API does
-      // the same during a remediation (preflight.go).
-      ...(isMissed ? [controlPlaneOperational(view, machine?.name)] : componentConditions.map((type) => componentHealthy(type, settled))),
-      ...etcdChecks(view, (members) => [
+function scaleUpChecks(view: ControlPlaneView, machine: ControlPlaneMachine | undefined, isMissed: boolean): readonly Condition[] {
+  const joined = view.machines.filter((other) => hasJoined(other) && other.name !== machine?.name);
+  const settled = joined.filter(({ phase }) => phase === 'Running');
+  // The joining Machine's own member may be listed already, but not started.
+  const isOwn = (member: EtcdMember): boolean => machine !== undefined && isMemberOf(member, machine);
+  return [
+    certificatesAvailable(view),
+    noMachineDeleting(view),
+    oneChangeAtATime(view, machine?.name),
+    // A replacement may join as long as one control plane is operational, because waiting would not repair the others. Cluster API does
+    // the same during a remediation (preflight.go).
+    ...(isMissed ? [controlPlaneOperational(view, machine?.name)] : componentsHealthy(settled)),
+    ...etcdChecks(view, (members) => {
+      const others = members.filter((member) => !isOwn(member));
+      return [
         etcdMemberHealthy(view, joined),
         membersMatchMachines(view, machine?.name),
-        ...(isListed(view, machine) ? [] : [etcdTargetHealthy(members, { kind: 'add' })]),
+        ...(members.some(isOwn) ? [] : [etcdTargetHealthy(members, { kind: 'add' })]),
         etcdAcceptsMember(members, machine),
-        // Leaves out the joining Machine's own member, which may be listed already but not started.
-        ...(view.joining === undefined
-          ? []
-          : [
-              etcdUpgradeSafe(
-                members.filter((member) => machine === undefined || !isMemberOf(member, machine)),
-                view.joining,
-              ),
-            ]),
-      ]),
-    ];
-  },
-  scaleDown: (view, machine) => {
-    const staying = view.machines.filter((other) => hasJoined(other) && other.name !== machine?.name);
-    return [
-      noMachineDeleting(view, machine?.name),
-      oneChangeAtATime(view, machine?.name),
-      ...(machine === undefined ? [] : [moreThanOneReplica(view, machine)]),
-      ...componentConditions.map((type) => componentHealthy(type, staying)),
-      ...etcdChecks(view, (members) => [
-        etcdMemberHealthy(view, staying),
-        membersMatchMachines(view, machine?.name),
-        ...removalChecks(view, machine, members),
-      ]),
-    ];
-  },
-  upgrade: (view, machine) => {
-    // An upgrade that has stopped halfway may be the reason why its own Machine is unhealthy.
-    const needed = view.machines.filter((other) => hasJoined(other) && (other.name !== machine?.name || other.halfUpgraded !== true));
-    return [
-      noMachineDeleting(view),
-      oneChangeAtATime(view),
-      ...componentConditions.map((type) => componentHealthy(type, needed)),
-      ...etcdChecks(view, () => [etcdMemberHealthy(view, needed), membersMatchMachines(view)]),
-    ];
-  },
-  remediate: (view, machine) => [
-    oneChangeAtATime(view, machine?.name),
-    ...(machine === undefined ? [] : [moreThanOneReplica(view, machine)]),
-    controlPlaneOperational(view, machine?.name),
-    ...etcdChecks(view, (members) => removalChecks(view, machine, members)),
-  ],
-};
+        ...(view.joining === undefined ? [] : [etcdUpgradeSafe(others, view.joining)]),
+      ];
+    }),
+  ];
+}
+
+function scaleDownChecks(view: ControlPlaneView, machine: ControlPlaneMachine): readonly Condition[] {
+  const staying = view.machines.filter((other) => hasJoined(other) && other.name !== machine.name);
+  return [
+    noMachineDeleting(view, machine.name),
+    oneChangeAtATime(view, machine.name),
+    moreThanOneReplica(view, machine),
+    ...componentsHealthy(staying),
+    ...etcdChecks(view, (members) => [
+      etcdMemberHealthy(view, staying),
+      membersMatchMachines(view, machine.name),
+      ...removalChecks(members, machine),
+    ]),
+  ];
+}
+
+function upgradeChecks(view: ControlPlaneView, machine: ControlPlaneMachine): readonly Condition[] {
+  // An upgrade that has stopped halfway may be the reason why its own Machine is unhealthy.
+  const needed = view.machines.filter((other) => hasJoined(other) && (other.name !== machine.name || other.halfUpgraded !== true));
+  return [
+    noMachineDeleting(view),
+    oneChangeAtATime(view),
+    ...componentsHealthy(needed),
+    ...etcdChecks(view, () => [etcdMemberHealthy(view, needed), membersMatchMachines(view)]),
+  ];
+}
+
+function remediationChecks(view: ControlPlaneView, machine: ControlPlaneMachine): readonly Condition[] {
+  return [
+    oneChangeAtATime(view, machine.name),
+    moreThanOneReplica(view, machine),
+    controlPlaneOperational(view, machine.name),
+    ...etcdChecks(view, (members) => removalChecks(members, machine)),
+  ];
+}
 
 /** Checks that etcd's member list is known and that etcd has its majority. If both hold, also runs the checks in `more`. */
 function etcdChecks(view: ControlPlaneView, more: (members: readonly EtcdMember[]) => readonly Condition[]): readonly Condition[] {
@@ -123,20 +135,7 @@ function etcdChecks(view: ControlPlaneView, more: (members: readonly EtcdMember[
 }
 
 /** Checks etcd's membership after the removal. A Machine without a member needs no check. */
-function removalChecks(
-  view: ControlPlaneView,
-  machine: ControlPlaneMachine | undefined,
-  members: readonly EtcdMember[],
-): readonly Condition[] {
-  const member = machine === undefined ? undefined : memberOf(view, machine);
-  return member === undefined ? [] : [etcdTargetHealthy(members, { kind: 'remove', memberId: member.id })];
-}
-
-function isListed(view: ControlPlaneView, machine: ControlPlaneMachine | undefined): boolean {
-  return machine !== undefined && memberOf(view, machine) !== undefined;
-}
-
-function conclude(checks: readonly Condition[]): PreflightResult {
-  const reasons = failingReasons(checks);
-  return reasons.length === 0 ? { action: 'go', checks, reasons: ['every preflight check passes'] } : { action: 'wait', checks, reasons };
+function removalChecks(members: readonly EtcdMember[], machine: ControlPlaneMachine): readonly Condition[] {
+  const own = members.find((member) => isMemberOf(member, machine));
+  return own === undefined ? [] : [etcdTargetHealthy(members, { kind: 'remove', memberId: own.id })];
 }

@@ -2,11 +2,7 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { isMemberOf, isSound, type EtcdMember } from './etcd-member.ts';
 import { targetMembershipSafe } from './target-membership.ts';
 
-/**
- * Input for decisions that an activity makes from etcd's current member list, immediately before it changes the
- * membership.
- */
-
+/** A Machine to remove. An activity decides about it from etcd's current member list, immediately before it changes the membership. */
 type Leaving = { readonly machine: Pick<Machine, 'name' | 'address'>; readonly machines: readonly Machine[] };
 
 export type LeaderMove = { readonly action: 'stay' } | { readonly action: 'move'; readonly memberId: string; readonly name: string };
@@ -42,31 +38,24 @@ export function decideMemberRemoval(
   members: readonly EtcdMember[],
   { machine, expected }: Leaving & { readonly expected: readonly string[] },
 ): MemberRemoval {
-  return decide(members, { own: members.find((member) => isMemberOf(member, machine)), expected });
+  const own = members.find((member) => isMemberOf(member, machine));
+  return decide(members, own, expected);
 }
+
+type Stray = { readonly memberId: string; readonly machines: readonly Leaving['machine'][]; readonly expected: readonly string[] };
 
 /**
  * Decides about a member that belongs to no Machine, or about a learner whose Machine has stopped joining
  * (removeLearner). Refuses to remove a voter that belongs to a Machine by now.
  */
-export function decideStrayRemoval(
-  members: readonly EtcdMember[],
-  {
-    memberId,
-    machines,
-    expected,
-  }: { readonly memberId: string; readonly machines: readonly Pick<Machine, 'name' | 'address'>[]; readonly expected: readonly string[] },
-): MemberRemoval {
+export function decideStrayRemoval(members: readonly EtcdMember[], { memberId, machines, expected }: Stray): MemberRemoval {
   const own = members.find(({ id }) => id === memberId);
   const owner = own === undefined || own.learner ? undefined : machines.find((machine) => isMemberOf(own, machine));
   if (owner !== undefined) return { action: 'refuse', reasons: [`it is the member of Machine ${owner.name}`] };
-  return decide(members, { own, expected });
+  return decide(members, own, expected);
 }
 
-function decide(
-  members: readonly EtcdMember[],
-  { own, expected }: { readonly own: EtcdMember | undefined; readonly expected: readonly string[] },
-): MemberRemoval {
+function decide(members: readonly EtcdMember[], own: EtcdMember | undefined, expected: readonly string[]): MemberRemoval {
   if (own === undefined) return { action: 'gone' };
   const missing = expected.filter((id) => !members.some((member) => member.id === id));
   const unexpected = members.filter(({ id }) => expected.length > 0 && !expected.includes(id)).map(({ id }) => id);

@@ -7,9 +7,9 @@ import type { CommandedSchedule } from '../state/commanded-schedule.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
 import type { PatchSchedule } from '../state/patch-schedule.ts';
-import { older } from '../version/oldest-version.ts';
 import { atVersion, type Restorable } from './accept-recovery.ts';
 import type { RecoverySource } from '../state/recovery.ts';
+import { isOlder } from '../version/oldest-version.ts';
 
 /**
  * Returns the state of a new cluster whose first control plane is restored from another cluster's backup. Everything
@@ -49,7 +49,7 @@ export function recoveredCluster(request: {
 export function atVersions(desired: DesiredCluster, version: string): DesiredCluster {
   const machineDeployments = desired.machineDeployments.map((deployment) => ({
     ...deployment,
-    version: older(deployment.version, version),
+    version: isOlder(version, deployment.version) ? version : deployment.version,
   }));
   return { ...atVersion(desired, version), machineDeployments };
 }

@@ -1,11 +1,11 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { compareVersions, parseVersion, type KubernetesVersion } from '../../api/validation/versions.ts';
+import type { KubernetesVersion } from '../../api/validation/versions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import { readVersion } from '../version/minors.ts';
-import { older } from '../version/oldest-version.ts';
+import { describeMinor, minorsBetween, readVersion } from '../version/minors.ts';
+import { isOlder } from '../version/oldest-version.ts';
 
 /**
  * Returns why the control plane cannot change to the wanted version by replacing Machines. Empty: it can. A return to
@@ -13,10 +13,10 @@ import { older } from '../version/oldest-version.ts';
  * gone, etcd keeps the older release's data format, which etcd 3.5 (Kubernetes 1.33 and older) needs to start.
  */
 export function noWayBack(state: ClusterState, wanted: Pick<DesiredCluster, 'controlPlane'>): readonly string[] {
-  const [from, to] = [parseVersion(state.desired.controlPlane.version), parseVersion(wanted.controlPlane.version)];
-  if (from === undefined || to === undefined) return [];
-  const minors = (from.major - to.major) * 1000 + from.minor - to.minor;
-  if (minors < -1) return [`from ${minor(from)} to ${minor(to)} is more than one minor version: the control plane goes up one at a time`];
+  const [from, to] = [readVersion(state.desired.controlPlane.version), readVersion(wanted.controlPlane.version)];
+  const minors = minorsBetween(to, from);
+  if (minors < -1)
+    return [`from ${describeMinor(from)} to ${describeMinor(to)} is more than one minor version: the control plane goes up one at a time`];
   if (minors <= 0 || members(state).some((machine) => isOf(versionAhead(machine), to))) return [];
   return explain(state, from, to);
 }
@@ -26,14 +26,9 @@ export function noWayBack(state: ClusterState, wanted: Pick<DesiredCluster, 'con
  * control plane can return to that version.
  */
 export function waysBack(state: ClusterState): ReadonlySet<string> {
-  const wanted = parseVersion(state.desired.controlPlane.version);
-  const isOlder = (version: KubernetesVersion | undefined): boolean =>
-    wanted !== undefined && version !== undefined && compareVersions(version, wanted) < 0 && version.minor !== wanted.minor;
-  return new Set(
-    members(state)
-      .filter(({ version }) => isOlder(parseVersion(version)))
-      .map(({ name }) => name),
-  );
+  const wanted = readVersion(state.desired.controlPlane.version);
+  const older = members(state).filter(({ version }) => minorsBetween(readVersion(version), wanted) > 0);
+  return new Set(older.map(({ name }) => name));
 }
 
 /**
@@ -43,7 +38,7 @@ export function waysBack(state: ClusterState): ReadonlySet<string> {
 export function noWayBackInPlace(state: ClusterState, wanted: Pick<DesiredCluster, 'controlPlane'>): readonly string[] {
   const { version } = wanted.controlPlane;
   const ahead = members(state).filter(
-    (machine) => (machine.upgrading ?? machine.upgradedAt) !== undefined && older(versionAhead(machine), version) !== versionAhead(machine),
+    (machine) => (machine.upgrading ?? machine.upgradedAt) !== undefined && isOlder(version, versionAhead(machine)),
   );
   const last = ahead.find(({ upgrading }) => upgrading !== undefined) ?? ahead.at(-1);
   if (last === undefined || canReturn(state, members(state), version)) return [];
@@ -84,16 +79,15 @@ function members({ machines }: ClusterState): readonly Machine[] {
   return joinedControlPlanes(machines);
 }
 
-function isOf(text: string, { major, minor: wanted }: KubernetesVersion): boolean {
-  const version = parseVersion(text);
-  return version?.major === major && version.minor === wanted;
+function isOf(version: string, minor: KubernetesVersion): boolean {
+  return minorsBetween(readVersion(version), minor) === 0;
 }
 
 function explain(state: ClusterState, from: KubernetesVersion, to: KubernetesVersion): readonly string[] {
-  const newer = state.desired.machineDeployments.filter(({ version }) => isNewer(version, to));
+  const newer = state.desired.machineDeployments.filter(({ version }) => minorsBetween(to, readVersion(version)) > 0);
   return [
-    `the control plane cannot go back to ${minor(to)}: no member of etcd is of that version any more, and the point of no return was the removal of the last one`,
-    `still possible: another patch of ${minor(from)}, by slipway apply`,
+    `the control plane cannot go back to ${describeMinor(to)}: no member of etcd is of that version any more, and the point of no return was the removal of the last one`,
+    `still possible: another patch of ${describeMinor(from)}, by slipway apply`,
     ...newer.map(
       ({ name }) => `still possible: slipway rollout undo machinedeployment/${name}: kubelets may be older than the control plane`,
     ),
@@ -106,13 +100,4 @@ function describeSnapshot({ identity, operations }: ClusterState): string {
   return snapshot === undefined
     ? `cluster ${identity.name} has no snapshot from before the upgrade: the older version needs a new cluster`
     : `the snapshot taken before is ${snapshot}: a cluster restored from it loses what was written since`;
-}
-
-function isNewer(text: string, than: KubernetesVersion): boolean {
-  const version = parseVersion(text);
-  return version !== undefined && compareVersions(version, than) > 0 && version.minor > than.minor;
-}
-
-function minor(version: KubernetesVersion): string {
-  return `v${version.major}.${version.minor}`;
 }

@@ -1,5 +1,4 @@
 import { defined } from '../../api/defined.ts';
-import { compareVersions, parseVersion } from '../../api/validation/versions.ts';
 import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { lastChange } from '../state/operations-of.ts';
@@ -10,6 +9,7 @@ import { certificateDaysOf, outdatedReasons } from './outdated.ts';
 import { pauseReasons } from './hold-rollout.ts';
 import { publishedBefore, wantedPublished } from './published.ts';
 import { oldestServing, wantedTemplates } from './wanted-templates.ts';
+import { isOlder } from '../version/oldest-version.ts';
 
 /** Machines of one owner that have to be replaced. Maps their names to the reasons. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
@@ -108,7 +108,5 @@ function controlPlaneFirst({ desired }: ClusterState): string {
 }
 
 function needsNewer({ machines }: ClusterState, { version }: DesiredMachineDeployment): boolean {
-  const oldest = oldestServing(machines);
-  const [wanted, had] = [parseVersion(version), parseVersion(oldest ?? version)];
-  return wanted !== undefined && had !== undefined && compareVersions(wanted, had) > 0;
+  return isOlder(oldestServing(machines) ?? version, version);
 }

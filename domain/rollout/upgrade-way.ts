@@ -11,7 +11,7 @@ import type { PlannedStep } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { decideVersionChange } from '../version/decide-version-change.ts';
 import { knownFor } from '../version/known-versions.ts';
-import { older } from '../version/oldest-version.ts';
+import { isOlder } from '../version/oldest-version.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import { templateHash } from './machine-template.ts';
 import { behindTemplate } from './rollout-turn.ts';
@@ -69,11 +69,7 @@ function decideKubeadmUpgrade(state: ClusterState, machine: Machine, wanted: str
   const { action, hops } = decideVersionChange({ current, wanted, known: knownFor(infrastructure, knownReleases) });
   const [version] = hops;
   const template = version === undefined ? undefined : templateHash(desired, { ...machine, version });
-  if (
-    version === undefined ||
-    template === undefined ||
-    (upgrading !== undefined && older(upgrading.version, version) !== upgrading.version)
-  ) {
+  if (version === undefined || template === undefined || (upgrading !== undefined && isOlder(version, upgrading.version))) {
     return replace(action === 'keep' && upgrading === undefined ? 'its version stays' : 'kubeadm upgrades to newer versions only');
   }
   return { action: 'upgrade', to: { version, template }, reasons: [`version ${current} → ${version}`] };

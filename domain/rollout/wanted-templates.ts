@@ -2,10 +2,11 @@ import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { mayHaveJoined, type Machine } from '../state/machine.ts';
 import { once } from '../state/once.ts';
-import { effectiveVersions, type EffectiveVersion } from '../version/effective-versions.ts';
-import { older, oldestVersion } from '../version/oldest-version.ts';
+import { controlPlaneVersion, type EffectiveVersion } from '../version/effective-versions.ts';
+import { isOlder, oldestVersion } from '../version/oldest-version.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import { controlPlaneTemplate, olderEtcdTemplate, workerTemplate, type MachineTemplate } from './machine-template.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 
 export type WantedTemplates = {
   readonly controlPlane: MachineTemplate;
@@ -17,13 +18,7 @@ export type WantedTemplates = {
  * Returns the templates for new Machines. A kubelet must never be newer than an API server that it may talk to. Workers
  * therefore get the version of the oldest control plane until all are upgraded.
  */
-export function wantedTemplates({
-  desired,
-  machines,
-}: {
-  readonly desired: DesiredCluster;
-  readonly machines: readonly Machine[];
-}): WantedTemplates {
+export function wantedTemplates({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>): WantedTemplates {
   return byDesired(desired)(machines);
 }
 
@@ -39,7 +34,7 @@ function findTemplates(desired: DesiredCluster, machines: readonly Machine[]): W
     workers: new Map(
       machineDeployments.map((deployment) => [
         deployment.name,
-        workerTemplate(deployment, oldest === undefined ? deployment.version : older(deployment.version, oldest)),
+        workerTemplate(deployment, oldest !== undefined && isOlder(oldest, deployment.version) ? oldest : deployment.version),
       ]),
     ),
   };
@@ -50,15 +45,9 @@ function findTemplates(desired: DesiredCluster, machines: readonly Machine[]): W
  * needed. It does not check again whether the version is available, because that was done when the change was accepted.
  * Control planes in Deleting do not count.
  */
-export function nextVersion({
-  desired,
-  machines,
-}: {
-  readonly desired: DesiredCluster;
-  readonly machines: readonly Machine[];
-}): EffectiveVersion {
+export function nextVersion({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>): EffectiveVersion {
   const staying = machines.filter(({ role, phase }) => role === 'worker' || phase !== 'Deleting');
-  return effectiveVersions({ desired, machines: staying, known: knownReleases }).controlPlane;
+  return controlPlaneVersion({ desired, machines: staying, known: knownReleases });
 }
 
 /**

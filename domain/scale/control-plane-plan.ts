@@ -1,5 +1,4 @@
-import type { Condition } from '../state/conditions.ts';
-import type { Membership } from '../quorum/membership.ts';
+import { failingReasons, type Condition } from '../state/conditions.ts';
 import type { RemovalStage } from './plan-removal.ts';
 
 /** Desired size and placement of a control plane. */
@@ -25,8 +24,6 @@ export type FreeStep =
   /** Removes a Machine whose join has not started. */
   | { readonly action: 'discard'; readonly machine: string; readonly reasons: readonly string[] };
 
-type Change = { readonly before: Membership; readonly after: Membership; readonly reasons: readonly string[] };
-
 /**
  * The next step of the control-plane lane. There is only one at a time.
  * join          the Machine becomes an etcd member; a repeated join continues with the existing member
@@ -35,12 +32,20 @@ type Change = { readonly before: Membership; readonly after: Membership; readonl
  * wait          `checks` have not passed; if there are none, `reasons` name the Machines or steps to wait for
  * stop          no step can help, so a person has to decide
  */
-export type QuorumStep =
-  | ({ readonly action: 'join'; readonly machine: string } & Change)
-  | ({ readonly action: 'removeMember'; readonly memberId: string } & Change)
-  | ({ readonly action: 'removeMachine'; readonly machine: string; readonly stage: Exclude<RemovalStage['stage'], 'wait'> } & Change)
-  | { readonly action: 'wait'; readonly checks: readonly Condition[]; readonly reasons: readonly string[] }
-  | { readonly action: 'stop'; readonly checks: readonly Condition[]; readonly reasons: readonly string[] }
-  | { readonly action: 'done'; readonly reasons: readonly string[] };
+export type QuorumStep = { readonly reasons: readonly string[] } & (
+  | { readonly action: 'join'; readonly machine: string }
+  | { readonly action: 'removeMember'; readonly memberId: string }
+  | { readonly action: 'removeMachine'; readonly machine: string; readonly stage: Exclude<RemovalStage['stage'], 'wait'> }
+  | { readonly action: 'wait'; readonly checks: readonly Condition[] }
+  | { readonly action: 'stop' | 'done' }
+);
 
 export type ControlPlanePlan = { readonly free: readonly FreeStep[]; readonly next: QuorumStep };
+
+export function waitForChecks(...checks: readonly Condition[]): QuorumStep {
+  return { action: 'wait', checks, reasons: failingReasons(checks) };
+}
+
+export function waitBecause(...reasons: readonly string[]): QuorumStep {
+  return { action: 'wait', checks: [], reasons };
+}

@@ -11,20 +11,17 @@ export function controlPlaneDomains({ failureDomains = [] }: Pick<DesiredCluster
   return failureDomains.filter(({ controlPlane }) => controlPlane).map(({ name }) => name);
 }
 
-export type PlacementDecision = { readonly failureDomain: string | undefined; readonly reasons: readonly string[] };
-
 /**
  * Returns the failure domain for the next Machine: the one with the fewest Machines that stay. Ties go to the one with
  * the fewest Machines in total, then to the first in the list. Cluster API (failure_domains.go, PickFewest) decides the
- * last tie at random.
+ * last tie at random. Undefined: the cluster has no failure domains.
  */
-export function nextFailureDomain(failureDomains: readonly string[], machines: readonly Placed[]): PlacementDecision {
+export function nextFailureDomain(failureDomains: readonly string[], machines: readonly Placed[]): string | undefined {
   const staying = machines.filter((machine) => isStaying(machine) && machine.outdated !== true);
   const [next] = failureDomains
     .map((name) => ({ name, staying: countIn(name, staying), all: countIn(name, machines) }))
     .toSorted((a, b) => a.staying - b.staying || a.all - b.all);
-  if (next === undefined) return { failureDomain: undefined, reasons: ['the cluster has no failure domains'] };
-  return { failureDomain: next.name, reasons: [`failure domain ${next.name} has the fewest: ${next.staying}`] };
+  return next?.name;
 }
 
 /** Returns the failure domains for the next `count` Machines. Each decision counts the Machines placed before it. */
@@ -32,16 +29,13 @@ export function nextFailureDomains(
   failureDomains: readonly string[],
   machines: readonly Placed[],
   count: number,
-): readonly PlacementDecision[] {
-  const decisions: PlacementDecision[] = [];
+): readonly (string | undefined)[] {
   const placed = [...machines];
-  for (let index = 0; index < count; index += 1) {
-    const decision = nextFailureDomain(failureDomains, placed);
-    const { failureDomain } = decision;
-    decisions.push(decision);
+  return Array.from({ length: count }, () => {
+    const failureDomain = nextFailureDomain(failureDomains, placed);
     placed.push({ name: '', phase: 'Pending', createdAt: 0, ...defined({ failureDomain }) });
-  }
-  return decisions;
+    return failureDomain;
+  });
 }
 
 export type VictimDecision<M> = { readonly machine: M; readonly reasons: readonly string[] };

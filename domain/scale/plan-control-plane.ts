@@ -1,5 +1,4 @@
 import { checkControlPlaneReplicas } from '../../api/validation/replicas.ts';
-import { type Condition, failingReasons } from '../state/conditions.ts';
 import {
   certificatesAvailable,
   controlPlaneOperational,
@@ -13,12 +12,17 @@ import {
 import { hasJoined, isUntouched, mayHaveJoined } from '../state/machine.ts';
 import { type ControlPlaneMachine, type ControlPlaneView, memberOf, strayMembers } from '../quorum/control-plane-view.ts';
 import { describeMember, type EtcdMember, isSound } from '../quorum/etcd-member.ts';
-import type { ControlPlaneGoal, ControlPlanePlan, FreeStep, QuorumStep } from './control-plane-plan.ts';
+import {
+  waitBecause,
+  waitForChecks,
+  type ControlPlaneGoal,
+  type ControlPlanePlan,
+  type FreeStep,
+  type QuorumStep,
+} from './control-plane-plan.ts';
 import { planJoin } from './plan-join.ts';
-import { planLeaving, planUrgentRemoval, whyLeaving } from './plan-leaving.ts';
+import { removeLearner, leaversOf, planLeaving, planUrgentRemoval } from './plan-leaving.ts';
 import { type Sorted, sortMachines } from './sort-machines.ts';
-import { countMembership } from '../quorum/membership.ts';
-import { removeLearner } from './remove-learner.ts';
 
 /**
  * Plans the next steps of a control plane that has its first etcd member. Each call decides from the current facts
@@ -34,73 +38,62 @@ import { removeLearner } from './remove-learner.ts';
  */
 export function planControlPlane(view: ControlPlaneView, goal: ControlPlaneGoal): ControlPlanePlan {
   const wrong = checkControlPlaneReplicas(goal.replicas);
-  if (wrong !== undefined) return { free: [], next: stop([], [`replicas ${goal.replicas}: ${wrong.message}; ${wrong.expected}`]) };
+  if (wrong !== undefined) return stop(`replicas ${goal.replicas}: ${wrong.message}; ${wrong.expected}`);
   if (view.machines.every((machine) => machine.gone === true || !mayHaveJoined(machine))) {
-    return { free: [], next: stop([], ['no control-plane Machine that has joined is left: only a backup brings the cluster back']) };
+    return stop('no control-plane Machine that has joined is left: only a backup brings the cluster back');
   }
   const sorted = sortMachines(view, goal);
-  return { free: planFreeSteps(view, sorted), next: planQuorumStep(view, { goal, sorted }) };
+  return { free: planFreeSteps(view, sorted), next: planQuorumStep(view, sorted, goal) };
 }
 
-function planQuorumStep(
-  view: ControlPlaneView,
-  { goal, sorted }: { readonly goal: ControlPlaneGoal; readonly sorted: Sorted },
-): QuorumStep {
+function planQuorumStep(view: ControlPlaneView, sorted: Sorted, { replicas, target = replicas }: ControlPlaneGoal): QuorumStep {
   const flying = oneChangeAtATime(view);
-  if (flying.status !== 'True') return wait([flying]);
+  if (flying.status !== 'True') return waitForChecks(flying);
   const known = etcdMembersKnown(view);
-  if (!view.etcd.known || known.status !== 'True') return wait([known]);
+  if (!view.etcd.known || known.status !== 'True') return waitForChecks(known);
   const quorum = etcdHasQuorum(view.etcd.value);
-  if (quorum.status !== 'True') return wait([quorum]);
+  if (quorum.status !== 'True') return waitForChecks(quorum);
   // After a replacement has joined, an old Machine is removed before the next one joins, which keeps etcd's member list short. No voter is
   // removed while a joining member is still a learner.
   const joined = view.machines.filter(hasJoined).length;
   const isLearning = sorted.joining.some((machine) => memberOf(view, machine)?.learner === true);
   return (
     planStrayMember(view, view.etcd.value) ??
-    planUrgentRemoval(view, sorted, goal.target ?? goal.replicas) ??
-    (joined > (goal.target ?? goal.replicas) && !isLearning ? planLeaving(view, sorted) : undefined) ??
-    planJoin(view, { sorted, replicas: goal.replicas }) ??
-    (sorted.staying.length < (goal.target ?? goal.replicas) ? waitForMachines(view.etcd.value) : undefined) ??
+    planUrgentRemoval(view, sorted, target) ??
+    (joined > target && !isLearning ? planLeaving(view, sorted) : undefined) ??
+    planJoin(view, sorted, replicas) ??
+    (sorted.staying.length < target ? waitForMachines(view.etcd.value) : undefined) ??
     planLeaving(view, sorted) ??
-    conclude(view, { goal, sorted })
+    conclude(view, sorted, replicas)
   );
 }
 
 function waitForMachines(members: readonly EtcdMember[]): QuorumStep {
   const alarms = etcdNoAlarms(members);
-  return alarms.status === 'True' ? wait([], ['the missing Machines must be created first']) : wait([alarms]);
+  return alarms.status === 'True' ? waitBecause('the missing Machines must be created first') : waitForChecks(alarms);
 }
 
 /** Concludes the control plane's plan: `done` if no Machine has to go and etcd's members match the Machines, else `wait`. */
-function conclude(view: ControlPlaneView, { goal, sorted }: { readonly goal: ControlPlaneGoal; readonly sorted: Sorted }): QuorumStep {
+function conclude(view: ControlPlaneView, sorted: Sorted, replicas: number): QuorumStep {
   const leavers = [...sorted.leaving, ...sorted.surplus.map(({ machine }) => machine)];
-  if (leavers.length > 0) {
-    return wait(
-      [],
-      leavers.map(({ name }) => `${name} must be removed first`),
-    );
-  }
-  const { replicas } = goal;
+  if (leavers.length > 0) return waitBecause(...leavers.map(({ name }) => `${name} must be removed first`));
   const match = membersMatchMachines(view);
-  if (match.status !== 'True') return wait([match]);
+  if (match.status !== 'True') return waitForChecks(match);
   return { action: 'done', reasons: [`${replicas} control-plane ${replicas === 1 ? 'Machine' : 'Machines'}, as wanted`] };
 }
 
-function wait(checks: readonly Condition[], reasons: readonly string[] = failingReasons(checks)): QuorumStep {
-  return { action: 'wait', checks, reasons };
-}
-
-function stop(checks: readonly Condition[], reasons: readonly string[]): QuorumStep {
-  return { action: 'stop', checks, reasons };
+function stop(reason: string): ControlPlanePlan {
+  return { free: [], next: { action: 'stop', reasons: [reason] } };
 }
 
 /** Plans the preparation of joins, and the removal of Machines whose join has not started. */
 function planFreeSteps(view: ControlPlaneView, sorted: Sorted): readonly FreeStep[] {
   const isFree = (machine: ControlPlaneMachine) => isUntouched(machine) && !view.inFlight.some((change) => change.machine === machine.name);
-  const leaving = sorted.leaving.filter(isFree).map((machine) => discard(machine.name, [whyLeaving(machine)]));
-  const surplus = sorted.surplus.filter(({ machine }) => isFree(machine)).map(({ machine, reasons }) => discard(machine.name, reasons));
-  return [...leaving, ...surplus, ...prepare(view, sorted)];
+  const discarded = leaversOf(sorted).filter(({ machine }) => isFree(machine));
+  return [
+    ...discarded.map(({ machine, reasons }): FreeStep => ({ action: 'discard', machine: machine.name, reasons })),
+    ...prepare(view, sorted),
+  ];
 }
 
 /**
@@ -119,10 +112,6 @@ function prepare(view: ControlPlaneView, sorted: Sorted): readonly FreeStep[] {
   }));
 }
 
-function discard(machine: string, reasons: readonly string[]): FreeStep {
-  return { action: 'discard', machine, reasons };
-}
-
 /**
  * Plans the removal of an etcd member without a Machine. A failed join (CAPI#13221) or an incomplete removal leaves
  * such a member behind. Learners go first, then unhealthy voters. A voter stays while a joined Machine has no member,
@@ -137,15 +126,9 @@ function planStrayMember(view: ControlPlaneView, members: readonly EtcdMember[])
     const learner = isAnybodyMissing ? undefined : removeLearner(members, describeMember(stray));
     if (learner !== undefined) return learner;
     const check = isAnybodyMissing ? membersMatchMachines(view) : etcdTargetHealthy(members, { kind: 'remove', memberId: stray.id });
-    if (check.status !== 'True') return { action: 'wait', checks: [check], reasons: failingReasons([check]) };
+    if (check.status !== 'True') return waitForChecks(check);
   }
-  return {
-    action: 'removeMember',
-    memberId: stray.id,
-    before: countMembership(members),
-    after: countMembership(members.filter(({ id }) => id !== stray.id)),
-    reasons: [`${describeMember(stray)} belongs to no Machine`],
-  };
+  return { action: 'removeMember', memberId: stray.id, reasons: [`${describeMember(stray)} belongs to no Machine`] };
 }
 
 function rank(member: EtcdMember): number {

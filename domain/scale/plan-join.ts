@@ -1,22 +1,16 @@
 import { hasJoined, isUntouched } from '../state/machine.ts';
 import { memberOf, type ControlPlaneMachine, type ControlPlaneView } from '../quorum/control-plane-view.ts';
-import { countMembership, measure, type Membership } from '../quorum/membership.ts';
 import { preflight } from '../quorum/preflight.ts';
-import type { QuorumStep } from './control-plane-plan.ts';
+import { waitBecause, type QuorumStep } from './control-plane-plan.ts';
 import { isBroken } from './plan-leaving.ts';
 import type { Sorted } from './sort-machines.ts';
 
 /** Returns the next Machine to join, or what it waits for. Undefined: all Machines that stay have joined. */
-export function planJoin(
-  view: ControlPlaneView,
-  { sorted, replicas }: { readonly sorted: Sorted; readonly replicas: number },
-): QuorumStep | undefined {
+export function planJoin(view: ControlPlaneView, sorted: Sorted, replicas: number): QuorumStep | undefined {
   const [machine] = sorted.joining;
   if (machine === undefined) {
     const coming = sorted.staying.filter((other) => !hasJoined(other));
-    return coming.length === 0
-      ? undefined
-      : { action: 'wait', checks: [], reasons: coming.map(({ name, phase }) => `${name} is ${phase}`) };
+    return coming.length === 0 ? undefined : waitBecause(...coming.map(({ name, phase }) => `${name} is ${phase}`));
   }
   const { action, checks, reasons } = preflight(view, {
     kind: 'scaleUp',
@@ -24,10 +18,7 @@ export function planJoin(
     isMissed: view.machines.filter((other) => hasJoined(other) && !isToBeReplaced(other)).length < replicas,
   });
   if (action === 'wait') return { action, checks, reasons };
-  if (isUntouched(machine) && machine.prepared !== true) {
-    return { action: 'wait', checks: [], reasons: [`${machine.name} is prepared first`] };
-  }
-  const before = countMembership(view.etcd.known ? view.etcd.value : []);
+  if (isUntouched(machine) && machine.prepared !== true) return waitBecause(`${machine.name} is prepared first`);
   const own = memberOf(view, machine);
   const reason =
     own === undefined
@@ -35,7 +26,7 @@ export function planJoin(
       : own.learner
         ? 'its join continues with its existing etcd learner'
         : 'its etcd member votes, but its join has not finished';
-  return { action: 'join', machine: machine.name, before, after: withVoter(before, own?.learner), reasons: [reason] };
+  return { action: 'join', machine: machine.name, reasons: [reason] };
 }
 
 /**
@@ -44,13 +35,4 @@ export function planJoin(
  */
 function isToBeReplaced(machine: ControlPlaneMachine): boolean {
   return machine.deletion !== undefined && isBroken(machine);
-}
-
-/**
- * Returns the membership after the joining member has become a voter. `learner`: whether its current member is a
- * learner; undefined if it has none.
- */
-function withVoter(before: Membership, learner: boolean | undefined): Membership {
-  if (learner === false) return before;
-  return measure({ voters: before.voters + 1, learners: before.learners - (learner === true ? 1 : 0), unhealthy: before.unhealthy });
 }

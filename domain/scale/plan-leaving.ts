@@ -1,4 +1,3 @@
-import { failingReasons } from '../state/conditions.ts';
 import { membersMatchMachines } from '../quorum/checks.ts';
 import { hasJoined, isUntouched } from '../state/machine.ts';
 import { automatic } from '../state/operation.ts';
@@ -10,15 +9,15 @@ import {
   type ControlPlaneMachine,
   type ControlPlaneView,
 } from '../quorum/control-plane-view.ts';
-import { countMembership } from '../quorum/membership.ts';
 import { preflight } from '../quorum/preflight.ts';
-import type { QuorumStep } from './control-plane-plan.ts';
-import { planRemoval, type RemovalStage } from './plan-removal.ts';
-import { removeLearner } from './remove-learner.ts';
+import { waitForChecks, type QuorumStep } from './control-plane-plan.ts';
+import { planRemoval } from './plan-removal.ts';
 import { isLost, isVoter } from './select-control-plane-victim.ts';
 import type { Sorted } from './sort-machines.ts';
+import type { VictimDecision } from './failure-domains.ts';
+import { describeMember, type EtcdMember } from '../quorum/etcd-member.ts';
 
-type Leaver = { readonly machine: ControlPlaneMachine; readonly reasons: readonly string[] };
+type Leaver = VictimDecision<ControlPlaneMachine>;
 
 /**
  * Plans removals that come before any join: first members that do not vote, because their removal costs no vote and a
@@ -46,7 +45,7 @@ export function planLeaving(view: ControlPlaneView, sorted: Sorted): QuorumStep 
   return action === 'wait' ? { action, checks, reasons } : remove(view, leaver);
 }
 
-function leaversOf({ deleting, leaving, surplus }: Sorted): readonly Leaver[] {
+export function leaversOf({ deleting, leaving, surplus }: Sorted): readonly Leaver[] {
   return [
     ...deleting.map((machine) => ({ machine, reasons: ['it is being removed'] })),
     ...leaving.map((machine) => ({ machine, reasons: [whyLeaving(machine)] })),
@@ -54,7 +53,7 @@ function leaversOf({ deleting, leaving, surplus }: Sorted): readonly Leaver[] {
   ];
 }
 
-export function whyLeaving({ gone, deletion }: ControlPlaneMachine): string {
+function whyLeaving({ gone, deletion }: ControlPlaneMachine): string {
   if (gone === true) return 'its infrastructure is gone';
   return deletion === undefined ? 'its template has changed since it was created' : 'its removal was requested';
 }
@@ -62,26 +61,11 @@ export function whyLeaving({ gone, deletion }: ControlPlaneMachine): string {
 function remove(view: ControlPlaneView, { machine, reasons }: Leaver): QuorumStep {
   // A member without a Machine may belong to this Machine under another name, so the removal waits.
   if (hasJoined(machine) && memberOf(view, machine) === undefined && strayMembers(view).length > 0) {
-    const check = membersMatchMachines(view);
-    return { action: 'wait', checks: [check], reasons: failingReasons([check]) };
+    return waitForChecks(membersMatchMachines(view));
   }
   const stage = planRemoval(view, machine);
-  if (stage.stage === 'wait') return { action: 'wait', checks: stage.checks, reasons: stage.reasons };
-  return {
-    action: 'removeMachine',
-    machine: machine.name,
-    stage: stage.stage,
-    ...changeOf(view, { machine, stage }),
-    reasons: [...reasons, ...stage.reasons],
-  };
-}
-
-/** Returns etcd's membership before and after the removal of a control-plane Machine, whichever stage the removal starts with. */
-function changeOf(view: ControlPlaneView, { machine, stage }: { readonly machine: ControlPlaneMachine; readonly stage: RemovalStage }) {
-  if (stage.stage === 'removeMember') return { before: stage.before, after: stage.after };
-  const members = view.etcd.known ? view.etcd.value : [];
-  const own = memberOf(view, machine);
-  return { before: countMembership(members), after: countMembership(members.filter(({ id }) => id !== own?.id)) };
+  if (stage.stage === 'wait') return waitForChecks(...stage.checks);
+  return { action: 'removeMachine', machine: machine.name, stage: stage.stage, reasons: [...reasons, ...stage.reasons] };
 }
 
 /** True if a voting etcd member may be removed now: its replacement already votes, or can join only after the removal. */
@@ -97,4 +81,19 @@ function maySpareVoter(view: ControlPlaneView, { staying }: Sorted, target: numb
 export function isBroken(machine: ControlPlaneMachine): boolean {
   const isRemediated = machine.deletion?.actor === automatic || machine.deletion?.keep === true;
   return isRemediated || componentConditions.some((type) => componentOf(machine, type).status === 'False');
+}
+
+/**
+ * Plans the removal of a learner that blocks the removal of a voter. No voter may be removed beside a learner, and
+ * while that voter is lost the learner cannot be promoted. Its Machine joins again later. Undefined: there is no
+ * learner.
+ */
+export function removeLearner(members: readonly EtcdMember[], first: string): QuorumStep | undefined {
+  const learner = members.find((member) => member.learner);
+  if (learner === undefined) return undefined;
+  return {
+    action: 'removeMember',
+    memberId: learner.id,
+    reasons: [`${describeMember(learner)} stands in the way: ${first} has to go before anything joins`],
+  };
 }

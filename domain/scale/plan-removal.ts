@@ -3,19 +3,11 @@ import { etcdHasQuorum, etcdMembersKnown, oneChangeAtATime } from '../quorum/che
 import { memberOf, type ControlPlaneMachine, type ControlPlaneView } from '../quorum/control-plane-view.ts';
 import { isUntouched } from '../state/machine.ts';
 import type { EtcdMember } from '../quorum/etcd-member.ts';
-import { countMembership, type Membership } from '../quorum/membership.ts';
 import { preflight } from '../quorum/preflight.ts';
 
 /** The next stage of removing a control-plane Machine. `memberId` is the ID of its etcd member. */
 export type RemovalStage =
-  | { readonly stage: 'moveLeader'; readonly memberId: string; readonly reasons: readonly string[] }
-  | {
-      readonly stage: 'removeMember';
-      readonly memberId: string;
-      readonly before: Membership;
-      readonly after: Membership;
-      readonly reasons: readonly string[];
-    }
+  | { readonly stage: 'moveLeader' | 'removeMember'; readonly memberId: string; readonly reasons: readonly string[] }
   | { readonly stage: 'deleteMachine'; readonly reasons: readonly string[] }
   | { readonly stage: 'wait'; readonly checks: readonly Condition[]; readonly reasons: readonly string[] };
 
@@ -32,31 +24,15 @@ export function planRemoval(view: ControlPlaneView, machine: ControlPlaneMachine
   if (!etcd.known || isHeldUp(first)) return wait(first);
   const own = memberOf(view, machine);
   if (own === undefined) return { stage: 'deleteMachine', reasons: ['it has no etcd member'] };
-  return own.learner ? removeLearner(etcd.value, own, first) : removeVoter(view, { machine, own, members: etcd.value });
-}
-
-/**
- * Removes a learner. It has no vote, so the health of the other members does not matter, only that etcd has its
- * majority.
- */
-function removeLearner(members: readonly EtcdMember[], own: EtcdMember, first: readonly Condition[]): RemovalStage {
-  const checks = [...first, etcdHasQuorum(members)];
-  return isHeldUp(checks) ? wait(checks) : removeMember(members, own, 'its etcd member does not vote');
-}
-
-type Voter = { readonly machine: ControlPlaneMachine; readonly own: EtcdMember; readonly members: readonly EtcdMember[] };
-
-function removeVoter(view: ControlPlaneView, { machine, own, members }: Voter): RemovalStage {
-  const { checks } = preflight(view, { kind: 'remediate', machine });
-  const all = own.healthy ? [...checks, leaderKnown(members)] : checks;
-  if (isHeldUp(all)) return wait(all);
+  if (own.learner) {
+    // A learner has no vote, so the health of the other members does not matter, only that etcd has its majority.
+    const ofLearner = [...first, etcdHasQuorum(etcd.value)];
+    return isHeldUp(ofLearner) ? wait(ofLearner) : { stage: 'removeMember', memberId: own.id, reasons: ['its etcd member does not vote'] };
+  }
+  const checks = [...preflight(view, { kind: 'remediate', machine }).checks, ...(own.healthy ? [leaderKnown(etcd.value)] : [])];
+  if (isHeldUp(checks)) return wait(checks);
   if (own.leader === true) return { stage: 'moveLeader', memberId: own.id, reasons: ['its member leads: another takes over first'] };
-  return removeMember(members, own, 'the other etcd members keep a healthy majority');
-}
-
-function removeMember(members: readonly EtcdMember[], own: EtcdMember, reason: string): RemovalStage {
-  const after = countMembership(members.filter(({ id }) => id !== own.id));
-  return { stage: 'removeMember', memberId: own.id, before: countMembership(members), after, reasons: [reason] };
+  return { stage: 'removeMember', memberId: own.id, reasons: ['the other etcd members keep a healthy majority'] };
 }
 
 /** Checks that the leader is known. Otherwise, the removal could remove the leader and force an election. */

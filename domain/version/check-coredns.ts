@@ -7,13 +7,7 @@ const field = 'spec.kubeadmConfigSpec.clusterConfiguration.dns.imageTag';
  * Returns why CoreDNS cannot change to the wanted version, or undefined if it can. kubeadm converts CoreDNS's
  * configuration only for newer versions.
  */
-export function checkCoreDns({
-  current,
-  wanted,
-}: {
-  readonly current: DesiredCluster;
-  readonly wanted: DesiredCluster;
-}): string | undefined {
+export function checkCoreDns(current: DesiredCluster, wanted: DesiredCluster): string | undefined {
   const [from, to] = [current, wanted].map(
     ({ controlPlane }) => controlPlane.clusterConfiguration.dns?.imageTag ?? defaultCoreDns(controlPlane.version),
   );

@@ -1,34 +1,30 @@
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
-import { checkSkew, compareVersions } from '../../api/validation/versions.ts';
+import { checkSkew } from '../../api/validation/versions.ts';
 import { workersOf, type Machine } from '../state/machine.ts';
 import { decideVersionChange, type VersionChange } from './decide-version-change.ts';
 import { knownFor, unknownReason, type KnownVersions } from './known-versions.ts';
-import { readVersion } from './minors.ts';
-import { newestVersion, oldestVersion } from './oldest-version.ts';
+import { isOlder, newestVersion, oldestVersion } from './oldest-version.ts';
 
-type VersionedMachine = Pick<Machine, 'role' | 'owner' | 'version'>;
+type ClusterVersions = {
+  readonly desired: DesiredCluster;
+  /** Existing Machines. Empty for a new cluster. */
+  readonly machines: readonly Machine[];
+  readonly known: KnownVersions;
+};
 
 /**
  * Decides whether a cluster may have the desired versions, before anything changes. Workers must not be newer than the
  * control plane, and at most three minor versions older. Returns all reasons against it at once.
- * @param request.machines existing Machines; empty for a new cluster
  */
-export function decideClusterVersions(request: {
-  readonly desired: DesiredCluster;
-  readonly machines: readonly VersionedMachine[];
-  readonly known: KnownVersions;
-  readonly undo?: boolean;
-}): VersionChange {
-  const { desired, machines, known } = request;
+export function decideClusterVersions(request: ClusterVersions): VersionChange {
+  const { desired } = request;
   const change = decideControlPlane(request);
   const against = [
     ...(change.action === 'refuse'
       ? change.reasons.map((reason) => `KubeadmControlPlane/${desired.controlPlane.name} spec.version: ${reason}`)
       : []),
     ...desired.machineDeployments.flatMap((deployment) =>
-      workersReasons({ desired, deployment, machines, known, undo: request.undo === true }).map(
-        (reason) => `MachineDeployment/${deployment.name} spec.template.spec.version: ${reason}`,
-      ),
+      workersReasons(request, deployment).map((reason) => `MachineDeployment/${deployment.name} spec.template.spec.version: ${reason}`),
     ),
   ];
   return against.length === 0 ? change : { action: 'refuse', hops: [], reasons: against };
@@ -38,7 +34,7 @@ export function decideClusterVersions(request: {
  * Decides the change of the control plane's version. An upgrade starts from the oldest Machine, a downgrade from the
  * newest.
  */
-function decideControlPlane({ desired, machines, undo = false, ...request }: Parameters<typeof decideClusterVersions>[0]): VersionChange {
+function decideControlPlane({ desired, machines, ...request }: ClusterVersions): VersionChange {
   const { version: wanted, infrastructure } = desired.controlPlane;
   const known = knownFor(infrastructure, request.known);
   const versions = machines.filter(({ role }) => role === 'control-plane');
@@ -48,31 +44,23 @@ function decideControlPlane({ desired, machines, undo = false, ...request }: Par
   if (unknown !== undefined && (versions.length === 0 || oldest !== wanted || newest !== wanted)) {
     return { action: 'refuse', hops: [], reasons: [unknown] };
   }
-  const isBack = compareVersions(readVersion(wanted), readVersion(newest)) < 0;
-  const change = decideVersionChange({ current: isBack ? newest : oldest, wanted, known, undo });
+  const change = decideVersionChange({ current: isOlder(wanted, newest) ? newest : oldest, wanted, known });
   if (change.action !== 'chain' || infrastructure.customImage === undefined) return change;
   const reason = `${oldest} → ${wanted} is more than one minor version, but customImage ${infrastructure.customImage} has only one version: apply each minor version with its own image`;
   return { action: 'refuse', hops: [], reasons: [reason] };
 }
 
-function workersReasons(request: {
-  readonly desired: DesiredCluster;
-  readonly deployment: DesiredMachineDeployment;
-  readonly machines: readonly VersionedMachine[];
-  readonly known: KnownVersions;
-  readonly undo: boolean;
-}): readonly string[] {
-  const { desired, deployment, machines, undo } = request;
+function workersReasons({ desired, machines, known }: ClusterVersions, deployment: DesiredMachineDeployment): readonly string[] {
   const { name, version: wanted, infrastructure } = deployment;
   const skew = checkSkew({ controlPlane: desired.controlPlane.version, workers: wanted });
   const own = workersOf(machines, name);
   const newest = newestVersion(own);
   const isKept = own.length > 0 && own.every(({ version }) => version === wanted);
-  const unknown = isKept ? undefined : unknownReason(wanted, knownFor(infrastructure, request.known));
-  const isBack = newest !== undefined && compareVersions(readVersion(wanted), readVersion(newest)) < 0;
+  const unknown = isKept ? undefined : unknownReason(wanted, knownFor(infrastructure, known));
+  const isBack = newest !== undefined && isOlder(wanted, newest);
   return [
     ...(skew === undefined ? [] : [`${wanted} ${skew.message}; ${skew.expected}`]),
     ...(unknown === undefined ? [] : [unknown]),
-    ...(isBack && !undo ? [`${wanted} is older than ${newest}: workers go back by slipway rollout undo machinedeployment/${name}`] : []),
+    ...(isBack ? [`${wanted} is older than ${newest}: workers go back by slipway rollout undo machinedeployment/${name}`] : []),
   ];
 }

@@ -9,15 +9,12 @@ import { describeMinor, minorsBetween, readVersion } from './minors.ts';
  * downgrade  to an older version, requested by an undo
  * refuse     the change is not possible
  */
-export type VersionChange =
-  | { readonly action: 'keep'; readonly hops: readonly []; readonly reasons: readonly string[] }
-  | {
-      readonly action: 'upgrade' | 'chain' | 'downgrade';
-      /** All versions that the control plane goes through, the wanted one last. */
-      readonly hops: readonly string[];
-      readonly reasons: readonly string[];
-    }
-  | { readonly action: 'refuse'; readonly hops: readonly []; readonly reasons: readonly string[] };
+export type VersionChange = {
+  readonly action: 'keep' | 'upgrade' | 'chain' | 'downgrade' | 'refuse';
+  /** All versions that the control plane goes through, the wanted one last. Empty for `keep` and `refuse`. */
+  readonly hops: readonly string[];
+  readonly reasons: readonly string[];
+};
 
 export type VersionRequest = {
   readonly current: string;
@@ -32,32 +29,24 @@ export type VersionRequest = {
  * servers may differ by at most one, and etcd and kubeadm cannot skip any (kubernetes.io/releases/version-skew-policy).
  * `noWayBack` checks whether a downgrade is still possible.
  */
-export function decideVersionChange({ current, wanted, known, undo = false }: VersionRequest): VersionChange {
+export function decideVersionChange(request: VersionRequest): VersionChange {
+  const { current, wanted, known } = request;
   if (current === wanted) return { action: 'keep', hops: [], reasons: [`the version is ${wanted}`] };
   const unknown = unknownReason(wanted, known);
   if (unknown !== undefined) return refuse(unknown);
   const [from, to] = [readVersion(current), readVersion(wanted)];
   if (from.major !== to.major) return refuse(`${current} → ${wanted} is another major version, which cannot be reached by an upgrade`);
-  if (compareVersions(to, from) < 0) return decideDowngrade({ current, wanted, undo, minors: -minorsBetween(from, to) });
   const minors = minorsBetween(from, to);
+  if (compareVersions(to, from) < 0) return decideDowngrade(request, -minors);
   if (minors === 0) return { action: 'upgrade', hops: [wanted], reasons: [`${current} → ${wanted} is a patch upgrade`] };
   if (minors === 1) {
     return { action: 'upgrade', hops: [wanted], reasons: [`${current} → ${wanted} is an upgrade to the next minor version`] };
   }
-  return decideChain({ current, wanted, between: listBetween(from, to), known });
+  const between = Array.from({ length: minors - 1 }, (_, index) => ({ ...from, minor: from.minor + 1 + index }));
+  return decideChain(request, between);
 }
 
-function decideDowngrade({
-  current,
-  wanted,
-  undo,
-  minors,
-}: {
-  readonly current: string;
-  readonly wanted: string;
-  readonly undo: boolean;
-  readonly minors: number;
-}): VersionChange {
+function decideDowngrade({ current, wanted, undo = false }: VersionRequest, minors: number): VersionChange {
   if (!undo) {
     return refuse(
       `${wanted} is older than ${current}: a control plane can be downgraded only with slipway rollout undo, to an earlier revision`,
@@ -67,23 +56,7 @@ function decideDowngrade({
   return { action: 'downgrade', hops: [wanted], reasons: [`${current} → ${wanted} goes back, as asked`] };
 }
 
-type Minor = Pick<KubernetesVersion, 'major' | 'minor'>;
-
-function listBetween(from: KubernetesVersion, to: KubernetesVersion): readonly Minor[] {
-  return Array.from({ length: to.minor - from.minor - 1 }, (_, index) => ({ major: from.major, minor: from.minor + 1 + index }));
-}
-
-function decideChain({
-  current,
-  wanted,
-  between,
-  known,
-}: {
-  readonly current: string;
-  readonly wanted: string;
-  readonly between: readonly Minor[];
-  readonly known: KnownVersions;
-}): VersionChange {
+function decideChain({ current, wanted, known }: VersionRequest, between: readonly KubernetesVersion[]): VersionChange {
   const missing = between.filter((minor) => newestOf(minor, known) === undefined);
   if (missing.length > 0) {
     return refuse(

@@ -4,9 +4,9 @@ import { decideVersionChange } from './decide-version-change.ts';
 import { knownFor, type KnownVersions } from './known-versions.ts';
 import { minorsBetween, readVersion } from './minors.ts';
 import { decideOlderEtcdFirst } from './older-etcd-first.ts';
-import { older, oldestVersion } from './oldest-version.ts';
+import { oldestVersion } from './oldest-version.ts';
 
-/** The version that a new Machine gets now. */
+/** The version that a new control-plane Machine gets now. */
 export type EffectiveVersion = {
   readonly version: string;
   /** Why new Machines do not get the desired Kubernetes version yet. Empty if they do. */
@@ -22,43 +22,21 @@ export type EffectiveVersion = {
   readonly refused?: true;
 };
 
-export type EffectiveVersions = {
-  readonly controlPlane: EffectiveVersion;
-  /** Versions by the name of their MachineDeployment. */
-  readonly workers: ReadonlyMap<string, EffectiveVersion>;
-};
-
 /** Maximum number of minor versions that a kubelet may be older than its API servers, as Kubernetes defines it. */
 const mostMinorsBehind = 3;
 
 export type VersionFacts = {
   readonly desired: DesiredCluster;
-  /** All Machines, including those in Deleting, because they serve or use the API until they are gone. */
-  readonly machines: readonly (Pick<Machine, 'name' | 'role' | 'version'> & Partial<Pick<Machine, 'phase' | 'etcd'>>)[];
+  readonly machines: readonly Machine[];
   readonly known: KnownVersions;
 };
 
 /**
- * Returns the versions that new Machines get at any moment of an upgrade.
- * The control plane changes to the next minor version only when all its Machines have reached the one before, and waits
- * if a kubelet would become too old. etcd members that are too old for the next etcd version are replaced first, at
- * their current Kubernetes version.
- * A kubelet must never be newer than an API server that it may talk to. New workers therefore get the version of the
- * oldest control plane.
+ * Returns the version that new control-plane Machines get at any moment of an upgrade. The control plane changes to the next minor
+ * version only when all its Machines have reached the one before, and waits if a kubelet would become too old. etcd members that are too
+ * old for the next etcd version are replaced first, at their current Kubernetes version.
  */
-export function effectiveVersions(facts: VersionFacts): EffectiveVersions {
-  const { desired, machines } = facts;
-  const controlPlane = controlPlaneVersion(facts);
-  const oldest = oldestVersion(machines.filter(({ role }) => role === 'control-plane')) ?? controlPlane.version;
-  const workers = desired.machineDeployments.map(({ name, version: wanted }): readonly [string, EffectiveVersion] => {
-    const version = older(wanted, oldest);
-    const reasons = version === wanted ? [] : [`a control plane is at ${oldest}, and workers must not be newer`];
-    return [name, { version, reasons, held: version !== wanted }];
-  });
-  return { controlPlane, workers: new Map(workers) };
-}
-
-function controlPlaneVersion({ desired, machines, known }: VersionFacts): EffectiveVersion {
+export function controlPlaneVersion({ desired, machines, known }: VersionFacts): EffectiveVersion {
   const { version: wanted, infrastructure } = desired.controlPlane;
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   const oldest = oldestVersion(controlPlanes);

@@ -68,7 +68,7 @@ export function etcdUpgradeSafe(members: readonly MemberVersion[], target: Targe
   }
   const tooOld = membersTooOld(members, comes);
   if (tooOld.length > 0) {
-    const message = `etcd of ${describe(tooOld)} is too old for a member of 3.${comes} to join: ${newerFirst(tooOld[0]?.version)}`;
+    const message = `etcd of ${describe(tooOld)} is too old for a member of 3.${comes} to join: Machines with ${firstSafeRelease(tooOld[0]?.version ?? '')} come first`;
     return condition(type, 'False', { reason: 'MembersTooOld', message });
   }
   const silent = members.filter(({ version }) => version === undefined);
@@ -110,10 +110,6 @@ export function isTooOld(version: string): boolean {
 export function firstSafeRelease(version: string): string {
   const minor = Math.max(5, parseEtcd(version)?.minor ?? 5);
   return `3.${minor}.${safePatch[minor] ?? 0} or a later 3.${minor}`;
-}
-
-function newerFirst(version = ''): string {
-  return `Machines with ${firstSafeRelease(version)} come first`;
 }
 
 /** Lists members by name, or by ID if they have never started and so have no name. */

@@ -4,9 +4,6 @@ import { etcdMinorOf, etcdOf, firstSafeRelease, isTooOldFor } from './etcd-upgra
 import { minorsBetween, readVersion } from './minors.ts';
 import { newestVersion } from './oldest-version.ts';
 
-/** A control-plane Machine with the facts that decide about its etcd version. */
-export type EtcdMachine = Pick<Machine, 'name' | 'version'> & Partial<Pick<Machine, 'phase' | 'etcd'>>;
-
 /**
  * Whether etcd needs a newer patch release before its upgrade to the next minor version.
  * none    the next Machine may join without one
@@ -26,13 +23,13 @@ export type OlderEtcdFirst =
  */
 export function decideOlderEtcdFirst(request: {
   readonly wanted: DesiredControlPlane;
-  readonly controlPlanes: readonly EtcdMachine[];
+  readonly controlPlanes: readonly Machine[];
   readonly next: string;
 }): OlderEtcdFirst {
   const { wanted, controlPlanes, next } = request;
   const comes = etcdMinorOf({ version: next, imageTag: wanted.clusterConfiguration.etcd.imageTag });
   if (comes === undefined) return { action: 'none' };
-  const joined = controlPlanes.filter(({ phase }) => phase === undefined || hasJoined({ phase }));
+  const joined = controlPlanes.filter(hasJoined);
   const tooOld = joined.filter(({ etcd }) => etcd !== undefined && isTooOldFor(etcd, comes));
   // Once a member of etcd's new minor version has joined, it is too late to give the older members a patch release first.
   if (tooOld.length === 0 || joined.some((machine) => hasEtcd(machine, { comes, next }))) return { action: 'none' };
@@ -40,25 +37,21 @@ export function decideOlderEtcdFirst(request: {
   const first = firstSafeRelease(tooOld[0]?.etcd ?? '');
   const names = tooOld.map(({ name, etcd }) => `${name} (${etcd})`).join(', ');
   const why = `etcd of ${names} is too old to be upgraded to 3.${comes}: ${first} has to come first`;
-  const against = impossible({ wanted, version, comes, first });
+  const against = impossible(wanted, { version, comes, first });
   if (against !== undefined) return { action: 'refuse', reasons: [`${why}, and ${against}`] };
   return { action: 'roll', version, reasons: [`${why}, with new control planes of ${version}`] };
 }
 
-function hasEtcd({ etcd, version }: EtcdMachine, { comes, next }: { readonly comes: number; readonly next: string }): boolean {
+function hasEtcd({ etcd, version }: Machine, { comes, next }: { readonly comes: number; readonly next: string }): boolean {
   if (etcd !== undefined) return (etcdMinorOf({ version, imageTag: etcd }) ?? 0) >= comes;
   return (etcdMinorOf({ version }) ?? 0) >= comes && minorsBetween(readVersion(version), readVersion(next)) === 0;
 }
 
 /** Returns why Slipway's images cannot provide the etcd patch release that the upgrade needs first; undefined if they can. */
-function impossible(request: {
-  readonly wanted: DesiredControlPlane;
-  readonly version: string;
-  readonly comes: number;
-  readonly first: string;
-}): string | undefined {
-  const { version, comes, first } = request;
-  const { infrastructure, clusterConfiguration } = request.wanted;
+function impossible(
+  { infrastructure, clusterConfiguration }: DesiredControlPlane,
+  { version, comes, first }: { readonly version: string; readonly comes: number; readonly first: string },
+): string | undefined {
   const advice = `apply an etcd.local.imageTag of ${first} with ${version}, if the Machines can have that image, and then this manifest`;
   const { customImage } = infrastructure;
   if (customImage !== undefined) return `customImage ${customImage} is an image of a later version: ${advice}`;

@@ -38,7 +38,7 @@ export async function outlastFailures<T>(work: () => Promise<T>, surroundings: S
       const next = decideAfterFailure({ error: type, patience, times, failingForMs: now - failingSince, machine: found });
       if (next.action === 'stop') {
         if (next.machine !== undefined) throw downError(machine ?? '', next.machine);
-        throw next.waitedMs === undefined ? error : inVain(cause, next.reasons);
+        throw next.waitedMs === undefined ? error : inVain(cause, next.waitedMs);
       }
       onPause(cause.message.split('\n', 1)[0] ?? type);
       await sleep(next.afterMs);
@@ -46,9 +46,9 @@ export async function outlastFailures<T>(work: () => Promise<T>, surroundings: S
   }
 }
 
-/** Returns the last error as non-retryable, with the reasons why Slipway stopped retrying. */
-function inVain({ type, message, details }: ApplicationFailure, reasons: readonly string[]): ApplicationFailure {
-  const text = `${message}\nSlipway stopped waiting: ${reasons.join('; ')}.`;
+/** Returns the last error as non-retryable, with the time for which Slipway has retried. */
+function inVain({ type, message, details }: ApplicationFailure, waitedMs: number): ApplicationFailure {
+  const text = `${message}\nSlipway stopped waiting: it has failed for ${Math.round(waitedMs / 60_000)} minutes.`;
   return ApplicationFailure.create({ type: type ?? 'Error', message: text, details: details ?? [], nonRetryable: true });
 }
 

@@ -101,11 +101,11 @@ describe('image tag of CoreDNS', () => {
       (settings) => parseGood(withSettings(settings)).cluster,
     );
     if (older === undefined || newer === undefined || unset === undefined) throw new Error('three manifests make three clusters');
-    expect(checkCoreDns({ current: older, wanted: newer })).toBeUndefined();
-    expect(checkCoreDns({ current: newer, wanted: newer })).toBeUndefined();
-    expect(checkCoreDns({ current: newer, wanted: older })).toMatch(
+    expect(checkCoreDns(older, newer)).toBeUndefined();
+    expect(checkCoreDns(newer, newer)).toBeUndefined();
+    expect(checkCoreDns(newer, older)).toMatch(
       /dns\.imageTag: kubeadm cannot take CoreDNS back from 1\.12\.0 to v1\.11\.3; use 1\.12\.0 or newer$/,
     );
-    expect(checkCoreDns({ current: unset, wanted: older })).toMatch(/back from v1\.\d+\.\d+ to v1\.11\.3/);
+    expect(checkCoreDns(unset, older)).toMatch(/back from v1\.\d+\.\d+ to v1\.11\.3/);
   });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { decideRelease, releaseTimeoutMs, type ReleaseDecision } from '../../../../domain/drain/decide-release.ts';
+import { decideRelease, releaseTimeoutMs } from '../../../../domain/drain/decide-release.ts';
 import type { DrainPod } from '../../../../domain/drain/drain-pod.ts';
+import type { WaitDecision } from '../../../../domain/drain/decide-volume-detach.ts';
 
 const pod = (name: string, rest: Partial<DrainPod> = {}): DrainPod => ({
   namespace: 'shop',
@@ -18,7 +19,7 @@ const logs = { name: 'pv-2', claim: 'shop/logs' };
 
 describe('the wait for Pods and volumes of a Node that is out of service', () => {
   type Facts = Parameters<typeof decideRelease>[0];
-  const rows: readonly (readonly [string, Partial<Facts>, ReleaseDecision])[] = [
+  const rows: readonly (readonly [string, Partial<Facts>, WaitDecision])[] = [
     ['ends at once if there are none', {}, { action: 'done' }],
     ['waits for a Pod that is terminating', { pods: [ending] }, { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] }],
     [

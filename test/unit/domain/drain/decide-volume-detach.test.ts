@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { decideVolumeDetach, type VolumeDetachDecision, type VolumeDetachFacts } from '../../../../domain/drain/decide-volume-detach.ts';
+import { decideVolumeDetach, type VolumeDetachFacts, type WaitDecision } from '../../../../domain/drain/decide-volume-detach.ts';
 
 const data = { name: 'pv-1', claim: 'shop/data' };
 const logs = { name: 'pv-2', claim: 'kube-system/logs' };
 
 describe('volumes of a Machine that is being removed', () => {
-  type Row = readonly [string, Partial<VolumeDetachFacts>, Partial<VolumeDetachDecision> & object];
+  type Row = readonly [string, Partial<VolumeDetachFacts>, Partial<WaitDecision>];
   const rows: readonly Row[] = [
-    ['are not waited for if there are none', {}, { action: 'done', reasons: ['no volume is attached'] }],
+    ['are not waited for if there are none', {}, { action: 'done' }],
     [
       'are waited for while one is attached',
       { attached: [data] },
@@ -33,7 +33,7 @@ describe('volumes of a Machine that is being removed', () => {
     [
       'are given up at the timeout',
       { attached: [data], timeoutMs: 60_000, elapsedMs: 60_000 },
-      { action: 'giveUp', reasons: ['nodeVolumeDetachTimeoutSeconds of 60 s is over'] },
+      { action: 'giveUp', left: ['pv-1 (PersistentVolumeClaim shop/data)'] },
     ],
     ['are still waited for after a day without a timeout', { attached: [data], elapsedMs: 86_400_000 }, { action: 'wait' }],
     ['are waited for without limit if the timeout is 0', { attached: [data], timeoutMs: 0, elapsedMs: 86_400_000 }, { action: 'wait' }],

@@ -63,7 +63,6 @@ describe('a join that failed leaves its learner behind (CAPI#13221, #13667)', ()
     expect(next(view([cp1, cp2, half], { members: [leading, member('cp-2'), member('cp-4')] }), 3)).toMatchObject({
       action: 'removeMachine',
       machine: 'cp-4',
-      after: { voters: 2 },
     });
   });
 });
@@ -176,8 +175,8 @@ describe("an etcd member whose name differs from its Machine's (CAPI#4239)", () 
   test('an etcd member with an unknown name belongs to the Machine with its address, and is removed with it', () => {
     expect(next(view(running(3), { members }), 3)).toMatchObject({ action: 'done' });
     expect(next(view([cp1, cp2, controlPlane('cp-3', 'Deleting')], { members }), 1)).toMatchObject({
+      machine: 'cp-3',
       stage: 'removeMember',
-      after: { voters: 2 },
     });
   });
 
@@ -205,13 +204,13 @@ describe('a change of size that is reverted seconds later (CAPI#11772)', () => {
       "removes the new control plane's learner before its Machine",
       view([cp1, newer], { members: [leading, unstarted('cp-2')] }),
       1,
-      { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember', after: { voters: 1 } },
+      { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember' },
     ],
     [
       "removes the new control plane's voting member before its Machine",
       view([cp1, newer], { members: [leading, member('cp-2')] }),
       1,
-      { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember', after: { voters: 1 } },
+      { action: 'removeMachine', machine: 'cp-2', stage: 'removeMember' },
     ],
     [
       'first moves the leadership if the new control plane leads etcd',
@@ -322,7 +321,7 @@ describe('a voter that is removed while its replacement is a learner (k0smotron#
       'the old voter is removed once its replacement leads',
       view([old, cp2], { members: [member('cp-1'), member('cp-2', { leader: true })] }),
       1,
-      { action: 'removeMachine', machine: 'cp-1', stage: 'removeMember', after: { voters: 1, tolerance: 0 } },
+      { action: 'removeMachine', machine: 'cp-1', stage: 'removeMember' },
     ],
   ];
   test.each(rows)('%s', (_moment, observed, replicas, decision) => {
@@ -336,7 +335,7 @@ describe('joins that kubeadm left unfinished', () => {
     const observed = view([...running(3), controlPlane('cp-4', 'Bootstrapping'), controlPlane('cp-5', 'Provisioned')], {
       members: [leading, member('cp-2'), member('cp-3'), early],
     });
-    expect(next(observed, 5)).toMatchObject({ action: 'join', machine: 'cp-4', after: { voters: 4, unhealthy: 1, tolerance: 0 } });
+    expect(next(observed, 5)).toMatchObject({ action: 'join', machine: 'cp-4' });
     expect(planRemoval(observed, cp1)).toMatchObject({ stage: 'wait' });
   });
 
@@ -345,8 +344,7 @@ describe('joins that kubeadm left unfinished', () => {
     expect(next(observed, 3)).toMatchObject({
       action: 'join',
       machine: 'cp-2',
-      before: { voters: 1, learners: 1 },
-      after: { voters: 2, learners: 0 },
+      reasons: ['its join continues with its existing etcd learner'],
     });
   });
 });
@@ -365,7 +363,7 @@ describe('faults of etcd and of machines', () => {
       'scaling 3 → 1 with a dead member removes the dead one first',
       view(running(3), { members: [leading, member('cp-2'), dead('cp-3')] }),
       1,
-      { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember', after: { voters: 2, unhealthy: 0 } },
+      { action: 'removeMachine', machine: 'cp-3', stage: 'removeMember' },
     ],
     [
       'scaling 3 → 5 with a dead member is refused with the reason',
@@ -397,7 +395,7 @@ describe('faults of etcd and of machines', () => {
         members: [leading, member('cp-2'), member('cp-3'), learner('cp-4', { healthy: true })],
       }),
       3,
-      { action: 'removeMachine', machine: 'cp-4', stage: 'removeMember', after: { voters: 3 } },
+      { action: 'removeMachine', machine: 'cp-4', stage: 'removeMember' },
     ],
     [
       'no voter is removed while etcd cannot be observed',

@@ -145,11 +145,11 @@ describe('the failure domain for the next Machine', () => {
     ],
     ['returns the first domain if all are equal', [], 'a'],
   ])('%s', (_name, machines, expected) => {
-    expect(nextFailureDomain(domains, machines).failureDomain).toBe(expected);
+    expect(nextFailureDomain(domains, machines)).toBe(expected);
   });
 
   test('returns no failure domain if the cluster has none', () => {
-    expect(nextFailureDomain([], running(3))).toEqual({ failureDomain: undefined, reasons: ['the cluster has no failure domains'] });
+    expect(nextFailureDomain([], running(3))).toBeUndefined();
   });
 });
 

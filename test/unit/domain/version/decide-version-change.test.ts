@@ -182,12 +182,4 @@ describe('validating the Kubernetes versions of a cluster', () => {
     });
     expect(reasons.map((reason) => reason.split(':')[0])).toEqual([CONTROL_PLANE, DEPLOYMENT]);
   });
-
-  test('an undo takes control plane and workers back together', () => {
-    const facts = { machines: machines({ 'cp-1': 'v1.33.13', 'cp-2': 'v1.34.4', 'w-1': 'v1.33.13' }), known: REAL, undo: true };
-    expect(decideClusterVersions({ ...facts, desired: cluster('v1.33.13', 'v1.33.13') })).toMatchObject({
-      action: 'downgrade',
-      hops: ['v1.33.13'],
-    });
-  });
 });

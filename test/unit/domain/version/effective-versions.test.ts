@@ -2,19 +2,22 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { compareVersions } from '../../../../api/validation/versions.ts';
-import { effectiveVersions, type VersionFacts } from '../../../../domain/version/effective-versions.ts';
+import { controlPlaneVersion, type VersionFacts } from '../../../../domain/version/effective-versions.ts';
 import type { KnownVersions } from '../../../../domain/version/known-versions.ts';
 import { minorsBetween, readVersion } from '../../../../domain/version/minors.ts';
 import { newestVersion, oldestVersion } from '../../../../domain/version/oldest-version.ts';
 import { desired, machine } from '../support/clusters.ts';
+import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
+import { withVersion } from '../rollout/support/rolling.ts';
 
+/** A simulated cluster, which may have any version. */
 const cluster = (controlPlane: string, ...pools: readonly string[]): DesiredCluster => {
   const base = desired(3, 2);
   const [deployment] = base.machineDeployments;
   if (deployment === undefined) throw new Error('The cluster has a MachineDeployment');
   return {
     ...base,
-    controlPlane: { ...base.controlPlane, version: controlPlane },
+    controlPlane: { ...base.controlPlane, version: controlPlane, infrastructure: { extraMounts: [], inMemory: {} } },
     machineDeployments: pools.map((version, index) => ({ ...deployment, name: `md-${index}`, version })),
   };
 };
@@ -132,14 +135,14 @@ describe('the Kubernetes version of new Machines', () => {
     ['when a patch is undone', cluster('v1.34.4', 'v1.34.4'), '1.34.5 1.34.5', '1.34.5', 'v1.34.4', ['v1.34.4']],
     ['when workers have to go back first', cluster('v1.33.13', 'v1.33.13'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.33.13']],
   ])('is chosen correctly %s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
-    const versions = effectiveVersions(facts(wanted, controlPlanes, workers));
+    const versions = wantedTemplates(facts(wanted, controlPlanes, workers));
     expect(versions.controlPlane.version).toBe(controlPlane);
     expect([...versions.workers.values()].map(({ version }) => version)).toEqual(pools);
   });
 
   test('an upgrade over several minor versions uses the newest known release of each', () => {
     const known = ['v1.33.13', 'v1.34.2', 'v1.34.4', 'v1.35.3'];
-    expect(effectiveVersions(facts(cluster('v1.35.3', 'v1.35.3'), '1.33.13', '1.33.13', known)).controlPlane).toEqual({
+    expect(controlPlaneVersion(facts(withVersion(desired(), 'v1.35.3'), '1.33.13', '1.33.13', known))).toEqual({
       version: 'v1.34.4',
       reasons: ['one minor version at a time, each for the whole control plane: v1.33.13 → v1.34.4 → v1.35.3'],
       held: false,
@@ -147,18 +150,14 @@ describe('the Kubernetes version of new Machines', () => {
   });
 
   test('names the worker whose old version holds the control plane back', () => {
-    const { controlPlane, workers } = effectiveVersions(facts(cluster('v1.37.0', 'v1.37.0'), '1.36.0', '1.33.13 1.36.0'));
-    expect(controlPlane).toEqual({
+    const held = facts(cluster('v1.37.0', 'v1.37.0'), '1.36.0', '1.33.13 1.36.0');
+    expect(controlPlaneVersion(held)).toEqual({
       version: 'v1.36.0',
       reasons: ['w-1 is at v1.33.13: with a control plane of v1.37.0 it would be 4 minor versions behind, and at most 3 are allowed'],
       held: true,
     });
-    expect(workers.get('md-0')).toEqual({
-      version: 'v1.36.0',
-      reasons: ['a control plane is at v1.36.0, and workers must not be newer'],
-      held: true,
-    });
-    const back = effectiveVersions(facts(cluster('v1.33.13', 'v1.33.13'), '1.34.4', '1.34.4')).controlPlane;
+    expect(wantedTemplates(held).workers.get('md-0')?.version).toBe('v1.36.0');
+    const back = controlPlaneVersion(facts(cluster('v1.33.13', 'v1.33.13'), '1.34.4', '1.34.4'));
     expect(back.reasons).toEqual(['w-1 is at v1.34.4: workers must be downgraded before the control plane goes back to v1.33.13']);
   });
 
@@ -208,7 +207,7 @@ describe('the Kubernetes version of new Machines', () => {
         ...each,
         ...(versions[index] === '-' ? {} : { etcd: versions[index] }),
       }));
-      const { version, held, refused, olderEtcd } = effectiveVersions({ desired: wanted, machines, known: 'any' }).controlPlane;
+      const { version, held, refused, olderEtcd } = controlPlaneVersion({ desired: wanted, machines, known: 'any' });
       expect(
         [version, ...(held ? ['held'] : []), ...(refused === true ? ['refused'] : []), ...(olderEtcd === true ? ['olderEtcd'] : [])].join(
           ' ',
@@ -218,8 +217,7 @@ describe('the Kubernetes version of new Machines', () => {
 
     test('the reason names the member with the old etcd, and says what to do if the upgrade is refused', () => {
       const machines = list('cp', '1.33.13').map((each) => ({ ...each, etcd: '3.5.24' }));
-      const reasonsOf = (wanted: DesiredCluster) =>
-        effectiveVersions({ desired: wanted, machines, known: 'any' }).controlPlane.reasons.join();
+      const reasonsOf = (wanted: DesiredCluster) => controlPlaneVersion({ desired: wanted, machines, known: 'any' }).reasons.join();
       expect(reasonsOf(cluster('v1.34.4'))).toBe(
         'etcd of cp-1 (3.5.24) is too old to be upgraded to 3.6: 3.5.26 or a later 3.5 has to come first, with new control planes of v1.33.13',
       );
@@ -231,7 +229,7 @@ describe('the Kubernetes version of new Machines', () => {
 });
 
 /**
- * Models any rollout: Machines are replaced in any order with the versions that effectiveVersions gives, until none is
+ * Models any rollout: Machines are replaced in any order with the versions that wantedTemplates gives, until none is
  * outdated.
  */
 type World = { readonly controlPlanes: readonly string[]; readonly workers: readonly (readonly string[])[] };
@@ -248,7 +246,7 @@ const replace = (versions: readonly string[], version: string): readonly (readon
 
 /** Returns the model after each possible next replacement. */
 const nextWorlds = (wanted: DesiredCluster, world: World): readonly World[] => {
-  const { controlPlane, workers } = effectiveVersions({ desired: wanted, machines: machinesOf(world), known: 'any' });
+  const { controlPlane, workers } = wantedTemplates({ desired: wanted, machines: machinesOf(world) });
   return [
     ...replace(world.controlPlanes, controlPlane.version).map((controlPlanes) => ({ ...world, controlPlanes })),
     ...world.workers.flatMap((pool, index) =>

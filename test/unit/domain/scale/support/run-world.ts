@@ -7,27 +7,19 @@ import { planRemoval } from '../../../../../domain/scale/plan-removal.ts';
 import { now } from '../../support/clusters.ts';
 import { elect, hasMajority, isUp, observe, votersOf, changeRequestOf, type RunningStep, type World, type WorldMachine } from './world.ts';
 
-/** One tick of the simulation: the control plane before and after it, the plan, and the actions taken. */
-export type Tick = { readonly before: World; readonly after: World; readonly plan?: ControlPlanePlan; readonly did: readonly string[] };
+/** One tick of the simulation: the control plane before and after it, and the plan. */
+export type Tick = { readonly before: World; readonly after: World; readonly plan?: ControlPlanePlan };
 
 /** Advances the simulation by one tick: plans and begins a step, or continues the running one. New Machines start by themselves. */
 export function tick(world: World, luck: number): Tick {
   const machines = world.machines.map((machine) => settle(machine));
   const ready = elect({ ...world, machines }, luck);
-  if (!ready.initialized) return { before: world, after: elect(initialize(nameMissing(ready)), luck), did: ['initialize'] };
+  if (!ready.initialized) return { before: world, after: elect(initialize(nameMissing(ready)), luck) };
   const plan = planControlPlane(observe(ready), changeRequestOf(ready));
   const freed = nameMissing(plan.free.reduce(freeStep, ready));
   const begun = ready.step === undefined ? begin(freed, plan.next) : advance(freed, { step: ready.step, luck });
-  const did = [
-    ...plan.free.map(describe),
-    ready.step === undefined ? describe(plan.next) : `${ready.step.change} ${ready.step.machine}: ${ready.step.stage}`,
-  ];
-  return { before: world, after: elect({ ...begun, blind: false }, luck), plan, did };
-}
 
-function describe(step: FreeStep | QuorumStep): string {
-  const subject = 'machine' in step ? ` ${step.machine}` : 'memberId' in step ? ` ${step.memberId}` : '';
-  return `${step.action}${subject}: ${step.reasons.join('; ')}`;
+  return { before: world, after: elect({ ...begun, blind: false }, luck), plan };
 }
 
 function settle(machine: WorldMachine): WorldMachine {
@@ -49,7 +41,7 @@ function nameMissing(world: World): World {
   const { replicas, failureDomains } = changeRequestOf(world);
   const staying = world.machines.filter(isStaying);
   const named = nextFailureDomains(failureDomains, staying, Math.max(0, replicas - staying.length)).map(
-    ({ failureDomain = 'a' }, index): WorldMachine => ({
+    (failureDomain = 'a', index): WorldMachine => ({
       name: `cp-${world.made + index + 1}`,
       phase: 'Pending',
       power: 'on',
