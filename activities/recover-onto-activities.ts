@@ -2,8 +2,6 @@ import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { collectSecrets } from '../api/secrets/map-secrets.ts';
 import { apiAddress, describeAddress } from '../domain/network/reach.ts';
-import type { CommandedSchedule } from '../domain/state/commanded-schedule.ts';
-import type { PatchSchedule } from '../domain/state/patch-schedule.ts';
 import type { ClusterPlacement } from '../domain/state/identity.ts';
 import { pendingRecovery, type RecoveryKeys } from '../domain/state/recovery.ts';
 import type { CheckedSource } from '../domain/recovery/checked-source.ts';
@@ -16,6 +14,7 @@ import type { Services } from './services.ts';
 import { clearAbandonedSeeds, concludeSeed, type SeedDeps } from './store/clear-seeds.ts';
 import { cancellationSignal, currentWorkflow, reportProgress } from './progress.ts';
 import { RecordConflictError } from './store/errors.ts';
+import type { CommandedSchedule, PatchSchedule } from '../domain/state/schedules.ts';
 
 export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   /** Name of the new cluster. */

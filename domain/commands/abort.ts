@@ -49,7 +49,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   const machines = takeBack(state.machines, { names: back.map(({ name }) => name), now: decision.at });
   const asked = machinesAskedToGo(state, operation);
   const before = {
-    ...withSettingsOfBefore(decided, { since, scope }),
+    ...withSettingsOfBefore(decided, since, scope),
     machines: machines.map((machine) =>
       touchesOwner(scope, ownerOf(machine)) ? asBefore(machine, { since, isAsked: asked.has(machine.name) }) : machine,
     ),
@@ -71,14 +71,12 @@ function abortPatch(state: ClusterState, operation: Operation, decision: Operati
   if (phase !== 'Blocked') return refuseNotBlocked(state, operation);
   const message = `${id} has ended: installed updates stay, and no more hosts are patched`;
   const ended = withOperation(state, { ...withDecision(operation, decision), phase: 'Cancelled', endedAt: decision.at });
-  return accept(ended, 'changed', { operation: id, reasons: [message], message });
+  return accept(ended, 'changed', { operation: id, message });
 }
 
 export function refuseNotBlocked({ identity }: ClusterState, operation: Operation | undefined): Refusal {
-  return refuse(
-    'Conflict',
-    `cluster ${identity.name} is not Blocked${operation === undefined ? '' : `: ${operation.id} is ${operation.phase}`}`,
-  );
+  const instead = operation === undefined ? '' : `: ${operation.id} is ${operation.phase}`;
+  return refuse('Conflict', `cluster ${identity.name} is not Blocked${instead}`);
 }
 
 /** Names of the Machines that other unfinished operations replace one by one. */
@@ -91,10 +89,7 @@ function machinesAskedToGo(state: ClusterState, { id }: Operation): ReadonlySet<
  * Restores the settings that CLI commands had made before the aborted operation. Later settings stay if they concern a control plane or
  * MachineDeployment outside of that operation.
  */
-function withSettingsOfBefore(
-  { overrides = [], ...state }: ClusterState,
-  { since, scope }: { readonly since: number; readonly scope: Scope },
-): ClusterState {
+function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since: number, scope: Scope): ClusterState {
   const { previousSettings = {} } = state;
   const owners = ownersIn(state.desired).filter((owner) => touchesOwner(scope, owner));
   const isWithin = ({ field }: FieldOverride): boolean => scope === undefined || owners.some((owner) => touches(field, owner));

@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { knownAnnotations, withAnnotations } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { recordRolloutControl, accept, refuse, type Caller, type Decision } from './command.ts';
+import { changeMachine } from '../state/update-state.ts';
 
 export type AnnotationChange = {
   readonly machine: string;
@@ -22,12 +23,12 @@ export function annotate(state: ClusterState, request: Caller & AnnotationChange
   const isNew =
     Object.entries(set).some(([key, value]) => annotations[key] !== value) || remove.some((key) => annotations[key] !== undefined);
   const message = isNew ? `Machine ${name} is annotated` : `Machine ${name} is annotated so already`;
-  if (!isNew) return accept(state, 'unchanged', { reasons: [message], message });
+  if (!isNew) return accept(state, 'unchanged', { message });
   const kept = Object.fromEntries(Object.entries(annotations).filter(([key]) => !remove.includes(key)));
-  const machines = state.machines.map((each) => (each === machine ? withAnnotations(machine, { ...kept, ...set }) : each));
+  const annotated = changeMachine(state, name, (before) => withAnnotations(before, { ...kept, ...set }));
   const changes = [...Object.keys(set), ...remove.map((key) => `${key}-`)];
   const saying = { actor, at: now, ...defined({ reason }), subject: name, action: `annotate ${changes.join(' ')}` };
-  return accept(recordRolloutControl({ ...state, machines }, { saying }), 'changed', { reasons: [message], message });
+  return accept(recordRolloutControl(annotated, { saying }), 'changed', { message });
 }
 
 function problemWith(key: string, { set, remove }: Pick<AnnotationChange, 'set' | 'remove'>): readonly string[] {

@@ -4,7 +4,7 @@ import { isRecovering } from '../state/recovery.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
 import { autoscaler, type Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
-import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
+import { machinesOf, isSameOwner, describeOwner, findDesired, type Owner } from '../state/owner.ts';
 import { includesOwner, touchesOwner } from '../state/scope.ts';
 import { refuse, type Decision } from './command.ts';
 import { scale } from './scale.ts';
@@ -42,15 +42,15 @@ export function operationAt(state: ClusterState, owner: Owner, change: 'grow' | 
   return unfinishedOperations(state).find(({ scope, actor }) => {
     if (actor === autoscaler || !touchesOwner(scope, owner)) return false;
     if (!includesOwner(scope, owner)) return change === 'shrink';
-    const isAlone = scope?.every(({ role, name }) => role === owner.role && name === owner.name) === true;
+    const isAlone = scope?.every((part) => isSameOwner(part, owner)) === true;
     return isAlone || (isOfOthers && !isSettled(state, owner));
   });
 }
 
 /** True if all Machines of a MachineDeployment are Running and have its newest template. */
-function isSettled(state: ClusterState, { role, name }: Owner): boolean {
-  const deployment = state.desired.machineDeployments.find((each) => each.name === name);
-  const machines = state.machines.filter((machine) => machine.role === role && machine.owner === name);
+function isSettled(state: ClusterState, owner: Owner): boolean {
+  const deployment = findDesired(state.desired, owner);
+  const machines = machinesOf(state.machines, owner);
   return (
     deployment !== undefined &&
     machines.length === deployment.replicas &&

@@ -14,8 +14,7 @@ export function cancel(state: ClusterState, { operationId, actor, reason }: Canc
   if (isRemoval(operation)) return refuse('Conflict', `operation ${operationId} is deleting the cluster, which cannot be cancelled`);
   const cancelled = { actor, at: now, ...defined({ reason }) };
   const message = `${operationId} is being cancelled`;
-  const facts = { operation: operationId, reasons: [message], message };
-  return accept(withOperation(state, { ...operation, phase: 'Cancelling', cancelled }), 'started', facts);
+  return accept(withOperation(state, { ...operation, phase: 'Cancelling', cancelled }), 'started', { operation: operationId, message });
 }
 
 /**

@@ -7,11 +7,11 @@ import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { findObstacle } from '../rollout/upgrade-way.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { currentChange, currentOperation, type ClusterState, type FieldOverride } from '../state/cluster-state.ts';
+import { currentChange, currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { storedName } from './merge-apply.ts';
 import type { AgreedPlan, OnFailure, OperationVerb } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
-import { findDesired, type Owner, kindOf } from '../state/owner.ts';
+import { ownerOfControlPlane, findDesired, type Owner, kindOf } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
@@ -66,7 +66,7 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
   if (against.length > 0) return refuse('Conflict', ...against);
   const unreadable = checkEncryption(desired, state);
   if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
-  const owner: Owner = { role: 'control-plane', name: desired.controlPlane.name };
+  const owner = ownerOfControlPlane(desired);
   const why = whyIrreplaceable(desired, owner);
   const fields = changes.filter(({ field, effect }) => effect === 'rollout' && touches(field, owner)).map(({ field }) => field);
   if (why === undefined || fields.length === 0) return undefined;
@@ -103,15 +103,9 @@ export function setFields(
   const { fields: shown, ...wanted } = setting;
   const fields = shown.map(storedName);
   const started = changeDesired(state, wanted, changeRequest);
-  const operation = currentOperation(started)?.id ?? '';
+  const set = { actor: changeRequest.actor, operation: currentOperation(started)?.id ?? '', at: changeRequest.now };
   const others = (state.overrides ?? []).filter(({ field }) => !fields.includes(field));
-  return {
-    ...started,
-    overrides: [
-      ...others,
-      ...fields.map((field): FieldOverride => ({ field, actor: changeRequest.actor, operation, at: changeRequest.now })),
-    ],
-  };
+  return { ...started, overrides: [...others, ...fields.map((field) => ({ field, ...set }))] };
 }
 
 /** Stores a new specification and starts the operation that applies it to the owners whose fields have changed. */
@@ -120,7 +114,7 @@ export function changeDesired(
   { verb, desired }: { readonly verb: OperationVerb; readonly desired: DesiredCluster },
   changeRequest: ChangeRequest,
 ): ClusterState {
-  const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), [state.desired, desired]) : undefined;
+  const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
   // Only `scale` and `restart` keep the plan that the user confirmed earlier, because other commands may change templates.
   const plan = changeRequest.plan ?? (verb === 'scale' || verb === 'restart' ? agreedBefore(state, scope) : undefined);
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });
@@ -229,8 +223,8 @@ export function touches(field: string, { role, name }: Owner): boolean {
  * Returns the owners that changes of the specification concern. Changes to the whole cluster or to Nodes belong to the
  * control plane.
  */
-export function scopeOfChanges(changes: readonly DesiredChange[], specifications: readonly DesiredCluster[]): NonNullable<Scope> {
-  const names = new Set(specifications.flatMap(({ machineDeployments }) => machineDeployments.map(({ name }) => name)));
+export function scopeOfChanges(changes: readonly DesiredChange[], before: DesiredCluster, after: DesiredCluster): NonNullable<Scope> {
+  const names = new Set([...before.machineDeployments, ...after.machineDeployments].map(({ name }) => name));
   const deployments = [...names]
     .map((name): Owner => ({ role: 'worker', name }))
     .filter((owner) => changes.some(({ field }) => touches(field, owner)));
@@ -238,6 +232,5 @@ export function scopeOfChanges(changes: readonly DesiredChange[], specifications
     ({ field, effect }) =>
       effect === 'nodes' || !deployments.some((owner) => touches(field, owner) && field !== `${kindOf(owner.role)}/${owner.name}`),
   );
-  const [controlPlane] = specifications.map(({ controlPlane: { name } }): Owner => ({ role: 'control-plane', name }));
-  return [...(isOfCluster && controlPlane !== undefined ? [controlPlane] : []), ...deployments];
+  return isOfCluster ? [ownerOfControlPlane(before), ...deployments] : deployments;
 }

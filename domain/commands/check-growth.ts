@@ -12,10 +12,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
  * leaves the replicas out.
  * @returns the violated limit as a sentence; undefined if the cluster stays within its limits or does not grow
  */
-export function checkGrowth(
-  { desired: before, allocation }: Pick<ClusterState, 'desired' | 'allocation'>,
-  after: DesiredCluster,
-): string | undefined {
+export function checkGrowth({ desired: before, allocation }: ClusterState, after: DesiredCluster): string | undefined {
   const { replicas } = after.controlPlane;
   if (replicas > 1 && isReachedAtMachine(after)) {
     return `with ${replicas} control planes ${FAILS_WITH_MACHINE}. The endpoint cannot be changed: for more control planes, create a new cluster with a controlPlaneEndpoint in its SSHCluster`;
@@ -23,7 +20,7 @@ export function checkGrowth(
   const machines = countMachines(after);
   const grows = machines > countMachines(before);
   if (grows && machines > LIMITS.machines) return `the cluster would have ${machines} Machines; ${LIMITS.machines} are the most`;
-  const crowded = allocation?.subnet === undefined ? undefined : checkAddresses(allocation.subnet, { before, after });
+  const crowded = allocation?.subnet === undefined ? undefined : checkAddresses(allocation.subnet, before, after);
   if (crowded !== undefined || !grows) return crowded;
   const network = parseNetwork(after.network.podCIDR);
   const wrong = network === undefined ? undefined : checkPodNetworkSize({ network, nodeMask: nodeMaskOf(after), machines });
@@ -36,10 +33,7 @@ export function checkGrowth(
  * Checks that the cluster's network has enough addresses. The network cannot be changed later, and clusters of older
  * releases have addresses for only 245 Machines.
  */
-function checkAddresses(
-  subnet: string,
-  { before, after }: { readonly before: DesiredCluster; readonly after: DesiredCluster },
-): string | undefined {
+function checkAddresses(subnet: string, before: DesiredCluster, after: DesiredCluster): string | undefined {
   const [room, most] = [countMachineAddresses(subnet), mostMachines(after)];
   if (most <= room || most <= mostMachines(before)) return undefined;
   return (

@@ -1,7 +1,5 @@
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ClusterIdentity } from '../state/identity.ts';
 import { type Owner, describeOwner, ownersIn } from '../state/owner.ts';
 import type { RolloutSaying, RolloutControl } from '../state/rollout-control.ts';
 import { bump } from '../state/update-state.ts';
@@ -61,15 +59,18 @@ export function refuse(refusal: RefusalType, ...reasons: readonly string[]): Ref
   return { action: 'refuse', refusal, reasons };
 }
 
-/** @param about.operation ID of the operation that the answer concerns; undefined: the current one */
+/**
+ * @param about.reasons undefined: the message is the only reason
+ * @param about.operation ID of the operation that the answer concerns; undefined: the current one
+ */
 export function accept(
   state: ClusterState,
   result: CommandAccepted['result'],
-  about: { readonly reasons: readonly string[]; readonly operation?: string; readonly message?: string },
+  about: { readonly reasons?: readonly string[]; readonly operation?: string; readonly message?: string },
 ): Accepted {
-  const { reasons, operation: operationId = currentOperation(state)?.id ?? '', message } = about;
-  const answer = { operationId, result, revision: state.revision };
-  return { action: 'accept', state, answer: { ...answer, message: message ?? describeResult(state.identity.name, answer) }, reasons };
+  const { operation: operationId = currentOperation(state)?.id ?? '' } = about;
+  const { message = describeResult(state.identity.name, { result, operationId }), reasons = [message] } = about;
+  return { action: 'accept', state, answer: { operationId, result, revision: state.revision, message }, reasons };
 }
 
 function describeResult(cluster: string, { result, operationId }: Pick<CommandAccepted, 'result' | 'operationId'>): string {
@@ -113,11 +114,8 @@ export function operationFor({ actor, reason }: Caller, changes: readonly string
 }
 
 /** Returns the error message for an unknown owner. It lists the owners that exist. */
-export function noSuchOwner(
-  { identity, desired }: { readonly identity: ClusterIdentity; readonly desired: DesiredCluster },
-  owner: Owner,
-): string {
-  return `cluster ${identity.name} has no ${describeOwner(owner)}; it has ${listOwners(desired)}`;
+export function noSuchOwner({ identity, desired }: Pick<ClusterState, 'identity' | 'desired'>, owner: Owner): string {
+  return `cluster ${identity.name} has no ${describeOwner(owner)}; it has ${ownersIn(desired).map(describeOwner).join(', ')}`;
 }
 
 /**
@@ -133,8 +131,4 @@ export function recordRolloutControl(
   const count = said.count + 1;
   const saying: RolloutSaying = { ...word.saying, operation, id: `${operation}/word-${count}` };
   return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
-}
-
-function listOwners(desired: DesiredCluster): string {
-  return ownersIn(desired).map(describeOwner).join(', ');
 }

@@ -1,10 +1,9 @@
-import { startOperation } from '../state/accept-command.ts';
+import { startAutomatic } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Drift } from '../state/control-plane-health.ts';
 import { forgetDrift } from '../state/forget-health.ts';
-import { automatic } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { ownerOf } from '../state/owner.ts';
+import { ownerOfControlPlane, ownerOf } from '../state/owner.ts';
 import { leftCordoned } from '../state/patch.ts';
 import type { StepKind } from '../state/step.ts';
 import { planInPlace } from '../rollout/control-plane-rollout.ts';
@@ -23,7 +22,7 @@ function uncordonPatched(state: ClusterState, now: number): ClusterState {
   if (machine === undefined) return state;
   const reason = `a patch could not uncordon Node ${machine.name}`;
   const scope = [{ ...ownerOf(machine), machine: machine.name }];
-  return startOperation(state, { verb: 'repair', scope, actor: automatic, reason, onFailure: 'block', changes: [reason], now });
+  return startAutomatic(state, { verb: 'repair', scope, reason, now });
 }
 
 /**
@@ -31,12 +30,12 @@ function uncordonPatched(state: ClusterState, now: number): ClusterState {
  * 8f7c8551 lost settings that were applied while a Machine joined.
  */
 function applyMissingSettings(state: ClusterState, now: number): ClusterState {
-  const controlPlane = { role: 'control-plane', name: state.desired.controlPlane.name } as const;
+  const controlPlane = ownerOfControlPlane(state.desired);
   if (state.phase !== 'Provisioned' || operationOfOwner(state, controlPlane) !== undefined) return state;
   const changes = planInPlace(state, currentOperation(state)).start.map(({ kind }) => missing[kind] ?? kind);
   if (changes.length === 0) return state;
   const reason = `the manifest asks for it: ${changes.join('; ')}`;
-  return startOperation(state, { verb: 'repair', scope: [controlPlane], actor: automatic, reason, onFailure: 'block', changes, now });
+  return startAutomatic(state, { verb: 'repair', scope: [controlPlane], reason, changes, now });
 }
 
 const missing: Partial<Readonly<Record<StepKind, string>>> = {
@@ -54,7 +53,7 @@ const changedByHand = 'changed by hand';
  */
 function restoreSettings(state: ClusterState, now: number): ClusterState {
   const drift = state.health?.drift ?? [];
-  const controlPlane = { role: 'control-plane', name: state.desired.controlPlane.name } as const;
+  const controlPlane = ownerOfControlPlane(state.desired);
   if (drift.length === 0 || operationOfOwner(state, controlPlane) !== undefined) return state;
   const has = (part: Drift['part']): boolean => drift.some((found) => found.part === part);
   const changes = drift.map(({ reason }) => reason);
@@ -68,13 +67,5 @@ function restoreSettings(state: ClusterState, now: number): ClusterState {
     ...(has('network add-on') ? { addonsReady: false } : {}),
     ...(has('nodes') || has('kubeadm configuration') ? { published: { ...publishedBefore(state), ...changed } } : {}),
   };
-  return startOperation(unmade, {
-    verb: 'repair',
-    scope: [controlPlane],
-    actor: automatic,
-    reason: changes.join('; ').slice(0, 1000),
-    onFailure: 'block',
-    changes,
-    now,
-  });
+  return startAutomatic(unmade, { verb: 'repair', scope: [controlPlane], reason: changes.join('; ').slice(0, 1000), changes, now });
 }

@@ -4,7 +4,7 @@ import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
 import { concerns } from '../state/hold-up.ts';
-import { ownersIn, type Owner } from '../state/owner.ts';
+import { ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
 import { agreedBefore, mayBeSideBySide, type ChangeRequest } from './change-cluster.ts';
 
 /**
@@ -25,7 +25,7 @@ export function goOn(state: ClusterState, changeRequest: ChangeRequest): Cluster
 function rolloutsLeft(state: ClusterState): readonly Owner[] {
   const { holdUps = [], desired } = state;
   const isHeld = (owner: Owner): boolean => holdUps.some((holdUp) => holdUp.recheck !== true && concerns(holdUp, owner));
-  const isControlPlaneHeld = isHeld({ role: 'control-plane', name: desired.controlPlane.name });
+  const isControlPlaneHeld = isHeld(ownerOfControlPlane(desired));
   const waiting = desired.machineDeployments.filter((deployment) => isControlPlaneHeld && behindTemplate(state, deployment).size > 0);
   const waits = ({ role, name }: Owner): boolean => role === 'worker' && waiting.some((deployment) => deployment.name === name);
   return ownersIn(desired).filter((owner) => operationOfOwner(state, owner) === undefined && (isHeld(owner) || waits(owner)));

@@ -1,13 +1,15 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
-import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
-import { kindOf, type Owner } from '../state/owner.ts';
+import { ownersIn, findDesired, mapOwners, kindOf, type Owner } from '../state/owner.ts';
 import { RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
 import { withoutMarks } from '../state/accept-command.ts';
 import { settleSafeguards } from './settle-safeguards.ts';
 
 export type ApplyConflict = { readonly change: DesiredChange; readonly override: FieldOverride };
+
+type Merge = { readonly current: DesiredCluster; readonly overrides: readonly FieldOverride[]; readonly manifest: DesiredCluster };
 
 export type MergedApply = {
   /** Specification of the cluster after the apply. */
@@ -24,14 +26,9 @@ export type MergedApply = {
  * the manifest leaves out keep their value. A value that a command has set is reported as a conflict and not
  * overwritten silently.
  */
-export function mergeApply(request: {
-  readonly current: DesiredCluster;
-  readonly overrides: readonly FieldOverride[];
-  readonly manifest: DesiredCluster;
-}): MergedApply {
-  const { current, overrides, manifest } = request;
+export function mergeApply({ current, overrides, manifest }: Merge): MergedApply {
   const marked = leaveToAutoscaler(settleSafeguards(manifest, current), overrides);
-  const { desired, restarted } = keepRestarts({ current, overrides, desired: keepReplicas(current, marked, overrides) });
+  const { desired, restarted } = keepRestarts(current, keepReplicas(current, marked, overrides), overrides);
   const changes = compareDesired(current, desired);
   const leftOut = new Set([...leftOutFields(marked), ...restarted]);
   const conflicts = changes.flatMap((change) => {
@@ -81,39 +78,19 @@ function keepReplicas(current: DesiredCluster, manifest: DesiredCluster, overrid
 /**
  * Keeps the time of the last `slipway restart` if the manifest has none or an earlier one. Otherwise, applying the
  * manifest again would stop a restart half-way.
+ * @returns the specification, and the names of the rollout.after fields that keep such a time
  */
-function keepRestarts(request: {
-  readonly current: DesiredCluster;
-  readonly overrides: readonly FieldOverride[];
-  readonly desired: DesiredCluster;
-}): {
-  readonly desired: DesiredCluster;
-  /** Names of the rollout.after fields that keep the time of a `slipway restart` instead of the manifest's value. */
-  readonly restarted: ReadonlySet<string>;
-} {
-  const { current, overrides, desired } = request;
+function keepRestarts(current: DesiredCluster, manifest: DesiredCluster, overrides: readonly FieldOverride[]) {
   const restarted = new Set<string>();
-  const keep = <T extends DesiredControlPlane | DesiredMachineDeployment>(owner: T, before: T | undefined, field: string): T => {
-    const after = before?.rollout?.after;
-    if (after === undefined || !overrides.some((override) => override.field === field) || (owner.rollout?.after ?? 0) >= after) {
-      return owner;
-    }
+  const desired = mapOwners(manifest, (wanted, owner) => {
+    const after = findDesired(current, owner)?.rollout?.after;
+    const field = restartField(owner);
+    const isRestarted = after !== undefined && overrides.some((override) => override.field === field);
+    if (!isRestarted || (wanted.rollout?.after ?? 0) >= after) return wanted;
     restarted.add(field);
-    return { ...owner, rollout: { ...owner.rollout, after } };
-  };
-  const controlPlane = keep(
-    desired.controlPlane,
-    current.controlPlane,
-    restartField({ role: 'control-plane', name: desired.controlPlane.name }),
-  );
-  const machineDeployments = desired.machineDeployments.map((deployment) =>
-    keep(
-      deployment,
-      current.machineDeployments.find(({ name }) => name === deployment.name),
-      restartField({ role: 'worker', name: deployment.name }),
-    ),
-  );
-  return { desired: { ...desired, controlPlane, machineDeployments }, restarted };
+    return { ...wanted, rollout: { ...wanted.rollout, after } };
+  });
+  return { desired, restarted };
 }
 
 /**
@@ -133,13 +110,10 @@ function restartField({ role, name }: Owner): string {
   return `${kindOf(role)}/${name}.spec.rolloutAfter`;
 }
 
-function leftOutFields({ controlPlane, machineDeployments }: DesiredCluster): ReadonlySet<string> {
-  return new Set([
-    ...(controlPlane.replicasLeftOut === true ? [replicasField({ role: 'control-plane', name: controlPlane.name })] : []),
-    ...machineDeployments
-      .filter((deployment) => deployment.replicasLeftOut === true)
-      .map(({ name }) => replicasField({ role: 'worker', name })),
-  ]);
+function leftOutFields(manifest: DesiredCluster): readonly string[] {
+  return ownersIn(manifest)
+    .filter((owner) => findDesired(manifest, owner)?.replicasLeftOut === true)
+    .map(replicasField);
 }
 
 /** Returns the name of an owner's field spec.replicas, in the form of `compareDesired`. */

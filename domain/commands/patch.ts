@@ -5,12 +5,12 @@ import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying } from '../state/machine.ts';
 import { automatic } from '../state/operation.ts';
-import type { PatchSchedule } from '../state/patch-schedule.ts';
 import { openPatch } from '../state/patch.ts';
 import { stepId } from '../state/step.ts';
 import { bump } from '../state/update-state.ts';
 import { mayRoll } from './change-cluster.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type Refusal } from './command.ts';
+import type { PatchSchedule } from '../state/schedules.ts';
 
 export type PatchRequest = Caller & { /** Names of the Machines to patch. Undefined: all. */ readonly machines?: readonly string[] };
 
@@ -68,10 +68,9 @@ export function schedulePatches(state: ClusterState, { schedule, actor }: PatchS
   const { patchSchedule: before, ...rest } = state;
   const when = schedule === undefined ? 'has no schedule for patches' : `is patched at ${describeTime(schedule)}`;
   const message = `cluster ${state.identity.name} ${when}`;
-  const about = { reasons: [message], message };
-  if (before?.cron === schedule?.cron && before?.timeZone === schedule?.timeZone) return accept(state, 'unchanged', about);
+  if (before?.cron === schedule?.cron && before?.timeZone === schedule?.timeZone) return accept(state, 'unchanged', { message });
   const next = schedule === undefined ? rest : { ...rest, patchSchedule: { ...schedule, actor, nextAt: findNextTime(schedule, now) } };
-  return accept(bump(next), 'changed', about);
+  return accept(bump(next), 'changed', { message });
 }
 
 /** How late a scheduled patch may still start. Later, reboots could fall into the hours that the schedule avoids. */

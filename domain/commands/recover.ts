@@ -5,6 +5,7 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { describeChange } from './change-cluster.ts';
 import { isOpen } from '../state/operation.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { controlPlanesOf } from '../state/machine.ts';
 
 export type RecoverRequest = Caller & {
   /** Backup as `checkBackup` returned it. `cluster` is the cluster that was backed up. */
@@ -43,7 +44,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
   if (ending !== undefined) {
     return refuse('Conflict', `operation ${ending.id} is ${ending.phase.toLowerCase()}; try again when it has ended`);
   }
-  const controlPlanes = machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
+  const controlPlanes = controlPlanesOf(machines).map(({ name }) => name);
   const reasons = [
     lostWrites(backup),
     `control-plane Machines ${controlPlanes.join(', ')} are put out of service and replaced`,

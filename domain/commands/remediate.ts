@@ -11,9 +11,9 @@ import { isWellAgain } from '../remediation/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
-import { isStaying, type Machine } from '../state/machine.ts';
+import { isStaying, type Machine, type MachineDeletion } from '../state/machine.ts';
 import { automatic, isOpen } from '../state/operation.ts';
-import { findDesired, ownerOf, type Owner } from '../state/owner.ts';
+import { isSameOwner, machinesOf, findDesired, ownerOf } from '../state/owner.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
 import {
   lastAction,
@@ -25,7 +25,7 @@ import {
   type Remediation,
 } from '../state/remediation.ts';
 import { touchesOwner } from '../state/scope.ts';
-import { accept, refuse, type Caller, type Decision } from './command.ts';
+import { operationFor, accept, refuse, type Caller, type Decision } from './command.ts';
 import { markToGo, replace } from './replace.ts';
 
 /** Starts or continues the remediation of unhealthy Machines. Returns the same state if there is nothing to do. */
@@ -43,7 +43,7 @@ function replaceLate(state: ClusterState, late: SeenSignal, now: number): Cluste
   const decision = decideLateStart(state, late, now);
   const machine = state.machines.find(({ name }) => name === late.machine);
   if (decision.action !== 'reprovision' || machine === undefined) return state;
-  return startAction(state, { machine, rung: 'reprovision', signal: late, reasons: decision.reasons }, { actor: automatic }, now);
+  return startAction(state, { machine, rung: 'reprovision', signal: late, reasons: decision.reasons }, now);
 }
 
 function remediateUnhealthy(state: ClusterState, machine: Machine, now: number): ClusterState {
@@ -51,21 +51,9 @@ function remediateUnhealthy(state: ClusterState, machine: Machine, now: number):
   // Does nothing while a remediation step runs, because that step reports its own result.
   if (underWay !== undefined && underWay.phase !== 'Waiting') return state;
   const decision = decideRemediation(state, machine, now);
-  switch (decision.action) {
-    case 'none':
-      return state;
-    case 'wait':
-      return underWay === undefined ? state : replaceRemediation(state, underWay, { ...underWay, waitsFor: decision.reasons });
-    case 'restart':
-    case 'reprovision':
-    case 'breakfix':
-      return startAction(
-        state,
-        { machine, rung: decision.action, signal: decision.signal, reasons: decision.reasons },
-        { actor: automatic },
-        now,
-      );
-  }
+  if (decision.action === 'none') return state;
+  if (decision.action !== 'wait') return startAction(state, { ...decision, machine, rung: decision.action }, now);
+  return underWay === undefined ? state : replaceRemediation(state, underWay, { ...underWay, waitsFor: decision.reasons });
 }
 
 type Attempt = {
@@ -73,45 +61,40 @@ type Attempt = {
   readonly rung: RemediationAction;
   readonly signal: SeenSignal;
   readonly reasons: readonly string[];
+  /** Undefined: Slipway acts by itself. */
+  readonly asked?: Asked;
 };
 
 /** Starts the next action for a Machine, as part of its current remediation or as a new operation. */
-function startAction(
-  state: ClusterState,
-  { machine, rung, signal, reasons }: Attempt,
-  { actor, reason: said }: Asked,
-  now: number,
-): ClusterState {
+function startAction(state: ClusterState, { machine, rung, signal, reasons, asked }: Attempt, now: number): ClusterState {
   const { name } = machine;
-  const tried = { rung, at: now };
+  const { actor, reason: said }: Asked = asked ?? { actor: automatic };
   const reason = [...(said === undefined ? [] : [said]), ...reasons].join('; ').slice(0, 1000);
+  const deletion = { actor, at: now, reason, ...(rung === 'breakfix' ? { keep: true as const } : {}) };
+  const progress: Pick<Remediation, 'phase' | 'asked'> = { phase: phaseDuring(rung), ...(actor === automatic ? {} : { asked: true }) };
+  const tried = { rung, at: now };
   const underWay = remediationOf(state, name);
   if (underWay !== undefined) {
     const { waitsFor: _before, ...rest } = underWay;
-    const next = replaceRemediation(state, underWay, {
-      ...rest,
-      ...byPerson(actor),
-      phase: phaseDuring(rung),
-      tried: [...rest.tried, tried],
-    });
-    return rung === 'restart' ? next : markToGo(next, name, { actor, at: now, reason, ...setAside(rung) });
+    const next = replaceRemediation(state, underWay, { ...rest, ...progress, tried: [...rest.tried, tried] });
+    return rung === 'restart' ? next : markToGo(next, name, deletion);
   }
+  const scope = [{ ...ownerOf(machine), machine: name }];
   const begun =
     rung === 'restart'
-      ? beginRestart(state, machine, { actor, reason, now })
-      : beginReplacement(state, machine, { actor, reason, now, rung });
+      ? startOperation(state, { verb: 'repair', scope, ...operationFor({ actor, reason }, [reason], now) })
+      : beginReplacement(state, name, deletion);
   if (begun === undefined) return state;
   const remediation: Remediation = {
     machine: name,
     owner: ownerOf(machine),
-    phase: phaseDuring(rung),
+    ...progress,
     operation: begun.operations.at(-1)?.id ?? '',
     signal: signal.signal,
     message: signal.message,
     since: signal.since,
     attempt: replacementsBefore(state, machine, now) + 1,
     tried: [tried],
-    ...byPerson(actor),
   };
   return { ...begun, remediations: [...(begun.remediations ?? []), remediation] };
 }
@@ -151,37 +134,20 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const requested = { machine: name, signal: 'Requested', message: 'a person asked for it', since: now };
   const signal = signalsOf(state).find((seen) => seen.machine === name) ?? late ?? requested;
-  const next = startAction(state, { machine, rung, signal, reasons: [signal.message] }, request, now);
+  const next = startAction(state, { machine, rung, signal, reasons: [signal.message], asked: request }, now);
   if (next === state) return refuse('Conflict', ...replace(state, request, now).reasons);
   return accept(next, 'started', { reasons: [`${rung} of Machine ${name}`] });
 }
 
-type Begin = { readonly actor: string; readonly reason: string; readonly now: number };
-
-function beginRestart(state: ClusterState, machine: Machine, { actor, reason, now }: Begin): ClusterState {
-  const scope = [{ ...ownerOf(machine), machine: machine.name }];
-  return startOperation(state, { verb: 'repair', scope, actor, reason, onFailure: 'block', changes: [reason], now });
-}
-
-/**
- * Starts the replacement of a Machine. Undefined: a person has to decide about a Blocked operation on its owner first.
- */
+/** Starts the replacement of a Machine. Undefined: a person has to decide about a Blocked operation on its owner first. */
 function beginReplacement(
   state: ClusterState,
-  machine: Machine,
-  { actor, reason, now, rung }: Begin & { readonly rung: RemediationAction },
+  machine: string,
+  deletion: MachineDeletion & { readonly reason: string },
 ): ClusterState | undefined {
-  const decision = replace(state, { machine: machine.name, actor, reason }, now, [reason]);
-  if (decision.action === 'refuse' || decision.answer.result !== 'started') return undefined;
-  return rung === 'breakfix' ? markToGo(decision.state, machine.name, { actor, at: now, reason, ...setAside(rung) }) : decision.state;
-}
-
-function byPerson(actor: string): { readonly asked?: true } {
-  return actor === automatic ? {} : { asked: true };
-}
-
-function setAside(rung: RemediationAction): { readonly keep?: true } {
-  return rung === 'breakfix' ? { keep: true } : {};
+  const { actor, reason, at } = deletion;
+  const decision = replace(state, { machine, actor, reason }, at, [reason]);
+  return decision.action === 'accept' && decision.answer.result === 'started' ? markToGo(decision.state, machine, deletion) : undefined;
 }
 
 /** Ends remediations whose Machine is healthy again or whose replacement is Running. */
@@ -213,17 +179,16 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
 function endReplacement(state: ClusterState, remediation: Remediation, now: number): ClusterState {
   const { owner, phase, tried } = remediation;
   if (phase !== 'Replacing') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
-  const isOwn = (other: Owner): boolean => other.role === owner.role && other.name === owner.name;
-  const ready = state.machines.filter((machine) => isOwn(ownerOf(machine)) && isStaying(machine) && machine.phase === 'Running');
+  const ready = machinesOf(state.machines, owner).filter((machine) => isStaying(machine) && machine.phase === 'Running');
   const missing = (findDesired(state.desired, owner)?.replicas ?? 0) - ready.length;
   const waiting = remediationsUnderWay(state).filter(
-    (each) => isOwn(each.owner) && !state.machines.some(({ name }) => name === each.machine),
+    (each) => isSameOwner(each.owner, owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
   // Counts each Ready new Machine as the replacement of only one remediation. Several remediations may wait for a replacement at
   // once, because a replacement that fails gets a remediation of its own.
   const decidedAt = tried.at(-1)?.at ?? now;
   const served = (state.remediations ?? []).filter(
-    (each) => isOwn(each.owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
+    (each) => isSameOwner(each.owner, owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
   );
   const successors = ready.filter(({ phaseSince }) => phaseSince > decidedAt).length;
   const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : successors > 0 ? 'Replaced' : 'Removed';

@@ -11,6 +11,7 @@ import { ownerOf } from '../state/owner.ts';
 import type { Scope } from '../state/scope.ts';
 import { agreedBefore, mayBeSideBySide, mayChange, wholeBefore } from './change-cluster.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { changeMachine } from '../state/update-state.ts';
 
 export type ReplaceRequest = Caller & { readonly machine: string };
 
@@ -30,7 +31,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   // The command attaches to an existing removal only if its operation is open, because a cancelled one will not remove the Machine.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is already being removed`;
-    return accept(confirmReplacement(state, name, actor), 'attached', { reasons: [message], message });
+    return accept(confirmReplacement(state, name, actor), 'attached', { message });
   }
   const isBeside = operation?.phase === 'Blocked' && isReplaceableBeside(state, operation, machine);
   const conflict = isBeside ? undefined : mayChange(state, [owner]);
@@ -65,5 +66,5 @@ function scopeOfReplace(state: ClusterState, machine: Machine): Scope {
 }
 
 export function markToGo(state: ClusterState, name: string, deletion: MachineDeletion): ClusterState {
-  return { ...state, machines: state.machines.map((machine) => (machine.name === name ? { ...machine, deletion } : machine)) };
+  return changeMachine(state, name, (machine) => ({ ...machine, deletion }));
 }

@@ -4,7 +4,7 @@ import { describeDateTime } from '../../api/validation/dates.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { pauseReasons } from '../rollout/hold-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
+import { isSameOwner, mapOwners, describeOwner, findDesired, type Owner } from '../state/owner.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
 import { keepAgreed, mayRoll, setFields, describeChange } from './change-cluster.ts';
@@ -41,13 +41,6 @@ export function restart(state: ClusterState, request: RestartRequest, now: numbe
   return accept(setFields(keepAgreed(state), setting, operationFor(request, reasons, now)), 'started', { reasons });
 }
 
-function withAfter(desired: DesiredCluster, { role, name }: Owner, after: number): DesiredCluster {
-  const { controlPlane, machineDeployments } = desired;
-  if (role === 'control-plane') return { ...desired, controlPlane: { ...controlPlane, rollout: { ...controlPlane.rollout, after } } };
-  return {
-    ...desired,
-    machineDeployments: machineDeployments.map((deployment) =>
-      deployment.name === name ? { ...deployment, rollout: { ...deployment.rollout, after } } : deployment,
-    ),
-  };
+function withAfter(desired: DesiredCluster, owner: Owner, after: number): DesiredCluster {
+  return mapOwners(desired, (wanted, each) => (isSameOwner(each, owner) ? { ...wanted, rollout: { ...wanted.rollout, after } } : wanted));
 }

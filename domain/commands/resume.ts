@@ -39,18 +39,14 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   const decision: OperationDecision = { actor, at: now, how, ...defined({ reason }) };
   if (how === 'abort') return abort(state, operation, decision);
   const isAboutRemovals = operation.phase === 'Running' || (operation.phase === 'Blocked' && running.length > 0);
-  if (how === 'skip' && isAboutRemovals) return endWaits(state, { operation, running }, decision);
+  if (how === 'skip' && isAboutRemovals) return endWaits(state, operation, running, decision);
   if (operation.phase !== 'Blocked') return refuseNotBlocked(state, operation);
   const { id, evidence } = operation;
   const skipped = skippedPhase(operation);
   const host = how === 'skip' ? hostToSkip(state, operation) : undefined;
   if (host !== undefined) {
     const message = `cluster ${state.identity.name}: operation ${id} continues without Machine ${host}`;
-    return accept(passHost(continueOperation(state, operation, decision), { machine: host }), 'resumed', {
-      operation: id,
-      reasons: [message],
-      message,
-    });
+    return accept(passHost(continueOperation(state, operation, decision), { machine: host }), 'resumed', { operation: id, message });
   }
   if (how === 'skip' && skipped === undefined) {
     return refuse(
@@ -101,11 +97,7 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
 /**
  * Makes running Machine removals stop waiting for Pods or volumes. They belong to this operation or to a replacement that runs beside it.
  */
-function endWaits(
-  state: ClusterState,
-  { operation, running }: { readonly operation: Operation; readonly running: readonly SkippedPhase[] },
-  decision: OperationDecision,
-): Decision {
+function endWaits(state: ClusterState, operation: Operation, running: readonly SkippedPhase[], decision: OperationDecision): Decision {
   const { id, phase: phaseOfOperation } = operation;
   if (running.length === 0) {
     return refuse('Conflict', `${id} is Running, and is not waiting in a phase that can be skipped; these can: ${waits.join(', ')}`);

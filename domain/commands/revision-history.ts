@@ -30,7 +30,7 @@ export function revisionHistory(
   revisions: readonly Revision[],
   owner?: Owner,
 ): { readonly revisions: readonly RevisionSummary[]; readonly leftOut: number } {
-  const all = revisions.flatMap((revision, index) => summarize(revision, { before: revisions[index - 1], owner }));
+  const all = revisions.flatMap((revision, index) => summarize(revision, revisions[index - 1], owner));
   let bytes = 0;
   const kept: RevisionSummary[] = [];
   for (const summary of all.toReversed()) {
@@ -41,10 +41,7 @@ export function revisionHistory(
   return { revisions: kept, leftOut: all.length - kept.length };
 }
 
-function summarize(
-  { desired, ...who }: Revision,
-  { before, owner }: { readonly before: Revision | undefined; readonly owner: Owner | undefined },
-): readonly RevisionSummary[] {
+function summarize({ desired, ...who }: Revision, before: Revision | undefined, owner: Owner | undefined): readonly RevisionSummary[] {
   const all = before === undefined ? [] : compareDesired(before.desired, desired);
   const own = owner === undefined ? all : all.filter(({ field }) => touches(field, owner));
   if (owner !== undefined && before !== undefined && own.length === 0) return [];
@@ -75,7 +72,7 @@ export function chooseUndoTarget(
   const earlier = revisions.filter(({ revision }) => revision < current.revision);
   const found = earlier.findLast(({ desired }) => isOther(current.desired, desired, owner));
   if (found === undefined) return { action: 'none', reasons: [`${subject} has no earlier revision with another template`] };
-  const restart = owner === undefined ? undefined : restartSince(revisions, { since: found.revision, owner });
+  const restart = owner === undefined ? undefined : restartSince(revisions, found.revision, owner);
   if (restart !== undefined) {
     return {
       action: 'none',
@@ -91,10 +88,7 @@ export function chooseUndoTarget(
  * Returns the newest revision after `since` that restarted the owner's Machines by setting rollout.after. `undo` checks this, because a
  * user who wants to undo a restart does not expect the upgrade before it to be undone.
  */
-function restartSince(
-  revisions: readonly Revision[],
-  { since, owner }: { readonly since: number; readonly owner: Owner },
-): number | undefined {
+function restartSince(revisions: readonly Revision[], since: number, owner: Owner): number | undefined {
   const afterOf = (revision: Revision | undefined): number | undefined =>
     revision === undefined ? undefined : findDesired(revision.desired, owner)?.rollout?.after;
   return revisions.findLast(

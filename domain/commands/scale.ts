@@ -7,7 +7,7 @@ import { currentChange, type ClusterState } from '../state/cluster-state.ts';
 import { replicasField } from './merge-apply.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { describeOwner, findDesired, findOwner, type Owner } from '../state/owner.ts';
+import { isSameOwner, mapOwners, describeOwner, findDesired, findOwner, type Owner } from '../state/owner.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { agreedBefore, keepAgreed, setFields, mayChange } from './change-cluster.ts';
 import { checkGrowth } from './check-growth.ts';
@@ -28,9 +28,8 @@ export function scale(state: ClusterState, request: ScaleRequest, now: number): 
   if (current === replicas) return scaleToSame(state, request, now);
   const changes = [`${field}: ${current} → ${replicas}`];
   const setting = { verb: 'scale', desired: withReplicas(state.desired, owner, replicas), fields: [field] } as const;
-  return accept(setFields(keepAgreed(state, { scaled: true }), setting, operationFor(request, changes, now)), 'started', {
-    reasons: changes,
-  });
+  const scaled = setFields(keepAgreed(state, { scaled: true }), setting, operationFor(request, changes, now));
+  return accept(scaled, 'started', { reasons: changes });
 }
 
 /**
@@ -79,10 +78,6 @@ function checkReplicas(state: ClusterState, owner: Owner, replicas: number): str
 const withoutRoom =
   'with maxSurge 0 etcd would lose its majority when the first Machine is removed; use 3 or more, or apply maxSurge 1 first';
 
-function withReplicas(desired: DesiredCluster, { role, name }: Owner, replicas: number): DesiredCluster {
-  if (role === 'control-plane') return { ...desired, controlPlane: { ...desired.controlPlane, replicas } };
-  const machineDeployments = desired.machineDeployments.map((deployment) =>
-    deployment.name === name ? { ...deployment, replicas } : deployment,
-  );
-  return { ...desired, machineDeployments };
+function withReplicas(desired: DesiredCluster, owner: Owner, replicas: number): DesiredCluster {
+  return mapOwners(desired, (wanted, each) => (isSameOwner(each, owner) ? { ...wanted, replicas } : wanted));
 }

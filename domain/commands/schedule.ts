@@ -40,10 +40,7 @@ function wantedBy(change: ScheduleRequest, kept: BackupSchedule | undefined): Ba
  * Returns why an apply of this manifest would silently replace the backup schedule that a command has set. The
  * schedule's name is not compared.
  */
-export function scheduleConflicts(
-  { desired, backupSchedule: kept }: Pick<ClusterState, 'desired' | 'backupSchedule'>,
-  manifest: DesiredCluster,
-): readonly string[] {
+export function scheduleConflicts({ desired, backupSchedule: kept }: ClusterState, manifest: DesiredCluster): readonly string[] {
   const { backupSchedule: wanted } = manifest;
   if (kept === undefined || wanted === undefined || desired.backupSchedule !== undefined) return [];
   const differences = findDifferences(kept.schedule, { ...wanted, name: kept.schedule.name }).map(({ path }) => path.join('.'));

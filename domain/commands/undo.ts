@@ -8,9 +8,9 @@ import { withEarlierTemplate } from '../rollout/undo-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../state/owner.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
-import type { PlanOrder } from '../state/plan-order-lanes.ts';
 import { touches, mayReach, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
 import { withRolloutPause } from './pause-rollout.ts';
+import type { PlanOrder } from '../state/operation.ts';
 
 /** The stored revision of the cluster's specification that `undo` returns to. Its secrets are replaced by references. */
 export type UndoTarget = { readonly revision: number; readonly desired: DesiredCluster };
@@ -38,7 +38,7 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const unreachable = mayReach(state, changes, desired);
   if (unreachable !== undefined) return unreachable;
-  const against = [...skewed(desired, { owner, cluster: state.identity.name }), ...noWayBack(state, desired)];
+  const against = [...skewed(desired, owner), ...noWayBack(state, desired)];
   if (against.length > 0) return refuse('Conflict', ...against);
   // An undo ends the pause of the rollout, unlike in kubectl. A paused rollout that went wrong is usually undone next,
   // and resuming it first could take it past the point of no return.
@@ -54,10 +54,7 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   return accept(setFields(resumed, setting, start), 'started', { reasons });
 }
 
-function skewed(
-  { controlPlane, machineDeployments }: DesiredCluster,
-  { owner, cluster }: { readonly owner: Owner | undefined; readonly cluster: string },
-): readonly string[] {
+function skewed({ name: cluster, controlPlane, machineDeployments }: DesiredCluster, owner: Owner | undefined): readonly string[] {
   return machineDeployments.flatMap(({ name, version }) => {
     const wrong = checkSkew({ controlPlane: controlPlane.version, workers: version });
     if (wrong === undefined) return [];

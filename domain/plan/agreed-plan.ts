@@ -3,9 +3,9 @@ import { withOperation } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import type { Machine } from '../state/machine.ts';
-import type { Operation } from '../state/operation.ts';
+import type { Operation, PlanOrder, AgreedStep } from '../state/operation.ts';
 import { ownerOfStep, unfinishedOperations } from '../state/operations-of.ts';
-import { describeOwner, type Owner } from '../state/owner.ts';
+import { ownerOfControlPlane, describeOwner, type Owner } from '../state/owner.ts';
 import { includesOwner } from '../state/scope.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
@@ -15,7 +15,6 @@ import { poolHeldUp } from '../rollout/plan-pool.ts';
 import { etcdReasons, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
-import type { AgreedStep, PlanOrder } from '../state/plan-order-lanes.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 
 /**
@@ -183,10 +182,8 @@ export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[]
  * Returns a step's lane: the control plane or MachineDeployment whose sequence of steps it belongs to. Steps for the whole
  * cluster belong to the control plane.
  */
-function laneOf({ controlPlane }: DesiredCluster, { owner, role }: Pick<ProjectedStep, 'owner' | 'role'>): string {
-  return owner === undefined || role === undefined
-    ? describeOwner({ role: 'control-plane', name: controlPlane.name })
-    : describeOwner({ role, name: owner });
+function laneOf(desired: DesiredCluster, { owner, role }: Pick<ProjectedStep, 'owner' | 'role'>): string {
+  return describeOwner(owner === undefined || role === undefined ? ownerOfControlPlane(desired) : { role, name: owner });
 }
 
 function agreedStep({ kind, from, to, quorum }: Omit<ProjectedStep, 'round' | 'reasons'>): AgreedStep {

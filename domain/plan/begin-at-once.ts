@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
+import { controlPlanesOf, type Machine } from '../state/machine.ts';
 import { once } from '../state/once.ts';
 import { runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import type { Step, StepReport } from '../state/step.ts';
@@ -18,10 +18,8 @@ export const workersAtOnce = 40;
 export function withinRoom(state: ClusterState, plan: ClusterStepPlan): ClusterStepPlan {
   const begun = new Set(beginAtOnce(state, plan.start));
   if (begun.size === plan.start.length) return plan;
-  return joinPlans(
-    new Map([...plan.operations].map(([id, own]) => [id, { ...own, start: own.start.filter((step) => begun.has(step)) }])),
-    state,
-  );
+  const operations = [...plan.operations].map(([id, own]) => [id, { ...own, start: own.start.filter((step) => begun.has(step)) }] as const);
+  return joinPlans(new Map(operations), state);
 }
 
 /**
@@ -32,11 +30,8 @@ export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]):
   const room = roomOnWorkers(state);
   const many = start.filter((step) => isOnWorker(state, step));
   if (many.length <= room) return start;
-  const chosen = new Set(
-    many
-      .toSorted((a, b) => Number(a.kind === 'ProvisionMachine') - Number(b.kind === 'ProvisionMachine'))
-      .slice(0, isWorthwhile(room) ? room : 0),
-  );
+  const joinsFirst = many.toSorted((a, b) => Number(a.kind === 'ProvisionMachine') - Number(b.kind === 'ProvisionMachine'));
+  const chosen = new Set(isWorthwhile(room) ? joinsFirst.slice(0, room) : []);
   return start.filter((step) => !isOnWorker(state, step) || chosen.has(step));
 }
 
@@ -50,19 +45,16 @@ export function isForLater(state: ClusterState, { stepId, outcome }: StepReport)
   const step = state.steps.find(({ id }) => id === stepId);
   if (step === undefined || !isOnWorker(state, step) || !bringsUp(step)) return false;
   const busy = new Set(runningSteps(state).map(({ machine }) => machine));
-  return (
-    state.machines.filter(
-      ({ name, phase, role }) => role === 'worker' && (phase === 'Pending' || phase === 'Provisioned') && !busy.has(name),
-    ).length > room
+  const unstarted = state.machines.filter(
+    ({ name, phase, role }) => role === 'worker' && (phase === 'Pending' || phase === 'Provisioned') && !busy.has(name),
   );
+  return unstarted.length > room;
 }
 
 /**
  * Names of the control-plane Machines. Searching this small set is faster than searching all workers for each report.
  */
-const controlPlaneNames = once(
-  (machines: readonly Machine[]) => new Set(machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name)),
-);
+const controlPlaneNames = once((machines: readonly Machine[]) => new Set(controlPlanesOf(machines).map(({ name }) => name)));
 
 function isOnWorker({ machines }: ClusterState, { machine }: PlannedStep | Step): boolean {
   return machine !== undefined && !controlPlaneNames(machines).has(machine);

@@ -1,9 +1,9 @@
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
-import { isStaying, workersOf, hasJoined, isMade, type Machine, type MachinePhase } from '../state/machine.ts';
+import { controlPlanesOf, isStaying, workersOf, hasJoined, isMade, type Machine, type MachinePhase } from '../state/machine.ts';
 import type { Operation, OperationVerb } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { ownerOf, type Owner } from '../state/owner.ts';
+import { ownerOfControlPlane, mapOwners, ownerOf, type Owner } from '../state/owner.ts';
 import { controlPlaneRollout, planUploadConfig } from '../rollout/control-plane-rollout.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { heedSpareHosts } from '../rollout/spare-hosts.ts';
@@ -56,25 +56,15 @@ function isStuck(state: ClusterState, operation: Operation, { name }: Machine): 
  * operation that changes it is in `phase`.
  */
 export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
-  const desired = heedSpareHosts(state);
-  const { controlPlane, machineDeployments } = desired;
-  const count = (owner: Owner, replicas: number): number => {
+  return mapOwners(heedSpareHosts(state), (wanted, owner) => {
     const operation = operationOfOwner(state, owner);
-    if (operation?.phase !== phase) return 0;
-    return phase === 'Running' ? replicas : (replicasToRestore(state, operation, owner) ?? 0);
-  };
-  return {
-    ...desired,
-    controlPlane: { ...controlPlane, replicas: count({ role: 'control-plane', name: controlPlane.name }, controlPlane.replicas) },
-    machineDeployments: machineDeployments.map((deployment) => ({
-      ...deployment,
-      replicas: count({ role: 'worker', name: deployment.name }, deployment.replicas),
-    })),
-  };
+    if (operation?.phase !== phase) return { ...wanted, replicas: 0 };
+    return phase === 'Running' ? wanted : { ...wanted, replicas: replicasToRestore(state, operation, owner) ?? 0 };
+  });
 }
 
 function controlPlaneReplicas(state: ClusterState, operation: Operation): number | undefined {
-  const machines = state.machines.filter(({ role }) => role === 'control-plane');
+  const machines = controlPlanesOf(state.machines);
   const { replicas } = state.desired.controlPlane;
   // A Blocked step without a Machine (backup, configuration, add-ons, removal of an etcd member) also stops replacements of control planes.
   if (blockedSteps(state, operation).some(({ machine }) => machine === undefined || machines.some(({ name }) => name === machine))) {
@@ -121,18 +111,13 @@ const reason = 'it replaces a lost Machine, which does not wait for the Blocked 
  * ones take their place. Undefined: nothing continues.
  */
 export function planBesideBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan | undefined {
-  const { controlPlane, machineDeployments } = state.desired;
   if (state.paused !== undefined) return undefined;
-  const isHeld = replicasToRestore(state, operation, { role: 'control-plane', name: controlPlane.name }) === undefined;
+  const owner = ownerOfControlPlane(state.desired);
+  const isHeld = replicasToRestore(state, operation, owner) === undefined;
   const members: LanePlan = isHeld ? { start: [], waiting: [] } : replaceControlPlanes(state, operation, facts);
-  const workers = machineDeployments.flatMap((deployment) => {
-    const replicas = replicasToRestore(state, operation, { role: 'worker', name: deployment.name });
-    return replicas === undefined ? [] : replaceWorkers(state, { operation, deployment, replicas });
-  });
+  const workers = state.desired.machineDeployments.flatMap((deployment) => replaceWorkers(state, operation, deployment));
   const start = [...members.start, ...workers];
-  return start.length === 0 && members.waiting.length === 0 && members.needsFacts !== true
-    ? undefined
-    : { ...members, start, owner: { role: 'control-plane', name: controlPlane.name } };
+  return start.length === 0 && members.waiting.length === 0 && members.needsFacts !== true ? undefined : { ...members, start, owner };
 }
 
 /** Kinds of control-plane steps that count as replacements. Bootstraps, backups and uploads belong to operations of their own. */
@@ -152,13 +137,9 @@ function replaceControlPlanes(state: ClusterState, operation: Operation, facts: 
 /** Order in which Machines that have not joined are chosen as replacements: those closest to joining come first. */
 const order: readonly MachinePhase[] = ['Bootstrapping', 'Provisioned', 'Provisioning', 'Pending'];
 
-type Pool = {
-  readonly operation: Operation;
-  readonly deployment: ClusterState['desired']['machineDeployments'][number];
-  readonly replicas: number;
-};
-
-function replaceWorkers(state: ClusterState, { operation, deployment, replicas }: Pool): readonly PlannedStep[] {
+function replaceWorkers(state: ClusterState, operation: Operation, deployment: DesiredMachineDeployment): readonly PlannedStep[] {
+  const replicas = replicasToRestore(state, operation, { role: 'worker', name: deployment.name });
+  if (replicas === undefined) return [];
   const own = workersOf(state.machines, deployment.name);
   const leaving = own.filter(
     (machine) => machine.deletion !== undefined && !isStuck(state, operation, machine) && !isBusyJoining(state, machine),

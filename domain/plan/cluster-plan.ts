@@ -1,6 +1,6 @@
 import type { Drift } from './find-drift.ts';
-import type { PlanOrder } from '../state/plan-order-lanes.ts';
 import type { ProjectedStep } from './project-step.ts';
+import type { PlanOrder } from '../state/operation.ts';
 
 /**
  * create     the cluster does not exist yet

@@ -5,9 +5,9 @@ import { settleAborted } from '../progress/take-back.ts';
 import { blockOperation, withOperation } from '../state/update-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import { forgetDrift } from '../state/forget-health.ts';
-import type { Operation } from '../state/operation.ts';
+import type { Operation, OperationPhase } from '../state/operation.ts';
 import { operationOfOwner, ownerOfStep, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
-import { ownerOf, ownersIn, type Owner } from '../state/owner.ts';
+import { findDesired, mapOwners, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
 import { touchesOwner, withScopeOf } from '../state/scope.ts';
 import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
@@ -24,49 +24,37 @@ export function concludeOperations(
   const isOutOfDate = ({ action }: StepPlan): boolean => surge !== undefined && action === 'finished';
   return [...operations]
     .filter(([, plan]) => !isOutOfDate(plan))
-    .reduce((before, [id, plan]) => concludeOperation(before, id, { plan, now }), state);
+    .reduce((before, [id, plan]) => concludeOperation(before, id, plan, now), state);
 }
 
 /**
  * Updates the phase of one operation: when its plan is finished or stuck, and when --on-failure or a cancel
  * decides what follows a failure. Returns the same state if nothing changes.
  */
-export function concludeOperation(
-  state: ClusterState,
-  id: string,
-  { plan, now }: { readonly plan: StepPlan; readonly now: number },
-): ClusterState {
+export function concludeOperation(state: ClusterState, id: string, plan: StepPlan, now: number): ClusterState {
   const operation = state.operations.find((candidate) => candidate.id === id);
   if (operation === undefined) return state;
   const stillRunning = runningStepsOf(state, operation).length > 0;
-  if (operation.phase === 'Blocked' && !stillRunning) {
+  const end = (result: OperationPhase, before = state): ClusterState =>
+    withOperation(before, { ...operation, phase: result, endedAt: now });
+  const undo = (): ClusterState => ({ ...withOperation(state, { ...operation, phase: 'Undoing' }), phase: 'Deleting' });
+  const { phase, verb, onFailure, scope } = operation;
+  if (phase === 'Blocked' && !stillRunning) {
     // If the removal of the cluster is blocked, a person has to decide. Starting it again automatically could repeat
     // for ever.
     if (state.steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked')) return state;
-    if (operation.verb !== 'create' || operation.onFailure === 'block') return state;
-    return operation.onFailure === 'undo'
-      ? { ...withOperation(state, { ...operation, phase: 'Undoing' }), phase: 'Deleting' }
-      : { ...withOperation(state, { ...operation, phase: 'Failed', endedAt: now }), phase: 'Failed' };
+    if (verb !== 'create' || onFailure === 'block') return state;
+    return onFailure === 'undo' ? undo() : { ...end('Failed'), phase: 'Failed' };
   }
-  if (operation.phase === 'Cancelling' && !stillRunning) {
-    return operation.verb === 'create' && operation.onFailure === 'undo'
-      ? { ...withOperation(state, { ...operation, phase: 'Undoing' }), phase: 'Deleting' }
-      : withOperation(state, { ...operation, phase: 'Cancelled', endedAt: now });
-  }
+  if (phase === 'Cancelling' && !stillRunning) return verb === 'create' && onFailure === 'undo' ? undo() : end('Cancelled');
   if (plan.action === 'stuck') return blockOperation(state, id, stuckEvidence(state, plan.reasons));
   if (plan.action !== 'finished') return state;
-  if (operation.phase === 'Undoing') return withOperation(state, { ...operation, phase: 'Undone', endedAt: now });
-  if (operation.phase === 'Running' && (operation.verb === 'delete' || operation.verb === 'patch')) {
-    return withOperation(state, { ...operation, phase: 'Succeeded', endedAt: now });
-  }
+  if (phase === 'Undoing') return end('Undone');
+  if (phase !== 'Running') return state;
+  if (verb === 'delete' || verb === 'patch') return end('Succeeded');
   // The operation must not succeed while Machines are missing, which a command that arrived after planning can cause.
-  if (
-    operation.phase !== 'Running' ||
-    ownersIn(state.desired).some((owner) => touchesOwner(operation.scope, owner) && lacksMachines(state, owner))
-  ) {
-    return state;
-  }
-  return succeed(withOperation(forgetDrift(state), { ...operation, phase: 'Succeeded', endedAt: now }), operation, plan);
+  if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
+  return succeed(end('Succeeded', forgetDrift(state)), operation, plan);
 }
 
 /**
@@ -96,15 +84,8 @@ function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): Clu
 }
 
 /** Copies the current replicas into the specification that an abort restores, so that a later abort does not undo a finished scale. */
-function withReplicasOf(previous: DesiredCluster, { controlPlane, machineDeployments }: DesiredCluster): DesiredCluster {
-  return {
-    ...previous,
-    controlPlane: { ...previous.controlPlane, replicas: controlPlane.replicas },
-    machineDeployments: previous.machineDeployments.map((before) => ({
-      ...before,
-      replicas: machineDeployments.find(({ name }) => name === before.name)?.replicas ?? before.replicas,
-    })),
-  };
+function withReplicasOf(previous: DesiredCluster, desired: DesiredCluster): DesiredCluster {
+  return mapOwners(previous, (before, owner) => ({ ...before, replicas: (findDesired(desired, owner) ?? before).replicas }));
 }
 
 /**

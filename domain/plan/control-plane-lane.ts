@@ -1,8 +1,9 @@
 import { endsWayBack } from '../rollout/point-of-no-return.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import {
+  controlPlaneWait,
   hasPrepared,
   isStepRunning,
   readyToBootstrap,
@@ -30,6 +31,7 @@ import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
 import { controlPlaneBootstraps } from '../state/step.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
+import { mapObserved } from '../state/observation.ts';
 
 /**
  * Plans the control plane of a running cluster. At most one membership change runs at a time, and the next starts only when the new etcd
@@ -38,10 +40,8 @@ import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts
 export function planControlPlaneLane(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan {
   const rollout = controlPlaneRollout(state);
   if (rollout.needsFacts === true && facts === undefined) return { start: [], waiting: [], needsFacts: true };
-  const lane = planLane(state, operation, {
-    facts,
-    rollout: rollout.needsFacts === true && facts !== undefined ? { ...rollout, heldUp: unseen(state, facts, rollout) } : rollout,
-  });
+  const isUnseen = rollout.needsFacts === true && facts !== undefined;
+  const lane = planLane(state, operation, facts, isUnseen ? { ...rollout, heldUp: unseen(state, facts, rollout) } : rollout);
   return rollout.stuck === undefined ? lane : { ...lane, stuck: [...rollout.stuck, ...(lane.stuck ?? [])] };
 }
 
@@ -50,17 +50,12 @@ export function planControlPlaneLane(state: ClusterState, operation: Operation, 
  * etcd member in more detail.
  */
 function unseen(state: ClusterState, facts: PlanFacts, { heldUp }: ControlPlaneRollout): Wait {
-  const subject = state.desired.controlPlane.name;
-  const { action, checks, reasons } = preflight(viewControlPlane(state, facts), { kind: 'scaleUp' });
-  return action === 'go' && heldUp !== undefined ? heldUp : { subject, role: 'control-plane', reasons, recheck: true, checks };
+  const result = preflight(viewControlPlane(state, facts), { kind: 'scaleUp' });
+  return result.action === 'go' && heldUp !== undefined ? heldUp : controlPlaneWait(state, result);
 }
 
-function planLane(
-  state: ClusterState,
-  operation: Operation,
-  { facts, rollout }: { readonly facts: PlanFacts | undefined; readonly rollout: ControlPlaneRollout },
-): LanePlan {
-  const machines = state.machines.filter(({ role }) => role === 'control-plane');
+function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | undefined, rollout: ControlPlaneRollout): LanePlan {
+  const machines = controlPlanesOf(state.machines);
   const { replicas } = state.desired.controlPlane;
   const isGrowing =
     machines.every(isStaying) && machines.length <= replicas && rollout.outdated.size === 0 && rollout.upgrades === undefined;
@@ -71,13 +66,8 @@ function planLane(
   const heldUp = [...(rollout.heldUp === undefined ? [] : [rollout.heldUp]), ...(rollout.stuck === undefined ? versionHeldUp(state) : [])];
   if (isSettled) return { start: [], waiting: heldUp };
   const busy = machines.filter((machine) => isChangingMembership(state, operation, machine));
-  const waiting =
-    busy.length === 0
-      ? heldUp
-      : waitFor(
-          machines.filter((machine) => !busy.includes(machine) && !(hasJoined(machine) && isStaying(machine))),
-          whyFirst(state, busy[0]?.name),
-        );
+  const queued = machines.filter((machine) => !busy.includes(machine) && !(hasJoined(machine) && isStaying(machine)));
+  const waiting = busy.length === 0 ? heldUp : waitFor(queued, whyFirst(state, busy[0]?.name));
   const lost = planLostMachines(state);
   if (lost.length > 0) return { start: lost, waiting };
   const surge = busy.some(isStaying) ? undefined : planSurge(state, rollout);
@@ -97,7 +87,7 @@ function planLane(
   }
   // Machines that no longer exist are removed first, because nothing can join while their etcd members are still
   // listed.
-  if (surge !== undefined && !view.machines.some(({ gone }) => gone === true)) return surgeIfSafe(view, surge);
+  if (surge !== undefined && !view.machines.some(({ gone }) => gone === true)) return surgeIfSafe(state, view, surge);
   const { free, next } = planControlPlane(view, {
     replicas,
     target: targetReplicas(state, rollout),
@@ -123,11 +113,9 @@ function versionHeldUp(state: ClusterState): LanePlan['waiting'] {
 }
 
 /** Plans a surge Machine for the control plane's rollout only if the preflight checks would let it join. */
-function surgeIfSafe(view: ControlPlaneView, surge: PlannedSurge): LanePlan {
-  const { action, checks, reasons } = preflight(view, { kind: 'scaleUp' });
-  return action === 'go'
-    ? { start: [], waiting: [], surge }
-    : { start: [], waiting: [{ subject: surge.owner, role: surge.role, reasons, recheck: true, checks }] };
+function surgeIfSafe(state: ClusterState, view: ControlPlaneView, surge: PlannedSurge): LanePlan {
+  const result = preflight(view, { kind: 'scaleUp' });
+  return result.action === 'go' ? { start: [], waiting: [], surge } : { start: [], waiting: [controlPlaneWait(state, result)] };
 }
 
 /** Returns the control plane as it will be when the Machines in Deleting and their etcd members are gone. */
@@ -141,7 +129,7 @@ function withoutLeaving(view: ControlPlaneView): ControlPlaneView {
     ...view,
     machines,
     inFlight: view.inFlight.filter(({ machine }) => machines.some(({ name }) => name === machine)),
-    etcd: view.etcd.known ? { ...view.etcd, value: view.etcd.value.filter(isLeft) } : view.etcd,
+    etcd: mapObserved(view.etcd, (members) => members.filter(isLeft)),
   };
 }
 
@@ -213,42 +201,25 @@ export function waitFor(machines: readonly Machine[], reason: string): readonly 
 
 /** Translates a decision about the quorum into steps of the cluster. */
 function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): LanePlan {
-  const subject = state.desired.controlPlane.name;
   const expectedMembers = facts.etcd.known ? facts.etcd.value.map(({ id }) => id) : [];
   switch (next.action) {
     case 'join':
       return { start: [{ kind: 'JoinControlPlane', machine: next.machine, reasons: next.reasons }], waiting: [] };
     case 'removeMachine':
-      if (isStillJoining(state, next.machine)) {
+      // The Machine's etcd member may vote already while its join waits for the Node.
+      if (isStepRunning(state, { name: next.machine }, ['InitControlPlane', 'JoinControlPlane'])) {
         return { start: [], waiting: [{ subject: next.machine, reasons: ['the Machine will be removed once its join has ended'] }] };
       }
       return { start: [{ kind: 'RemoveMachine', machine: next.machine, expectedMembers, reasons: next.reasons }], waiting: [] };
     case 'removeMember':
       return { start: [{ kind: 'RemoveEtcdMember', member: next.memberId, expectedMembers, reasons: next.reasons }], waiting: [] };
     case 'wait':
-      return {
-        start: [],
-        waiting: [
-          {
-            subject,
-            role: 'control-plane',
-            reasons: next.reasons,
-            recheck: true,
-            ...(next.checks.length === 0 ? {} : { checks: next.checks }),
-          },
-        ],
-      };
+      return { start: [], waiting: [controlPlaneWait(state, next)] };
     case 'stop':
       return { start: [], waiting: [], stuck: next.reasons };
     case 'done':
       return { start: [], waiting: [] };
   }
-}
-
-/** True if the Machine's join still runs. Its etcd member may vote already while the step waits for the Node. */
-function isStillJoining(state: ClusterState, name: string): boolean {
-  const machine = state.machines.find((candidate) => candidate.name === name);
-  return machine !== undefined && isStepRunning(state, machine, ['InitControlPlane', 'JoinControlPlane']);
 }
 
 function prepareStep(step: FreeStep): readonly PlannedStep[] {
@@ -258,8 +229,7 @@ function prepareStep(step: FreeStep): readonly PlannedStep[] {
 /** Removes a Machine whose join has not started. No quorum check is needed, but a running step on it ends first. */
 function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
   if (step.action !== 'discard') return [];
-  const machine = state.machines.find(({ name }) => name === step.machine);
-  const isBusy = machine !== undefined && isStepRunning(state, machine, ['ProvisionMachine', 'PrepareControlPlane']);
+  const isBusy = isStepRunning(state, { name: step.machine }, ['ProvisionMachine', 'PrepareControlPlane']);
   return isBusy ? [] : [{ kind: 'RemoveMachine', machine: step.machine, reasons: step.reasons }];
 }
 
@@ -271,11 +241,10 @@ function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, up
   const [next] = upgrades;
   const machine = view.machines.find(({ name }) => name === next?.machine);
   if (next?.upgrade === undefined || machine === undefined) return { start: [], waiting: [] };
-  const subject = state.desired.controlPlane.name;
   const busy = runningSteps(state).find((step) => step.machine === machine.name);
   if (busy !== undefined) return { start: [], waiting: [{ subject: machine.name, reasons: [`${busy.id} ends first`] }] };
-  const { action, checks, reasons } = preflight(view, { kind: 'upgrade', machine });
-  if (action !== 'go') return { start: [], waiting: [{ subject, role: 'control-plane', reasons, recheck: true, checks }] };
+  const result = preflight(view, { kind: 'upgrade', machine });
+  if (result.action !== 'go') return { start: [], waiting: [controlPlaneWait(state, result)] };
   const warning = endsWayBack(state, machine.name, next.upgrade.version) ? ['point of no return: the start of kubeadm upgrade here'] : [];
   return { start: [{ ...next, reasons: [...next.reasons, ...warning] }], waiting: [] };
 }

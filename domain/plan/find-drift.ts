@@ -2,6 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine, type MachineRole } from '../state/machine.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { quorumOf } from '../quorum/membership.ts';
+import { kindOf, machinesOf } from '../state/owner.ts';
 
 /** A control plane or MachineDeployment with Machines that are stopped, gone or without a Node. */
 export type Drift = {
@@ -24,6 +25,7 @@ export function findDrift(state: ClusterState, facts: Facts): readonly Drift[] {
   const { joined, away } = controlPlane;
   const isLost = joined.length > 0 && joined.length - away.filter(({ isOff }) => isOff).length < quorumOf(joined.length);
   const recover = `slipway recover cluster/${identity.name}   (from its newest backup; without one, delete the cluster and apply again)`;
+  const replace = ({ name }: Away): string => `slipway delete machine ${name}   (a new Machine replaces it)`;
   return [controlPlane, ...workers]
     .filter((owner) => owner.away.length > 0)
     .map((owner) => ({
@@ -32,11 +34,7 @@ export function findDrift(state: ClusterState, facts: Facts): readonly Drift[] {
         `${owner.joined.length - owner.away.length} of ${owner.replicas} Machines run`,
         ...owner.away.map(({ name, how }) => `${name} ${how}`),
       ],
-      next: isLost
-        ? owner === controlPlane
-          ? [recover]
-          : []
-        : owner.away.map(({ name }) => `slipway delete machine ${name}   (a new Machine replaces it)`),
+      next: !isLost ? owner.away.map(replace) : owner === controlPlane ? [recover] : [],
     }));
 }
 
@@ -44,9 +42,9 @@ type Owner = { readonly role: MachineRole; readonly name: string; readonly repli
 type Away = { readonly name: string; readonly how: string; readonly isOff: boolean };
 
 function lookAt({ machines }: ClusterState, { role, name, replicas }: Owner, facts: Facts) {
-  const joined = machines.filter((machine) => machine.role === role && machine.owner === name && isStaying(machine) && hasJoined(machine));
+  const joined = machinesOf(machines, { role, name }).filter((machine) => isStaying(machine) && hasJoined(machine));
   const away = joined.flatMap((machine) => findAway(machine, facts));
-  return { subject: `${role === 'control-plane' ? 'KubeadmControlPlane' : 'MachineDeployment'}/${name}`, replicas, joined, away };
+  return { subject: `${kindOf(role)}/${name}`, replicas, joined, away };
 }
 
 function findAway({ name }: Machine, { infrastructure, nodes }: Facts): readonly Away[] {

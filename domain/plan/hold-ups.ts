@@ -6,7 +6,7 @@ import { isOpen } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { runningSteps, type Wait } from '../state/plan-parts.ts';
 import { recheckEveryMs, type StepPlan } from './step-plan.ts';
-import { dateChecks } from '../quorum/date-checks.ts';
+import type { Condition } from '../state/conditions.ts';
 
 /**
  * Records which control planes and MachineDeployments have to wait, why, and since when. Unchanged reasons keep their date. The entry of a
@@ -23,7 +23,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
   const isTold = (known: HoldUp): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
   const holdUps = [
     ...before.filter((known) => known.recheck !== true && isLeft(known) && !isTold(known)),
-    ...held.map((wait) => before.find((known) => isSame(known, wait)) ?? newHoldUp(wait, { before, now })),
+    ...held.map((wait) => before.find((known) => isSame(known, wait)) ?? newHoldUp(wait, before, now)),
   ];
   if (holdUps.length === before.length && holdUps.every((holdUp) => before.includes(holdUp))) return state;
   return bump(holdUps.length === 0 ? rest : { ...rest, holdUps });
@@ -52,18 +52,19 @@ export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan
  * Creates the record of what holds up an owner. A check that gave the same result before keeps its date, even if other
  * checks have changed since.
  */
-function newHoldUp(
-  { subject, role, reasons, person, checks = [] }: Wait,
-  { before, now }: { readonly before: readonly HoldUp[]; readonly now: number },
-): HoldUp {
+function newHoldUp({ subject, role, reasons, person, checks = [] }: Wait, before: readonly HoldUp[], now: number): HoldUp {
   const earlier = before.find((known) => known.subject === subject && known.role === role)?.checks ?? [];
+  const dated = (check: Condition): Condition => ({
+    ...check,
+    since: earlier.find(({ type, status }) => type === check.type && status === check.status)?.since ?? now,
+  });
   return {
     subject,
     ...defined({ role }),
     ...(person === true ? {} : { recheck: true }),
     reasons,
     since: now,
-    ...(checks.length === 0 ? {} : { checks: dateChecks(checks, { before: earlier, now }) }),
+    ...(checks.length === 0 ? {} : { checks: checks.map(dated) }),
   };
 }
 

@@ -6,9 +6,9 @@ import { planInPlace, planUpgradeAddons } from '../rollout/control-plane-rollout
 import { withheldMachines } from '../rollout/withheld-machines.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
-import { hasJoined, isMade, type Machine } from '../state/machine.ts';
+import { joinedControlPlanes, isMade, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { controlPlaneWait, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { controlPlaneBootstraps, type StepKind } from '../state/step.ts';
 import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-lane.ts';
@@ -16,6 +16,7 @@ import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts
 import { toStepPlan, type StepPlan } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
 import { addonsHash } from '../rollout/published.ts';
+import { ownerOfControlPlane } from '../state/owner.ts';
 
 /**
  * A stage of a cluster's life. `after`: its precondition. `plan`: returns the steps that may start now, and why others have to wait;
@@ -83,7 +84,7 @@ function stopOldControlPlane(state: ClusterState): readonly LanePlan[] {
  * that a person must solve, not for conditions that pass by themselves.
  */
 export function createMachines(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
-  const owner = ofControlPlane(state);
+  const owner = ownerOfControlPlane(state.desired);
   const missing = state.machines.filter((machine) => machine.deletion === undefined && !isMade(machine));
   const further =
     isInitialized(state) && mustLookFirst(operation)
@@ -96,7 +97,7 @@ export function createMachines(state: ClusterState, operation: Operation, facts:
   const checks = [etcdMembersKnown(view), ...(view.etcd.known ? [etcdHasQuorum(view.etcd.value), etcdNoAlarms(view.etcd.value)] : [])];
   const reasons = failingReasons(checks);
   if (reasons.length === 0) return [{ owner, start: [...others, ...further.map(provision)], waiting: [] }];
-  return [{ owner, start: others, waiting: [{ subject: owner.name, role: owner.role, reasons, recheck: true, checks }] }];
+  return [{ owner, start: others, waiting: [controlPlaneWait(state, { reasons, checks })] }];
 }
 
 function provision({ name }: Machine): PlannedStep {
@@ -110,7 +111,7 @@ function startFirstControlPlane(state: ClusterState, operation: Operation): read
     planStopControlPlane(state) === undefined
       ? bootstrapNext(state, operation, { unprepared: [], begin: (machine) => planFirstMachine(state, machine) })
       : { start: [], waiting: waitFor(readyToBootstrap(state, 'control-plane'), 'the old control plane is stopped first') };
-  return [{ ...lane, owner: ofControlPlane(state) }];
+  return [{ ...lane, owner: ownerOfControlPlane(state.desired) }];
 }
 
 /** Plans the wait for Nodes that have joined and have not been Ready yet. */
@@ -135,9 +136,7 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   if (initializer !== undefined) return initializer.machine === machine.name ? 'InitControlPlane' : 'JoinControlPlane';
   // The InitControlPlane step belongs to an earlier operation and is no longer in the state. If no other control plane
   // has joined, this Machine is the one that created the cluster.
-  const isAlone = !state.machines.some(
-    ({ role, phase, name }) => role === 'control-plane' && name !== machine.name && hasJoined({ phase }),
-  );
+  const isAlone = joinedControlPlanes(state.machines).every(({ name }) => name === machine.name);
   return isAlone ? 'InitControlPlane' : 'JoinControlPlane';
 }
 
@@ -151,17 +150,13 @@ function updateRunningCluster(state: ClusterState, operation: Operation): readon
   const addons = planUpgradeAddons(state);
   return [
     startAll([...planUncordons(state), ...(addons === undefined ? [] : [addons])]),
-    { ...planInPlace(state, operation), owner: ofControlPlane(state) },
+    { ...planInPlace(state, operation), owner: ownerOfControlPlane(state.desired) },
   ];
 }
 
 /** Joins, replaces, removes and upgrades control planes: one change of etcd's members at a time. */
 function changeControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
-  return [{ ...planControlPlaneLane(state, operation, facts), owner: ofControlPlane(state) }];
-}
-
-function ofControlPlane({ desired }: ClusterState) {
-  return { role: 'control-plane', name: desired.controlPlane.name } as const;
+  return [{ ...planControlPlaneLane(state, operation, facts), owner: ownerOfControlPlane(state.desired) }];
 }
 
 function startAll(start: readonly PlannedStep[]): LanePlan {

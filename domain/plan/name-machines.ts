@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment, MachineInfrastructure } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, nameAlphabet, type Machine, type MachineRole } from '../state/machine.ts';
-import { findDesired, type Owner } from '../state/owner.ts';
+import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import type { Outdated } from '../rollout/rollout-turn.ts';
@@ -10,15 +10,8 @@ import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { controlPlaneDomains, nextFailureDomains } from '../scale/failure-domains.ts';
 
 /** A Machine to create, with its name. It has no address yet. */
-export type NamedMachine = {
-  readonly name: string;
-  readonly uid: string;
-  readonly role: MachineRole;
-  readonly owner: string;
-  readonly version: string;
+export type NamedMachine = Pick<Machine, 'name' | 'uid' | 'role' | 'owner' | 'version' | 'infrastructure' | 'failureDomain'> & {
   readonly template: string;
-  readonly infrastructure: MachineInfrastructure;
-  readonly failureDomain?: string;
 };
 
 type Wanted = Pick<DesiredControlPlane | DesiredMachineDeployment, 'replicas' | 'rollout'> & { readonly role: MachineRole };
@@ -46,25 +39,21 @@ export function nameMissingMachines(request: {
   readonly newUid: () => string;
 }): readonly NamedMachine[] {
   const { desired, existing, outdated, surge = [], newUid } = request;
-  const templates = wantedTemplates({ desired, machines: existing });
   const taken = new Set(existing.map((machine) => machine.name));
   const owners = [
     { ...desired.controlPlane, role: 'control-plane' as const },
     ...desired.machineDeployments.map((deployment) => ({ ...deployment, role: 'worker' as const })),
   ];
   return owners.flatMap((owner) => {
-    const peers = existing.filter((machine) => machine.owner === owner.name && machine.role === owner.role);
+    const peers = machinesOf(existing, owner);
     const missing =
       countMissing(owner, peers) + (surge.find((extra) => extra.owner === owner.name && extra.role === owner.role)?.count ?? 0);
+    // Returns early, because most calls find nothing missing, and hashing the templates takes long.
+    if (missing === 0) return [];
+    const templates = wantedTemplates({ desired, machines: existing });
     const template = (owner.role === 'control-plane' ? undefined : templates.workers.get(owner.name)) ?? templates.controlPlane;
-    const places =
-      owner.role === 'worker'
-        ? []
-        : nextFailureDomains(
-            controlPlaneDomains(desired),
-            peers.map((peer) => ({ ...peer, outdated: outdated?.has(peer.name) ?? false })),
-            missing,
-          );
+    const placed = peers.map((peer) => ({ ...peer, outdated: outdated?.has(peer.name) ?? false }));
+    const places = owner.role === 'worker' ? [] : nextFailureDomains(controlPlaneDomains(desired), placed, missing);
     return Array.from({ length: missing }, (_, index) => {
       let name: string;
       do {
@@ -87,15 +76,9 @@ export function nameMissingMachines(request: {
 }
 
 /** True if a control plane or MachineDeployment has fewer Machines than its replicas call for. */
-export function lacksMachines({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>, { role, name }: Owner): boolean {
-  const wanted = findDesired(desired, { role, name });
-  return (
-    wanted !== undefined &&
-    countMissing(
-      { ...wanted, role },
-      machines.filter((machine) => machine.owner === name && machine.role === role),
-    ) > 0
-  );
+export function lacksMachines({ desired, machines }: ClusterState, owner: Owner): boolean {
+  const wanted = findDesired(desired, owner);
+  return wanted !== undefined && countMissing({ ...wanted, role: owner.role }, machinesOf(machines, owner)) > 0;
 }
 
 /**

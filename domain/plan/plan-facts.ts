@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isToGoFirst } from '../scale/machine-annotations.ts';
-import { isMade, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, isMade, type Machine } from '../state/machine.ts';
 import type { Observed, ObservedNode } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
@@ -61,35 +61,27 @@ export function withNewcomers(facts: PlanFacts, lookedFor: readonly Machine[], n
   if (!infrastructure.known) return facts;
   const newcomers = now.filter((machine) => isMade(machine) && !lookedFor.some((before) => before.name === machine.name && isMade(before)));
   const missing = newcomers.filter(({ name }) => !infrastructure.value.some((found) => found.name === name));
-  return missing.length === 0
-    ? facts
-    : {
-        ...facts,
-        infrastructure: {
-          ...infrastructure,
-          value: [...infrastructure.value, ...missing.map(({ name }) => ({ name, state: 'running' as const }))],
-        },
-      };
+  if (missing.length === 0) return facts;
+  const value = [...infrastructure.value, ...missing.map(({ name }) => ({ name, state: 'running' as const }))];
+  return { ...facts, infrastructure: { ...infrastructure, value } };
 }
 
 /** Returns the control plane in the form that the decisions in `domain/quorum/` take. */
 export function viewControlPlane(state: ClusterState, facts: PlanFacts): ControlPlaneView {
-  const machines = state.machines.filter(({ role }) => role === 'control-plane');
+  const machines = controlPlanesOf(state.machines);
   const { outdated, heldUp } = controlPlaneRollout(state);
   const kept = heldUp === undefined ? new Set<string>() : waysBack(state);
   const joining = joiningEtcd(state);
   const sick = machinesToRemediate(state);
   return {
-    machines: machines.map((machine) =>
-      viewMachine(machine, {
-        facts,
-        prepared: hasPrepared(state, machine.name),
-        outdated: outdated.has(machine.name),
-        wayBack: kept.has(machine.name),
-        sick: sick.has(machine.name),
-        halfUpgraded: machine.upgrading !== undefined,
-      }),
-    ),
+    machines: machines.map((machine) => ({
+      ...viewMachine(machine, facts),
+      prepared: hasPrepared(state, machine.name),
+      outdated: outdated.has(machine.name),
+      wayBack: kept.has(machine.name),
+      sick: sick.has(machine.name),
+      halfUpgraded: machine.upgrading !== undefined,
+    })),
     etcd: facts.etcd,
     certificates: state.infrastructureReady ? 'True' : 'False',
     ...defined({ joining }),
@@ -99,40 +91,27 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
 
 /** Returns the control plane as `domain/quorum/` takes it, for a check by a running step, which has the Machines but no cluster state. */
 export function viewMachines(machines: readonly Machine[], facts: PlanFacts): ControlPlaneView {
-  const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   return {
-    machines: controlPlanes.map((machine) => viewMachine(machine, { facts, halfUpgraded: machine.upgrading?.again === true })),
+    machines: controlPlanesOf(machines).map((machine) => ({
+      ...viewMachine(machine, facts),
+      halfUpgraded: machine.upgrading?.again === true,
+    })),
     etcd: facts.etcd,
     certificates: 'True',
     inFlight: [],
   };
 }
 
-type SeenOfMachine = {
-  readonly facts: PlanFacts;
-  readonly prepared?: boolean;
-  readonly outdated?: boolean;
-  readonly wayBack?: boolean;
-  readonly sick?: boolean;
-  readonly halfUpgraded?: boolean;
-};
-
-function viewMachine(machine: Machine, seen: SeenOfMachine): ControlPlaneMachine {
+function viewMachine(machine: Machine, facts: PlanFacts): ControlPlaneMachine {
   const { name, address, phase, createdAt, deletion, takenBack, madeInVain, failureDomain } = machine;
-  const { facts, prepared = false, outdated = false, wayBack = false, sick = false, halfUpgraded = false } = seen;
   return {
     name,
     address,
     phase,
     createdAt,
     ...defined({ deletion, takenBack, madeInVain, failureDomain }),
-    ...(prepared ? { prepared } : {}),
-    ...(outdated ? { outdated } : {}),
-    ...(wayBack ? { wayBack } : {}),
-    ...(sick ? { sick } : {}),
-    ...(halfUpgraded ? { halfUpgraded } : {}),
-    ...(isToGoFirst(machine) ? { deleteFirst: true } : {}),
-    ...(isGone(machine, facts) ? { gone: true } : {}),
+    deleteFirst: isToGoFirst(machine),
+    gone: isGone(machine, facts),
     conditions: componentConditions.map((type) => componentCondition(machine, type, facts)),
   };
 }

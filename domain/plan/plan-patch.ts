@@ -5,27 +5,27 @@ import { failingReasons } from '../state/conditions.ts';
 import { hasJoined, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { beforePatch, machinesToPatch } from '../state/patch.ts';
-import { runningSteps, type Wait } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps, type Wait } from '../state/plan-parts.ts';
 import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
-import { finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
+import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
 
 /**
  * Plans the next host of a patch. A host begins only while no other step or operation runs and the whole control plane
  * is healthy. The last host is followed by the same check, so that a patch never succeeds with a broken control plane.
  */
 export function planPatch(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  if (runningSteps(state).length > 0) return wait(waitForRunning(state), 'steps are under way');
+  if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps are under way');
   const other = beforePatch(state);
   if (other !== undefined) {
     const reason = `${other.id} goes first`;
-    return wait([{ subject: state.identity.name, reasons: [reason], operation: other.id }], reason);
+    return waitingPlan([{ subject: state.identity.name, reasons: [reason], operation: other.id }], reason);
   }
   if (facts === undefined) {
     return { action: 'observe', start: [], waiting: [], reasons: ["the control plane's health must be checked first"] };
   }
   const [next] = machinesToPatch(state, operation);
   const held = waitForControlPlane(state, next, facts);
-  if (held !== undefined) return { ...wait([held], 'the control plane is not healthy'), recheckMs: recheckEveryMs };
+  if (held !== undefined) return { ...waitingPlan([held], 'the control plane is not healthy'), recheckMs: recheckEveryMs };
   if (next === undefined) return finished('no host is left to patch');
   const isOnly = next.role === 'control-plane' && joinedControlPlanes(state.machines).length === 1;
   const reasons = ['one host at a time', ...(isOnly ? ['a reboot of the only control plane interrupts the API'] : [])];
@@ -42,11 +42,5 @@ function waitForControlPlane(state: ClusterState, next: Machine | undefined, fac
   ];
   const failing = failingReasons(checks);
   const reasons = failing.length > 0 || next === undefined ? failing : whyNoPowerCycle(next, facts.etcd);
-  return reasons.length === 0
-    ? undefined
-    : { subject: state.desired.controlPlane.name, role: 'control-plane', reasons, recheck: true, checks };
-}
-
-function wait(waiting: readonly Wait[], reason: string): StepPlan {
-  return { action: 'wait', start: [], waiting, reasons: [reason] };
+  return reasons.length === 0 ? undefined : controlPlaneWait(state, { reasons, checks });
 }

@@ -1,9 +1,9 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, plannedOperations, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { heedSpareHosts } from '../rollout/spare-hosts.ts';
-import { runningSteps, type Wait } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps, type Wait } from '../state/plan-parts.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { finished, recheckEveryMs, toStepPlan, waitForRunning, type StepPlan } from './step-plan.ts';
+import { waitingPlan, finished, recheckEveryMs, toStepPlan, waitForRunning, type StepPlan } from './step-plan.ts';
 import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
@@ -13,7 +13,7 @@ import { planPatch } from './plan-patch.ts';
 import { planBesideBlocked } from './beside-blocked.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { findDesired, type Owner } from '../state/owner.ts';
+import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
 import { remediationOf } from '../state/remediation.ts';
 import { touchesOwner } from '../state/scope.ts';
 
@@ -31,14 +31,10 @@ export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: reado
     awaited.some(
       ({ subject: name, role = 'worker' }) => state.allocation === undefined || operationOfOwner(state, { role, name })?.id === id,
     );
-  const held: StepPlan = { action: 'wait', start: [], waiting: [], reasons: ['hosts are ordered'] };
+  const held = waitingPlan([], 'hosts are ordered');
   const heeded = { ...state, desired: heedSpareHosts(state) };
-  return joinPlans(
-    new Map(
-      plannedOperations(state).map((operation) => [operation.id, isHeld(operation) ? held : planOperation(heeded, operation, facts)]),
-    ),
-    state,
-  );
+  const planOf = (operation: Operation): StepPlan => (isHeld(operation) ? held : planOperation(heeded, operation, facts));
+  return joinPlans(new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)])), state);
 }
 
 /** @param operations plans of the unfinished operations, by the operations' IDs */
@@ -96,7 +92,7 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
     case 'Undoing':
       return planDelete(state, operation);
     case 'Cancelling':
-      return { action: 'wait', start: [], waiting: waitForRunning(state), reasons: ['the operation is being cancelled'] };
+      return waitingPlan(waitForRunning(state), 'the operation is being cancelled');
     case 'Blocked':
       return planWhileBlocked(state, operation, facts);
     case 'Cancelled':
@@ -118,7 +114,7 @@ function planWhileBlocked(state: ClusterState, operation: Operation, facts: Plan
   );
   const start = [...planRestarts(state, operation).start, ...(state.paused === undefined ? uncordons : [])];
   if (replacements === undefined && start.length > 0) return toStepPlan(state, operation, { start });
-  if (replacements === undefined) return { action: 'wait', start: [], waiting: [], reasons: ['blocked until a person decides'] };
+  if (replacements === undefined) return waitingPlan([], 'blocked until a person decides');
   return toStepPlan(state, operation, { start: [...start, ...replacements.start], waiting: replacements.waiting, lanes: [replacements] });
 }
 
@@ -127,12 +123,7 @@ function waitWhilePaused(state: ClusterState, operation: Operation): StepPlan | 
   const paused = pauseThatHolds(state, operation);
   if (paused === undefined) return undefined;
   const reason = describePause(paused);
-  return {
-    action: 'wait',
-    start: [],
-    waiting: [...waitForRunning(state), { subject: state.identity.name, reasons: [reason] }],
-    reasons: [reason],
-  };
+  return waitingPlan([...waitForRunning(state), { subject: state.identity.name, reasons: [reason] }], reason);
 }
 
 /**
@@ -143,18 +134,16 @@ function waitWhileQuorumLost(state: ClusterState, operation: Operation): StepPla
   const lost = state.health?.quorumLost;
   if (lost === undefined || isRecovering(state) || operation.verb === 'recover') return undefined;
   const reason = `${lost.message}; no step starts until it is back`;
-  const held: Wait = { subject: state.desired.controlPlane.name, role: 'control-plane', reasons: [reason], recheck: true };
+  const held = controlPlaneWait(state, { reasons: [reason] });
   const restarts = toStepPlan(state, operation, { start: planRestarts(state, operation).start });
   if (restarts.action === 'start') return { ...restarts, waiting: [...restarts.waiting, held] };
-  return { action: 'wait', start: [], waiting: [...waitForRunning(state), held], reasons: [reason], recheckMs: recheckEveryMs };
+  return { ...waitingPlan([...waitForRunning(state), held], reason), recheckMs: recheckEveryMs };
 }
 
 function planDelete(state: ClusterState, operation: Operation): StepPlan {
   if (state.steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Done')) return finished('everything is gone');
   const others = runningSteps(state).filter((step) => step.kind !== 'DeleteCluster');
-  if (others.length > 0) {
-    return { action: 'wait', start: [], waiting: waitForRunning(state), reasons: ['steps that were under way must end first'] };
-  }
+  if (others.length > 0) return waitingPlan(waitForRunning(state), 'steps that were under way must end first');
   return toStepPlan(state, operation, { start: [{ kind: 'DeleteCluster', reasons: ['deletion of the cluster was requested'] }] });
 }
 
@@ -169,13 +158,13 @@ function planReplacement(state: ClusterState, operation: Operation): StepPlan | 
     const other = operationOfOwner(state, owner);
     return machine === undefined || other === undefined || other.id === operation.id
       ? undefined
-      : waitForAnother(state, { machine, owner, other });
+      : waitForAnother(state, machine, owner, other);
   });
   if (waits.length === 0 || waits.includes(undefined)) return undefined;
   const waiting = waits.flatMap((wait) => wait ?? []);
   return waiting.length === 0
     ? finished('the Machine is healthy, or has been replaced')
-    : { action: 'wait', start: [], waiting, reasons: ["another operation is changing the Machine's control plane or MachineDeployment"] };
+    : waitingPlan(waiting, "another operation is changing the Machine's control plane or MachineDeployment");
 }
 
 /**
@@ -189,10 +178,7 @@ function isRestartOver(state: ClusterState, operation: Operation): boolean {
   return unfinishedOperations(state).some((other) => !recovered.has(other.id) && scope.some((part) => touchesOwner(other.scope, part)));
 }
 
-function waitForAnother(
-  state: ClusterState,
-  { machine, owner, other }: { readonly machine: string; readonly owner: Owner; readonly other: Operation },
-): readonly Wait[] {
+function waitForAnother(state: ClusterState, machine: string, owner: Owner, other: Operation): readonly Wait[] {
   // Waits until the other operation, a Machine restart whose work is done, has ended. If both ended together, neither would remove a
   // surplus Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
@@ -204,9 +190,7 @@ function waitForAnother(
     if (isRemediated && remediationOf(state, machine) === undefined) return [];
     return [{ subject: machine, reasons: [`it ${isRemediated ? 'is remediated' : 'goes'} beside ${other.id}`], operation: other.id }];
   }
-  const serving = state.machines.filter(
-    (each) => each.role === owner.role && each.owner === owner.name && isStaying(each) && each.phase === 'Running',
-  );
+  const serving = machinesOf(state.machines, owner).filter((each) => isStaying(each) && each.phase === 'Running');
   if (serving.length >= (findDesired(state.desired, owner)?.replicas ?? 0)) return [];
   return [{ subject: owner.name, role: owner.role, reasons: [`another Machine comes beside ${other.id}`], operation: other.id }];
 }

@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import type { Observed } from '../state/observation.ts';
+import { mapObserved, type Observed, type ObservedNode } from '../state/observation.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { componentConditions } from '../quorum/control-plane-view.ts';
 import { isMemberOf, type EtcdMember } from '../quorum/etcd-member.ts';
@@ -94,21 +94,11 @@ export function settleFacts(facts: PlanFacts): PlanFacts {
   const running = new Set(infrastructure.value.filter(({ state }) => state === 'running').map(({ name }) => name));
   return {
     ...facts,
-    ...(nodes.known
-      ? {
-          nodes: {
-            ...nodes,
-            value: nodes.value.map((node) => (running.has(node.name) ? { ...node, ready: 'True', readySince: 0 } : node)),
-          },
-        }
-      : {}),
-    ...(components.known
-      ? {
-          components: {
-            ...components,
-            value: components.value.map((found) => (running.has(found.machine) ? { ...found, healthy: true, message: '' } : found)),
-          },
-        }
-      : {}),
+    nodes: mapObserved(nodes, (all) =>
+      all.map((node): ObservedNode => (running.has(node.name) ? { ...node, ready: 'True', readySince: 0 } : node)),
+    ),
+    components: mapObserved(components, (all) =>
+      all.map((pod) => (running.has(pod.machine) ? { ...pod, healthy: true, message: '' } : pod)),
+    ),
   };
 }

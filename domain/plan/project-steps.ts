@@ -9,7 +9,7 @@ import type { StepKind } from '../state/step.ts';
 import { nameMissingMachines } from './name-machines.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { runningSteps, type PlannedSurge } from '../state/plan-parts.ts';
-import { planSteps, type ClusterStepPlan } from './plan-steps.ts';
+import { planSteps } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { projectFacts, settleFacts } from './project-facts.ts';
 import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
@@ -41,10 +41,10 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   let waits: ClusterPlan['waiting'] = [];
   let current = withGatesOpen(recordUpgradeWays(state, facts.freeHosts));
   for (let round = 1; round <= maximumRounds; round += 1) {
-    let look = lookAhead(nameNewMachines(current), { before: state, facts: seen });
+    let look = lookAhead(nameNewMachines(current), state, seen);
     if (look.plan.action === 'wait' && waits.length === 0) {
       const settled = settleFacts(facts);
-      const later = lookAhead(look.state, { before: state, facts: settled });
+      const later = lookAhead(look.state, state, settled);
       if (later.plan.action === 'start' || later.plan.action === 'finished') {
         waits = look.plan.waiting.filter(({ recheck }) => recheck === true).map(({ subject, reasons }) => ({ subject, reasons }));
         [look, seen] = [later, settled];
@@ -77,11 +77,8 @@ function endOf(kind: StepKind, facts: PlanFacts): number {
   return kind === 'UpgradeMachine' ? facts.nodes.at : 0;
 }
 
-/** Plans the next round with predicted facts. */
-function lookAhead(
-  state: ClusterState,
-  { before, facts }: { readonly before: ClusterState; readonly facts: PlanFacts },
-): { readonly state: ClusterState; readonly plan: ClusterStepPlan } {
+/** Plans the next round with facts that are predicted from those read in the state `before`. */
+function lookAhead(state: ClusterState, before: ClusterState, facts: PlanFacts) {
   const seen = projectFacts(facts, { before, now: state });
   const known = recordEtcdVersions(state, seen.etcd);
   return { state: known, plan: planSteps(known, seen) };
@@ -101,13 +98,8 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
     String((uid += 1))
       .padStart(10, '0')
       .padEnd(32, '0');
-  const missing = nameMissingMachines({
-    desired: state.desired,
-    existing: state.machines,
-    outdated: outdatedControlPlanes(state),
-    surge,
-    newUid,
-  });
+  const { desired, machines: existing } = state;
+  const missing = nameMissingMachines({ desired, existing, outdated: outdatedControlPlanes(state), surge, newUid });
   let count = newNamesSoFar(state);
   const named = missing.map((machine): Machine => {
     count += 1;

@@ -5,7 +5,7 @@ import type { Step } from '../state/step.ts';
 import type { Operation, OperationVerb } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
-import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
+import { ownerOfControlPlane, describeOwner, ownerOf, type Owner } from '../state/owner.ts';
 
 /**
  * Milliseconds between two checks of a condition that holds up a step. Cluster API waits 15 s (preflight.go), but most conditions pass
@@ -34,11 +34,7 @@ export type StepPlan = {
  * Returns one operation's share of the steps and waits that were planned for the whole cluster, without steps that already run or whose
  * Machine is being patched. Its action is `finished` if nothing is left to start, to run or to wait for.
  */
-export function toStepPlan(
-  state: ClusterState,
-  operation: Operation,
-  wanted: { readonly start: readonly PlannedStep[]; readonly waiting?: readonly Wait[]; readonly lanes?: readonly LanePlan[] },
-): StepPlan {
+export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pick<Wanted, 'start'> & Partial<Wanted>): StepPlan {
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
   const ids = new Set(running.map((step) => step.id));
   const patched = running.find(({ kind }) => kind === 'PatchMachine')?.machine;
@@ -58,7 +54,7 @@ export function toStepPlan(
     return { action: 'finished', start: [], waiting, reasons: ['only a rollout remains, and it is held back'] };
   }
   if (running.length > 0 || waiting.length > 0) {
-    return { action: 'wait', start: [], waiting: [...waitForSteps(state, running), ...waiting], reasons: ['steps are under way'], ...soon };
+    return { ...waitingPlan([...waitForSteps(state, running), ...waiting], 'steps are under way'), ...soon };
   }
   return finished('everything is as desired');
 }
@@ -73,6 +69,10 @@ function waitForSteps(state: ClusterState, running: readonly Step[]): readonly W
 
 export function finished(reason: string): StepPlan {
   return { action: 'finished', start: [], waiting: [], reasons: [reason] };
+}
+
+export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan {
+  return { action: 'wait', start: [], waiting, reasons: [reason] };
 }
 
 /** Operations that replace Machines and therefore wait for a held rollout. Other operations finish without it. */
@@ -92,7 +92,7 @@ function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: na
   if (turn !== true || role === undefined) return false;
   // If no operation changes the control plane, its rollout is held. The operation that resumes it also continues the
   // pools that wait for it.
-  if (operationOfOwner(state, { role: 'control-plane', name: state.desired.controlPlane.name }) === undefined) return true;
+  if (operationOfOwner(state, ownerOfControlPlane(state.desired)) === undefined) return true;
   return unfinishedOperations(state).some(
     (operation) => operation.id !== current && isRollingOut(operation) && touchesOwner(operation.scope, { role, name }),
   );

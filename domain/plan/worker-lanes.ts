@@ -3,7 +3,7 @@ import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine, workersOf } from '../state/machine.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { Operation } from '../state/operation.ts';
-import { isStepRunning, readyToBootstrap, runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { isStepRunning, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { planPool, poolHeldUp, poolToComeLater } from '../rollout/plan-pool.ts';
 import { machinesToRemediate } from '../remediation/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
@@ -13,6 +13,7 @@ import { addonsFirst, outdatedWorkers, type Outdated } from '../rollout/rollout-
 import type { StepKind } from '../state/step.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
+import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
 
 /** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
@@ -24,7 +25,7 @@ export function planWorkerLanes(state: ClusterState, operation: Operation, facts
   if (isRecovering(state)) return [planJoins(state)];
   return [
     planJoins(state),
-    ...[...owners].map((name) => ({ ...planRemovals(state, name, { operation, facts }), owner: { role: 'worker' as const, name } })),
+    ...[...owners].map((name) => ({ ...planRemovals(state, name, operation, facts), owner: { role: 'worker' as const, name } })),
   ];
 }
 
@@ -40,11 +41,7 @@ function planJoins(state: ClusterState): LanePlan {
   };
 }
 
-function planRemovals(
-  state: ClusterState,
-  owner: string,
-  { operation, facts }: { readonly operation: Operation; readonly facts: PlanFacts | undefined },
-): LanePlan {
+function planRemovals(state: ClusterState, owner: string, operation: Operation, facts: PlanFacts | undefined): LanePlan {
   const machines = workersOf(state.machines, owner);
   const wanted = machines.filter((machine) => !isStaying(machine)).filter((machine) => !isBusyJoining(state, machine));
   const start = wanted.map((machine): PlannedStep => ({ kind: 'RemoveMachine', machine: machine.name, reasons: [reasonToGo(machine)] }));
@@ -56,24 +53,14 @@ function planRemovals(
   const heldUp = isRolling && deployment !== undefined ? poolHeldUp(state, deployment) : undefined;
   const later = isRolling || isByHand || deployment === undefined ? undefined : poolToComeLater(state, deployment);
   const waiting = [heldUp, later].filter((wait) => wait !== undefined);
-  const excess = staying.length - (deployment?.replicas ?? 0) - (heldUp === undefined ? 0 : begunSurge(staying, { deployment, outdated }));
+  const excess = staying.length - (deployment?.replicas ?? 0) - (heldUp === undefined ? 0 : begunSurge(staying, deployment, outdated));
   const isBack = state.recovery?.restored === true;
   if (excess <= 0 && (!isRolling || heldUp !== undefined) && !isBack) return { start, waiting };
   if (facts === undefined) return { start, waiting, needsFacts: true };
   // Removes no worker while the Nodes cannot be read, because a healthy Machine might be removed and a broken one kept.
   if (!facts.nodes.known) {
-    return {
-      start,
-      waiting: [
-        ...waiting,
-        {
-          subject: owner,
-          role: 'worker',
-          reasons: [`the health of its Machines could not be checked: ${facts.nodes.reason}`],
-          recheck: true,
-        },
-      ],
-    };
+    const reasons = [`the health of its Machines could not be checked: ${facts.nodes.reason}`];
+    return { start, waiting: [...waiting, { subject: owner, role: 'worker', reasons, recheck: true }] };
   }
   const nodes = facts.nodes.value;
   const sick = machinesToRemediate(state);
@@ -109,37 +96,22 @@ function planRemovals(
     })),
     { count: excess, deletePolicy: deployment?.deletePolicy ?? 'Random' },
   );
-  const removals = removeUnlessBusy(
-    state,
-    selected.map(({ machine, reasons }) => ({ machine: machine.name, reasons })),
-  );
+  const removals = removeUnlessBusy(state, selected.map(toRemoval));
   return { start: [...start, ...removals.start], waiting: [...waiting, ...removals.waiting] };
 }
 
 /** Returns how many Machines beyond the replicas a held rollout may keep until a person decides. */
-function begunSurge(
-  staying: readonly Machine[],
-  { deployment, outdated }: { readonly deployment: DesiredMachineDeployment | undefined; readonly outdated: Outdated },
-): number {
+function begunSurge(staying: readonly Machine[], deployment: DesiredMachineDeployment | undefined, outdated: Outdated): number {
   if (deployment === undefined || outdated.size === staying.length) return 0;
   return resolveAmounts(deployment.replicas, deployment.rollout ?? {}).maxSurge;
 }
 
-function removeUnlessBusy(
-  state: ClusterState,
-  victims: readonly { readonly machine: string; readonly reasons: readonly string[] }[],
-): LanePlan {
-  const busy = new Set(
-    runningSteps(state)
-      .filter(({ kind }) => joining.includes(kind))
-      .map(({ machine = '' }) => machine),
-  );
+function removeUnlessBusy(state: ClusterState, victims: readonly PoolRemoval[]): LanePlan {
+  const isBusy = ({ machine: name }: PoolRemoval): boolean => isBusyJoining(state, { name });
   return {
-    start: victims
-      .filter(({ machine }) => !busy.has(machine))
-      .map(({ machine, reasons }): PlannedStep => ({ kind: 'RemoveMachine', machine, reasons })),
+    start: victims.filter((victim) => !isBusy(victim)).map((victim): PlannedStep => ({ kind: 'RemoveMachine', ...victim })),
     waiting: victims
-      .filter(({ machine }) => busy.has(machine))
+      .filter(isBusy)
       .map(({ machine }) => ({ subject: machine, reasons: ['the Machine will be removed once its join has ended'] })),
   };
 }
@@ -150,7 +122,7 @@ const joining: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'Restart
  * True while the Machine is being created, joined, restarted or upgraded. Its removal waits, because an interrupted
  * kubeadm leaves more to clean up.
  */
-export function isBusyJoining(state: ClusterState, machine: Machine): boolean {
+export function isBusyJoining(state: ClusterState, machine: Pick<Machine, 'name'>): boolean {
   return isStepRunning(state, machine, joining);
 }
 

@@ -1,8 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
 import { openPatch } from '../state/patch.ts';
 import type { Step, StepReport } from '../state/step.ts';
-import { withOperation } from '../state/update-state.ts';
+import { changeMachine, withOperation } from '../state/update-state.ts';
 
 /** Records on the Machine that its PatchMachine step has ended, and whether the step has uncordoned the Node. */
 export function recordPatchEnd(state: ClusterState, step: Step, { outcome, phases }: StepReport, now: number): ClusterState {
@@ -29,8 +28,4 @@ export function passHost(state: ClusterState, { machine }: Pick<Step, 'machine'>
   const patch = openPatch(state);
   if (patch === undefined) return state;
   return withOperation(state, { ...patch, unpatched: (patch.unpatched ?? []).filter((name) => name !== machine) });
-}
-
-function changeMachine(state: ClusterState, name: string | undefined, change: (machine: Machine) => Machine): ClusterState {
-  return { ...state, machines: state.machines.map((machine) => (machine.name === name ? change(machine) : machine)) };
 }

@@ -1,11 +1,11 @@
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { advanceMachine, phaseAtStart } from '../state/machine-phases.ts';
+import { advanceMachine } from '../state/machine-phases.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
 import { openPatch } from '../state/patch.ts';
 import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
-import type { Step } from '../state/step.ts';
+import { stepKinds, type Step } from '../state/step.ts';
 import { recordCordoned } from './record-patch.ts';
 import { rememberWhereFrom } from './take-back.ts';
 import { bump } from '../state/update-state.ts';
@@ -36,7 +36,7 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
   const started = bump({
     ...state,
     steps: [...state.steps.filter((other) => other.id !== id), step],
-    machines: advanceMachine(machines, { name: planned.machine, phase: phaseAtStart(planned.kind), now }),
+    machines: advanceMachine(machines, { name: planned.machine, phase: stepKinds[planned.kind].start, now }),
   });
   return planned.kind === 'PatchMachine' ? recordCordoned(started, planned.machine) : started;
 }

@@ -21,8 +21,9 @@ export function recordUpgradeStarted(machines: readonly Machine[], { machine: na
  */
 export function recordUpgradeEnded(
   machines: readonly Machine[],
-  step: Pick<Step, 'kind' | 'machine'>,
-  { outcome, phases, now }: Pick<StepReport, 'outcome' | 'phases'> & { readonly now: number },
+  step: Step,
+  { outcome, phases }: StepReport,
+  now: number,
 ): readonly Machine[] {
   if (step.kind !== 'UpgradeMachine' || !['done', 'blocked', 'cancelled'].includes(outcome.kind)) return machines;
   return machines.map((machine): Machine => {

@@ -20,13 +20,8 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step));
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
-    return running.filter(
-      (step) =>
-        isOfBefore(state, step) ||
-        isInVain(state, step) ||
-        removesRecovered(state, step) ||
-        hasOldLimit(state, step) ||
-        upgradesInVain(state, step),
+    return running.filter((step) =>
+      [isOfBefore, isInVain, removesRecovered, hasOldLimit, upgradesInVain].some((holds) => holds(state, step)),
     );
   });
   return [

@@ -5,10 +5,11 @@ import { hasJoined, type Machine } from '../state/machine.ts';
 import { automatic, type Operation } from '../state/operation.ts';
 import { leftCordoned } from '../state/patch.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { runningSteps, type PlannedStep } from '../state/plan-parts.ts';
+import { isStepRunning, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
 import type { Step, StepReport } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
+import { ownerOf, isSameOwner } from '../state/owner.ts';
 
 /**
  * Phases of a removal after which the Machine can still return to service. Later phases remove a control plane from the load balancer, or
@@ -32,11 +33,7 @@ export function rememberWhereFrom(machines: readonly Machine[], name: string | u
  * Called when a removal has ended early. If it went beyond the harmless phases, or its report has no phases, the
  * Machine can no longer return to service.
  */
-export function forgetIfTooFar(
-  machines: readonly Machine[],
-  step: Pick<Step, 'kind' | 'machine'>,
-  { phases }: Pick<StepReport, 'phases'>,
-): readonly Machine[] {
+export function forgetIfTooFar(machines: readonly Machine[], step: Step, { phases }: StepReport): readonly Machine[] {
   const isHarmless = phases.length > 0 && phases.every(({ name }) => harmless.includes(name));
   if (step.kind !== 'RemoveMachine' || isHarmless) return machines;
   return machines.map((machine) => (machine.name === step.machine ? withoutReturn(machine) : machine));
@@ -55,14 +52,10 @@ export type Removals = { readonly back: readonly Machine[]; readonly running: re
  */
 export function sortRemovals(state: ClusterState, { scope }: Pick<Operation, 'scope'>): Removals {
   const leaving = state.machines.filter(({ phase, role, owner }) => phase === 'Deleting' && touchesOwner(scope, { role, name: owner }));
-  const busy = new Set(
-    runningSteps(state)
-      .filter(({ kind }) => kind === 'RemoveMachine')
-      .map(({ machine }) => machine),
-  );
-  const back = leaving.filter((machine) => machine.returnsTo !== undefined && !busy.has(machine.name));
-  const rest = leaving.filter(({ name }) => !back.some((machine) => machine.name === name));
-  return { back, running: rest.filter(({ name }) => busy.has(name)), tooFar: rest.filter(({ name }) => !busy.has(name)) };
+  const running = leaving.filter((machine) => isStepRunning(state, machine, ['RemoveMachine']));
+  const stopped = leaving.filter((machine) => !running.includes(machine));
+  const back = stopped.filter(({ returnsTo }) => returnsTo !== undefined);
+  return { back, running, tooFar: stopped.filter((machine) => !back.includes(machine)) };
 }
 
 /**
@@ -93,7 +86,7 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
   const machines = takeBack(state.machines, { names: [name], now }).map((machine): Machine => {
     const { deletion: _decided, ...staying } = machine;
     if (machine.name === name) return staying;
-    const isNew = machine.role === owner.role && machine.owner === owner.name && machine.createdAt >= decidedAt;
+    const isNew = isSameOwner(ownerOf(machine), owner) && machine.createdAt >= decidedAt;
     return isNew ? { ...machine, madeInVain: true } : machine;
   });
   const kept = recordRecovered({ ...state, machines }, remediation, now);
@@ -105,8 +98,8 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
 }
 
 /**
- * Plans one UncordonNode step for each removal that was taken back, and each Node that a patch left cordoned. The activity checks the Node first, so the step may
- * run again in the next operation.
+ * Plans one UncordonNode step for each removal that was taken back, and each Node that a patch left cordoned. The activity checks the
+ * Node first, so the step may run again in the next operation.
  */
 export function planUncordons(state: ClusterState): readonly PlannedStep[] {
   // During a recovery no API server answers.

@@ -1,4 +1,4 @@
-import { condition, type Condition } from '../state/conditions.ts';
+import { worstStatus, condition, type Condition } from '../state/conditions.ts';
 import { hasJoined } from '../state/machine.ts';
 import {
   componentConditions,
@@ -134,14 +134,11 @@ function answer(type: string, reason: string, problems: readonly string[]): Cond
     : condition(type, 'False', { reason, message: problems.join('; ') });
 }
 
-/**
- * Combines the Machines' findings into one condition: False if any is False, else Unknown if any is Unknown, else True. The message
- * lists only the Machines that failed.
- */
+/** Combines the Machines' findings into one condition with the worst of their statuses. The message lists only Machines that failed. */
 function gather(type: string, machines: readonly ControlPlaneMachine[], judge: (machine: ControlPlaneMachine) => Finding): Condition {
   const findings = machines.map((machine) => ({ name: machine.name, ...judge(machine) }));
-  const status = (['False', 'Unknown'] as const).find((candidate) => findings.some((finding) => finding.status === candidate));
-  if (status === undefined) return condition(type, 'True', { reason: type });
+  const status = worstStatus(findings);
+  if (status === 'True') return condition(type, 'True', { reason: type });
   const message = findings
     .filter((finding) => finding.status !== 'True')
     .map((finding) => `${finding.name}: ${finding.message}`)

@@ -1,4 +1,4 @@
-import { hasJoined, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, type Machine } from '../state/machine.ts';
 import { describeMember, isMemberOf, type EtcdMember } from './etcd-member.ts';
 
 /** The member list as the etcd of one Machine returns it. */
@@ -14,7 +14,7 @@ export function findMemberListDifferences(
   lists: readonly MemberList[],
   { machines, joining }: { readonly machines: readonly Machine[]; readonly joining: Machine },
 ): readonly string[] {
-  const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
+  const controlPlanes = controlPlanesOf(machines);
   const expected = controlPlanes.filter((machine) => hasJoined(machine) || machine.name === joining.name);
   return lists.flatMap(({ machine, members }) => {
     // A Machine in Deleting may or may not be a member at this moment, so it counts neither as stray nor as missing.

@@ -3,13 +3,12 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { newCluster, startOperation } from '../state/accept-command.ts';
 import { bump } from '../state/update-state.ts';
-import type { CommandedSchedule } from '../state/commanded-schedule.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
-import type { PatchSchedule } from '../state/patch-schedule.ts';
 import { atVersion, type Restorable } from './accept-recovery.ts';
 import type { RecoverySource } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
+import type { CommandedSchedule, PatchSchedule } from '../state/schedules.ts';
 
 /**
  * Returns the state of a new cluster whose first control plane is restored from another cluster's backup. Everything

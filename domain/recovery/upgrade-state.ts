@@ -1,8 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
-import { isUnfinished, type Operation } from '../state/operation.ts';
-import type { AgreedStep, PlanOrder } from '../state/plan-order-lanes.ts';
+import { isUnfinished, type Operation, type AgreedStep, type PlanOrder } from '../state/operation.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { RolloutPause, RolloutControl } from '../state/rollout-control.ts';
 import { lastAction, phaseDuring, type Remediation, type RemediationOutcome } from '../state/remediation.ts';

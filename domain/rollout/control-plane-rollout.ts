@@ -1,6 +1,6 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, isStaying, joinedControlPlanes, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, runningSteps, type LanePlan, type PlannedStep, type PlannedSurge, type Wait } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
@@ -31,7 +31,7 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const role = 'control-plane';
   const reasons = [...pauseReasons(state, { role, name: subject }), ...gateReasons(state, 'control-plane')];
   if (reasons.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons, person: true } };
-  const upgrades = controlPlanes(state)
+  const upgrades = controlPlanesOf(state.machines)
     .filter(({ name }) => outdated.has(name))
     .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined))
     .flatMap((machine) => planUpgrade(state, machine) ?? []);
@@ -57,7 +57,7 @@ export function planBackup(
   operation: Operation,
   { outdated, upgrades }: ControlPlaneRollout,
 ): PlannedStep | undefined {
-  const isHalfway = controlPlanes(state).some(({ upgrading }) => upgrading !== undefined);
+  const isHalfway = controlPlanesOf(state.machines).some(({ upgrading }) => upgrading !== undefined);
   if (outdated.size === 0 && (upgrades === undefined || isHalfway)) return undefined;
   const risk = outdated.size === 0 ? 'kubeadm upgrade' : 'the removal of the last old member';
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
@@ -75,17 +75,13 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
   // joining until it has ended.
   const isUnderWay = runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
   if (publishedBefore(state).config === config && !isUnderWay) return undefined;
-  if (heldUp !== undefined && controlPlanes(state).every(hasJoined)) return undefined;
+  if (heldUp !== undefined && controlPlanesOf(state.machines).every(hasJoined)) return undefined;
   const { olderEtcd, reasons } = nextVersion(state);
   const reader =
     upgrades === undefined
       ? 'Machines with the new template read this configuration when they join'
       : 'kubeadm upgrade reads the version from this configuration';
-  return {
-    kind: 'UploadConfig',
-    brings: config,
-    reasons: [...(olderEtcd === true ? reasons : []), reader],
-  };
+  return { kind: 'UploadConfig', brings: config, reasons: [...(olderEtcd === true ? reasons : []), reader] };
 }
 
 /**
@@ -95,7 +91,7 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
 export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined {
   if (!areAddonsBehind(state)) return undefined;
   const wanted = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
-  const isWhole = controlPlanes(state).every((machine) => hasJoined(machine) && isStaying(machine));
+  const isWhole = controlPlanesOf(state.machines).every((machine) => hasJoined(machine) && isStaying(machine));
   if (publishedBefore(state).config !== wanted.config || !isWhole) return undefined;
   return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine is of the new version'] };
 }
@@ -129,17 +125,14 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
   if (state.published === undefined) return { start: [], waiting: [] };
   const { nodes, detector = noDetector, secretsKey = '0' } = wantedPublished(state.desired, state.desired.controlPlane);
   const before = publishedBefore(state);
-  const steps: readonly PlannedStep[] = [
-    ...(before.nodes === nodes
-      ? []
-      : [{ kind: 'UpdateNodes', brings: nodes, reasons: ['labels and taints need no new Machine'] } as const]),
-    ...((before.detector ?? noDetector) === detector
-      ? []
-      : [{ kind: 'ConfigureDetector', brings: detector, reasons: ['it needs no new Machine'] } as const]),
-    ...((before.secretsKey ?? '0') === secretsKey
-      ? []
-      : [{ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['running API servers can load another key'] } as const]),
-  ];
+  const steps: PlannedStep[] = [];
+  if (before.nodes !== nodes) steps.push({ kind: 'UpdateNodes', brings: nodes, reasons: ['labels and taints need no new Machine'] });
+  if ((before.detector ?? noDetector) !== detector) {
+    steps.push({ kind: 'ConfigureDetector', brings: detector, reasons: ['it needs no new Machine'] });
+  }
+  if ((before.secretsKey ?? '0') !== secretsKey) {
+    steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['running API servers can load another key'] });
+  }
   // A running join of another operation gives its Node the labels and taints from when it started. Nodes are therefore
   // updated only after that join.
   const joining = runningSteps(state).filter((step) => joins.includes(step.kind) && step.operation !== operation?.id);
@@ -155,21 +148,19 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
  */
 export function targetReplicas(state: ClusterState, { outdated }: ControlPlaneRollout): number {
   const { replicas, rollout } = state.desired.controlPlane;
-  const machines = controlPlanes(state);
+  const machines = controlPlanesOf(state.machines);
   const staying = machines.filter(isStaying);
-  if (rollout?.maxSurge === 0) return mustMakeRoom({ machines, staying, replicas }, outdated) ? replicas - 1 : replicas;
+  if (rollout?.maxSurge === 0) return mustMakeRoom(machines, replicas, outdated) ? replicas - 1 : replicas;
   const isComing = outdated.size > 0 && staying.some((machine) => !outdated.has(machine.name) && !hasJoined(machine));
   return isComing ? replicas + 1 : replicas;
 }
-
-type ControlPlanes = { readonly machines: readonly Machine[]; readonly staying: readonly Machine[]; readonly replicas: number };
 
 /**
  * With maxSurge 0, returns true if one Machine has to go before the next is created. A Machine in Deleting keeps its
  * place until it is gone.
  */
-function mustMakeRoom({ machines, staying, replicas }: ControlPlanes, outdated: Outdated): boolean {
-  if (staying.length < machines.length) return machines.length >= replicas;
+function mustMakeRoom(machines: readonly Machine[], replicas: number, outdated: Outdated): boolean {
+  if (!machines.every(isStaying)) return machines.length >= replicas;
   return outdated.size > 0 && machines.length === replicas && machines.every(hasJoined);
 }
 
@@ -180,14 +171,10 @@ function mustMakeRoom({ machines, staying, replicas }: ControlPlanes, outdated: 
 export function planSurge(state: ClusterState, { outdated }: ControlPlaneRollout): PlannedSurge | undefined {
   const { replicas, rollout, name: owner } = state.desired.controlPlane;
   if (outdated.size === 0 || rollout?.maxSurge === 0) return undefined;
-  const machines = controlPlanes(state);
+  const machines = controlPlanesOf(state.machines);
   const staying = machines.filter(isStaying);
   if (staying.length !== replicas || !staying.every(hasJoined)) return undefined;
   const leaving = machines.filter((machine) => !isStaying(machine));
   if (!leaving.every((machine) => isStepRunning(state, machine, ['RemoveMachine']))) return undefined;
   return { owner, role: 'control-plane', count: 1, reasons: [...new Set([...outdated.values()].flat())] };
-}
-
-function controlPlanes({ machines }: ClusterState): ClusterState['machines'] {
-  return machines.filter(({ role }) => role === 'control-plane');
 }

@@ -1,11 +1,10 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
-import { startOperation } from '../state/accept-command.ts';
+import { startAutomatic } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isStaying, type Machine } from '../state/machine.ts';
-import { automatic } from '../state/operation.ts';
+import { isStaying } from '../state/machine.ts';
 import { lastChange, operationOfOwner } from '../state/operations-of.ts';
 import { findDesired, findOwner, ownersIn, type Owner } from '../state/owner.ts';
-import { certificateDaysOf, certificatesDueAt } from './outdated.ts';
+import { certificateDaysOf, certificatesDueAt, type OutdatedBy } from './outdated.ts';
 
 type Due = { readonly at: number; readonly why: string; readonly owner: Owner };
 
@@ -34,41 +33,25 @@ function mayBegin(state: ClusterState, owner: Owner): boolean {
 export function beginDue(state: ClusterState, now: number): ClusterState {
   const due = nextDue(state, now);
   if (due === undefined || due.at > now) return state;
-  return startOperation(state, {
-    verb: 'restart',
-    scope: [due.owner],
-    actor: automatic,
-    reason: due.why,
-    onFailure: 'block',
-    changes: [due.why],
-    now,
-  });
+  return startAutomatic(state, { verb: 'restart', scope: [due.owner], reason: due.why, now });
 }
 
 function dates({ desired, machines }: ClusterState): readonly Due[] {
   return ownersIn(desired).flatMap((owner) => {
     const wanted = findDesired(desired, owner);
-    if (wanted === undefined) return [];
-    const { name, rollout } = wanted;
+    if (wanted?.rollout === undefined) return [];
     const own = machines.filter((machine) => findOwner(desired, machine) === wanted && isStaying(machine));
-    const { after } = rollout ?? {};
-    const days = rollout !== undefined && 'certificatesExpiryDays' in rollout ? rollout.certificatesExpiryDays : undefined;
+    const { after, certificatesExpiryDays: days }: NonNullable<OutdatedBy['rollout']> = wanted.rollout;
     const dated =
       after !== undefined && own.some(({ createdAt }) => createdAt < after)
-        ? [{ at: after, why: `${name}: rollout after ${describeDateTime(after)}` }]
+        ? [{ at: after, why: `${owner.name}: rollout after ${describeDateTime(after)}`, owner }]
         : [];
-    return [...dated, ...certificateDates(own, days, certificateDaysOf(wanted))].map((date) => ({ ...date, owner }));
+    if (days === undefined) return dated;
+    const expiring = own.map((machine) => ({
+      at: certificatesDueAt(machine, days, certificateDaysOf(wanted)),
+      why: `${machine.name}: its certificates expire within ${days} days`,
+      owner,
+    }));
+    return [...dated, ...expiring];
   });
-}
-
-function certificateDates(
-  machines: readonly Machine[],
-  days: number | undefined,
-  validDays: number | undefined,
-): readonly Omit<Due, 'owner'>[] {
-  if (days === undefined) return [];
-  return machines.map((machine) => ({
-    at: certificatesDueAt(machine, days, validDays),
-    why: `${machine.name}: its certificates expire within ${days} days`,
-  }));
 }

@@ -1,4 +1,5 @@
 import { selectWorkerVictims, type DeletePolicy, type WorkerMachine } from '../scale/select-worker-victims.ts';
+import type { VictimDecision } from '../scale/failure-domains.ts';
 
 /** A worker Machine as a rolling update sees it. Machines in Deleting are not described this way; PoolGoal only counts them. */
 export type PoolMachine = WorkerMachine & {
@@ -16,6 +17,12 @@ export type PoolGoal = {
   readonly leaving: number;
 };
 
+export type PoolRemoval = { readonly machine: string; readonly reasons: readonly string[] };
+
+export function toRemoval({ machine, reasons }: VictimDecision<WorkerMachine>): PoolRemoval {
+  return { machine: machine.name, reasons };
+}
+
 /**
  * Next step of a MachineDeployment's rolling update. `create`: number of Machines to create from the new template. `remove`: Machines to
  * remove now. `reasons`: what the rollout waits for.
@@ -23,7 +30,7 @@ export type PoolGoal = {
 export type PoolRollout = {
   readonly action: 'proceed' | 'wait' | 'done';
   readonly create: number;
-  readonly remove: readonly { readonly machine: string; readonly reasons: readonly string[] }[];
+  readonly remove: readonly PoolRemoval[];
   readonly reasons: readonly string[];
 };
 
@@ -36,82 +43,51 @@ export type PoolRollout = {
 export function decideWorkerRollout(machines: readonly PoolMachine[], goal: PoolGoal): PoolRollout {
   const outdated = machines.filter((machine) => machine.outdated);
   if (outdated.length === 0) return { action: 'done', create: 0, remove: [], reasons: ['every Machine is up to date'] };
-  const surplus = selectSurplus(
-    machines.filter((machine) => !machine.outdated),
-    goal,
-  );
-  const fresh = machines.filter((machine) => !machine.outdated && !surplus.some(({ machine: name }) => name === machine.name));
-  const pace = paceOf(fresh, goal);
-  const create = countNew(machines, { fresh, goal, surge: pace.surge });
-  const remove = [
-    ...surplus,
-    ...selectRemovals({ machines: [...outdated, ...fresh], outdated, fresh }, { goal, unavailable: pace.unavailable }),
-  ];
+  const updated = machines.filter((machine) => !machine.outdated);
+  const surplus = selectSurplus(updated, goal);
+  const fresh = updated.filter(({ name }) => !surplus.some(({ machine }) => machine === name));
+  const create = countNew(machines, fresh, goal);
+  const remove = [...surplus, ...selectRemovals(outdated, fresh, goal)];
   if (create > 0 || remove.length > 0) return { action: 'proceed', create, remove, reasons: [] };
   return { action: 'wait', create: 0, remove: [], reasons: waitReasons(machines, fresh) };
 }
 
 /** Selects new Machines to remove if there are more than `replicas`, because the user has lowered the number. */
-function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }: PoolGoal): PoolRollout['remove'] {
-  const ranked = selectWorkerVictims(fresh, { count: fresh.length, deletePolicy }).toSorted(
-    (a, b) => Number(a.machine.available) - Number(b.machine.available),
-  );
-  return ranked
+function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }: PoolGoal): readonly PoolRemoval[] {
+  return inTurn(fresh, deletePolicy)
     .slice(0, Math.max(0, fresh.length - replicas))
     .map(({ machine, reasons }) => ({ machine: machine.name, reasons: [`${replicas} are wanted`, ...reasons] }));
+}
+
+/** Orders Machines for removal. Unavailable ones come first, because their removal does not reduce the number of available Machines. */
+function inTurn(machines: readonly PoolMachine[], deletePolicy: DeletePolicy): readonly VictimDecision<PoolMachine>[] {
+  const ranked = selectWorkerVictims(machines, { count: machines.length, deletePolicy });
+  return ranked.toSorted((a, b) => Number(a.machine.available) - Number(b.machine.available));
 }
 
 /**
  * Returns how many surge Machines to create. With maxSurge 0 there are none: an old Machine is removed first, and its replacement is
  * created like any missing Machine.
  */
-function countNew(
-  machines: readonly PoolMachine[],
-  { fresh, goal, surge }: { readonly fresh: readonly PoolMachine[]; readonly goal: PoolGoal; readonly surge: number },
-): number {
-  if (goal.maxSurge === 0) return 0;
-  return Math.max(0, Math.min(goal.replicas - fresh.length, goal.replicas + surge - machines.length - goal.leaving, allowance(fresh)));
+function countNew(machines: readonly PoolMachine[], fresh: readonly PoolMachine[], { replicas, maxSurge, leaving }: PoolGoal): number {
+  if (maxSurge === 0) return 0;
+  const [most, surge] = isProven(fresh) ? [replicas, maxSurge] : [Math.min(1, replicas), 1];
+  return Math.max(0, Math.min(most - fresh.length, replicas + surge - machines.length - leaving));
 }
 
-function paceOf(
-  fresh: readonly PoolMachine[],
-  { maxSurge, maxUnavailable }: PoolGoal,
-): { readonly surge: number; readonly unavailable: number } {
-  if (isProven(fresh)) return { surge: maxSurge, unavailable: maxUnavailable };
-  return { surge: Math.min(1, maxSurge), unavailable: Math.min(1, maxUnavailable) };
-}
-
-/** Returns how many more Machines of the new template may be created: one in total until one of them is available. */
-function allowance(fresh: readonly PoolMachine[]): number {
-  return isProven(fresh) ? Number.MAX_SAFE_INTEGER : Math.max(0, 1 - fresh.length);
-}
-
+/** True once a Machine of the new template is available. Until then, the rollout creates one Machine and removes at most one. */
 function isProven(fresh: readonly PoolMachine[]): boolean {
   return fresh.some(({ available }) => available);
 }
 
-type Pool = {
-  readonly machines: readonly PoolMachine[];
-  readonly outdated: readonly PoolMachine[];
-  readonly fresh: readonly PoolMachine[];
-};
-
-/**
- * Selects outdated Machines to remove. Unavailable ones come first, because their removal does not reduce the number of
- * available Machines.
- */
-function selectRemovals(
-  { machines, outdated, fresh }: Pool,
-  { goal, unavailable }: { readonly goal: PoolGoal; readonly unavailable: number },
-): PoolRollout['remove'] {
-  const floor = Math.max(0, goal.replicas - unavailable);
-  const ranked = selectWorkerVictims(outdated, { count: outdated.length, deletePolicy: goal.deletePolicy });
-  const inTurn = ranked.toSorted((a, b) => Number(a.machine.available) - Number(b.machine.available));
+/** Selects the outdated Machines that may be removed now. */
+function selectRemovals(outdated: readonly PoolMachine[], fresh: readonly PoolMachine[], goal: PoolGoal): readonly PoolRemoval[] {
+  const floor = Math.max(0, goal.replicas - (isProven(fresh) ? goal.maxUnavailable : Math.min(1, goal.maxUnavailable)));
   // New Machines that are not available yet do not count as replacements, because they may never become available.
-  let budget = machines.length - floor - fresh.filter(({ available }) => !available).length;
-  let spare = machines.filter(({ available }) => available).length - floor;
-  const removals: PoolRollout['remove'][number][] = [];
-  for (const { machine, reasons } of inTurn) {
+  let budget = outdated.length + fresh.filter(({ available }) => available).length - floor;
+  let spare = [...outdated, ...fresh].filter(({ available }) => available).length - floor;
+  const removals: PoolRemoval[] = [];
+  for (const { machine, reasons } of inTurn(outdated, goal.deletePolicy)) {
     if (budget <= 0 || (machine.available && spare <= 0)) break;
     budget -= 1;
     if (machine.available) spare -= 1;

@@ -1,10 +1,11 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, type Machine } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
 import { lastChange, operationOfOwner } from '../state/operations-of.ts';
 import { isMemberOf, type EtcdMember } from '../quorum/etcd-member.ts';
 import { etcdMinorOf, isAfterFirst, isTooOld, type JoiningEtcd } from '../version/etcd-upgrade.ts';
 import { nextVersion, wantedTemplates } from './wanted-templates.ts';
+import { ownerOfControlPlane } from '../state/owner.ts';
 
 /** Returns the etcd version that a joining control-plane Machine brings. Undefined: the same as the current members. */
 export function joiningEtcd(state: ClusterState): JoiningEtcd | undefined {
@@ -12,7 +13,7 @@ export function joiningEtcd(state: ClusterState): JoiningEtcd | undefined {
   const { imageTag } = state.desired.controlPlane.clusterConfiguration.etcd;
   const before = state.previous?.controlPlane.clusterConfiguration.etcd.imageTag;
   const isSame = imageTag === before || state.previous === undefined;
-  if (isSame && olderEtcd !== true && controlPlanes(state).every((machine) => machine.version === version)) return undefined;
+  if (isSame && olderEtcd !== true && controlPlanesOf(state.machines).every((machine) => machine.version === version)) return undefined;
   return { version, ...(imageTag === undefined || olderEtcd === true ? {} : { imageTag }) };
 }
 
@@ -24,7 +25,7 @@ export function etcdToBeSeen(state: ClusterState): readonly Machine[] {
   const joining = joiningEtcd(state);
   if (joining === undefined || !isAfterFirst(etcdMinorOf(joining))) return [];
   const isSameTag = state.previous === undefined || state.previous.controlPlane.clusterConfiguration.etcd.imageTag === joining.imageTag;
-  return controlPlanes(state).filter(
+  return controlPlanesOf(state.machines).filter(
     (machine) => machine.etcd === undefined && hasJoined(machine) && !(isSameTag && etcdMinorOf(machine) === etcdMinorOf(joining)),
   );
 }
@@ -52,10 +53,10 @@ export function etcdStuckReasons(state: ClusterState): readonly string[] {
   const { refused, olderEtcd, reasons } = nextVersion(state);
   if (refused === true) return reasons;
   if (olderEtcd !== true) return [];
-  const owner = { role: 'control-plane', name: state.desired.controlPlane.name } as const;
+  const owner = ownerOfControlPlane(state.desired);
   const since = operationOfOwner(state, owner)?.startedAt ?? lastChange(state, owner);
   const { hash } = wantedTemplates(state).controlPlane;
-  const failed = controlPlanes(state).filter(
+  const failed = controlPlanesOf(state.machines).filter(
     ({ template, createdAt, etcd }) => template === hash && createdAt >= since && etcd !== undefined && isTooOld(etcd),
   );
   return failed.map(
@@ -66,8 +67,4 @@ export function etcdStuckReasons(state: ClusterState): readonly string[] {
 /** Returns why a rollout is refused before it starts: the etcd members, as just read, are too old for the new version. */
 export function refusedReasons(state: ClusterState, { etcd }: { readonly etcd: Observed<readonly EtcdMember[]> }): readonly string[] {
   return etcdStuckReasons(recordEtcdVersions(state, etcd));
-}
-
-function controlPlanes({ machines }: ClusterState): readonly Machine[] {
-  return machines.filter(({ role }) => role === 'control-plane');
 }

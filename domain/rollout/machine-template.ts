@@ -1,7 +1,7 @@
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
-import { remember } from './remember.ts';
+import { remember } from '../state/once.ts';
 
 /** What new Machines of an owner are created from. */
 export type MachineTemplate = {

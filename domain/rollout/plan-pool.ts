@@ -4,16 +4,21 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
-import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type PlannedStep, type Wait } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
-import { decideWorkerRollout, type PoolMachine, type PoolRollout, type PoolGoal } from './decide-worker-rollout.ts';
+import {
+  toRemoval,
+  decideWorkerRollout,
+  type PoolMachine,
+  type PoolRollout,
+  type PoolGoal,
+  type PoolRemoval,
+} from './decide-worker-rollout.ts';
 import { gateReasons, pauseReasons } from './hold-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { laterReasons, turnReasons, type Outdated } from './rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
-
-type PoolRemoval = PoolRollout['remove'][number];
 
 type Pool = {
   /** Operation that the rollout belongs to. */
@@ -32,7 +37,7 @@ type Pool = {
 };
 
 /** Returns why no Machine of the pool may be replaced now, or undefined if it may. */
-export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeployment): LanePlan['waiting'][number] | undefined {
+export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
   const subject = deployment.name;
   const turn = turnReasons(state, deployment);
   if (turn.length > 0) return { subject, role: 'worker', reasons: turn, turn: true };
@@ -44,7 +49,7 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
  * Returns why the pool is not finished although its Machines are as new as currently possible: its version needs a
  * newer control plane. Undefined: it does not wait for one.
  */
-export function poolToComeLater(state: ClusterState, deployment: DesiredMachineDeployment): LanePlan['waiting'][number] | undefined {
+export function poolToComeLater(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
   const reasons = laterReasons(state, deployment);
   return reasons.length === 0 ? undefined : { subject: deployment.name, role: 'worker', reasons, turn: true };
 }
@@ -63,11 +68,8 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   const gate = isProven ? gateReasons(state, 'after-canary') : [];
   const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...amounts };
   if (gate.length > 0) {
-    return {
-      start: [],
-      remove: removeWhileHeld(machines, goal),
-      waiting: [{ subject: owner, role: 'worker', reasons: gate, person: true }],
-    };
+    const waiting = [{ subject: owner, role: 'worker', reasons: gate, person: true }] as const;
+    return { start: [], remove: removeWhileHeld(machines, goal), waiting };
   }
   const decision = decideWorkerRollout(machines, goal);
   if (upgrades.length > 0) return upgradeInPlace(state, pool, { machines, upgrades, decision });
@@ -105,11 +107,9 @@ function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, d
  */
 function removeWhileHeld(machines: readonly PoolMachine[], { replicas, maxSurge, deletePolicy }: PoolGoal): readonly PoolRemoval[] {
   const select = (from: readonly PoolMachine[], count: number): readonly PoolRemoval[] =>
-    selectWorkerVictims(from, { count, deletePolicy }).map(({ machine, reasons }) => ({ machine: machine.name, reasons }));
-  const useless = select(
-    machines.filter(({ outdated, available }) => outdated && !available),
-    machines.length - replicas,
-  );
+    selectWorkerVictims(from, { count, deletePolicy }).map(toRemoval);
+  const idle = machines.filter(({ outdated, available }) => outdated && !available);
+  const useless = select(idle, machines.length - replicas);
   const others = machines.filter(({ name }) => !useless.some(({ machine }) => machine === name));
   return [...useless, ...select(others, others.length - replicas - maxSurge)];
 }

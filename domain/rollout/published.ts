@@ -3,8 +3,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { StepKind } from '../state/step.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import type { MachineTemplate } from './machine-template.ts';
-import { remember } from './remember.ts';
 import type { Published } from '../state/published-hashes.ts';
+import { remember } from '../state/once.ts';
 
 /** Returns the hashes of the configuration and add-ons that the cluster should have for the next control-plane Machines' template. */
 export function wantedPublished(

@@ -10,21 +10,13 @@ import type { OwnerRollout } from './rollout-status.ts';
  * Returns the conditions of an owner's rollout. Empty: no Machine is outdated, and the rollout is not paused.
  * RollingOut is Cluster API's: True means in progress, which is neither good nor bad.
  */
-export function rolloutConditions(state: ClusterState, owner: OwnerRollout): readonly Condition[] {
-  const { kind, name } = owner;
-  const role = roleOf(kind);
-  const pause = pauseOf(state, { role, name });
-  const paused =
-    pause === undefined
-      ? []
-      : [
-          condition('RolloutPaused', 'True', {
-            reason: 'Paused',
-            message: `${pauseReasons(state, { role, name }).join('; ')}. To resume: slipway rollout resume ${describeOwner({ role, name })}`,
-            since: pause.at,
-          }),
-        ];
-  return owner.outdated === 0 ? paused : [rollingOut(state, { ...owner, role }), ...paused];
+export function rolloutConditions(state: ClusterState, rollout: OwnerRollout): readonly Condition[] {
+  const owner = { role: roleOf(rollout.kind), name: rollout.name };
+  const progress = rollout.outdated === 0 ? [] : [rollingOut(state, { ...rollout, ...owner })];
+  const pause = pauseOf(state, owner);
+  if (pause === undefined) return progress;
+  const message = `${pauseReasons(state, owner).join('; ')}. To resume: slipway rollout resume ${describeOwner(owner)}`;
+  return [...progress, condition('RolloutPaused', 'True', { reason: 'Paused', message, since: pause.at })];
 }
 
 function rollingOut(state: ClusterState, { role, name, updated, outdated, canary, waitsFor }: OwnerRollout & Owner): Condition {

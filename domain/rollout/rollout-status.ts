@@ -5,11 +5,11 @@ import { concerns } from '../state/hold-up.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import type { Observed, ObservedNode } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
-import { roleOf, type OwnerKind } from '../state/owner.ts';
+import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.ts';
 import { pauseReasons } from './hold-rollout.ts';
 import { noDetector, publishedBefore, wantedPublished } from './published.ts';
 import { isAvailable } from '../scale/view-worker.ts';
-import { addonsFirst, behindTemplate, turnReasons, type Outdated } from './rollout-turn.ts';
+import { addonsFirst, behindTemplate, turnReasons } from './rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
 
 /** Progress of one owner's rollout. */
@@ -41,86 +41,54 @@ export type RolloutStatus = { readonly owners: readonly OwnerRollout[]; readonly
 /** @param nodes current Nodes; if they could not be read, no Machine counts as Ready */
 export function rolloutStatus(state: ClusterState, nodes: Observed<readonly ObservedNode[]>): RolloutStatus {
   const { controlPlane, machineDeployments } = state.desired;
-  const owners = [
-    ownerRollout(state, { kind: 'KubeadmControlPlane', wanted: controlPlane, outdated: behindTemplate(state, controlPlane) }, nodes),
-    ...machineDeployments.map((wanted) =>
-      ownerRollout(state, { kind: 'MachineDeployment', wanted, outdated: behindTemplate(state, wanted) }, nodes),
-    ),
-  ];
+  const owners = [controlPlane, ...machineDeployments].map((wanted) => ownerRollout(state, wanted, nodes));
   const waitsFor = [...stopped(state), ...unpublished(state)];
   return { owners, complete: waitsFor.length === 0 && owners.every(({ complete }) => complete), waitsFor };
 }
 
-type RolloutOwner = {
-  readonly kind: OwnerKind;
-  readonly wanted: DesiredControlPlane | DesiredMachineDeployment;
-  readonly outdated: Outdated;
-};
+type Wanted = DesiredControlPlane | DesiredMachineDeployment;
 
-function ownerRollout(state: ClusterState, owner: RolloutOwner, nodes: Observed<readonly ObservedNode[]>): OwnerRollout {
-  const { kind, wanted, outdated } = owner;
+function ownerRollout(state: ClusterState, wanted: Wanted, nodes: Observed<readonly ObservedNode[]>): OwnerRollout {
   const { name, version, replicas } = wanted;
-  const role = roleOf(kind);
-  const machines = state.machines.filter((machine) => machine.owner === name && machine.role === role);
+  const pool = 'nodeRegistration' in wanted ? wanted : undefined;
+  const owner: Owner = { role: pool === undefined ? 'control-plane' : 'worker', name };
+  const outdated = behindTemplate(state, wanted);
+  const machines = machinesOf(state.machines, owner);
   const staying = machines.filter(isStaying);
   const fresh = staying.filter((machine) => !outdated.has(machine.name));
   const nodeOf = (machine: Machine): ObservedNode | undefined =>
     nodes.known ? nodes.value.find((node) => node.name === machine.name) : undefined;
-  const pool = 'nodeRegistration' in wanted ? wanted : undefined;
-  const available = nodes.known
-    ? staying.filter((machine) => isAvailable(machine, nodeOf(machine), { pool, seenAt: nodes.at }))
-    : undefined;
-  const canary = outdated.size > 0 && available?.some((machine) => fresh.includes(machine)) !== true ? fresh[0]?.name : undefined;
-  const isWhole = outdated.size === 0 && machines.length === replicas && fresh.length === replicas && available?.length === replicas;
-  const waitsFor = isWhole ? [] : waitReasons(state, owner, { machines, available, nodes });
+  const available = staying.filter((machine) => isAvailable(machine, nodeOf(machine), { pool, seenAt: nodes.at }));
+  const ready = staying.filter((machine) => machine.phase === 'Running' && nodeOf(machine)?.ready === 'True');
+  const canary = outdated.size > 0 && !available.some((machine) => fresh.includes(machine)) ? fresh[0]?.name : undefined;
+  const complete = nodes.known && [machines, fresh, available].every(({ length }) => length === replicas);
+  const waitsFor = [
+    ...(outdated.size > 0 ? pauseReasons(state, owner) : []),
+    ...(state.holdUps ?? []).filter((each) => concerns(each, owner)).flatMap(({ reasons }) => reasons),
+    ...(outdated.size > 0 && pool !== undefined ? poolReasons(state, pool) : []),
+    ...(nodes.known
+      ? machines.filter((machine) => !available.includes(machine)).map(describe)
+      : [`could not check which Nodes are Ready: ${nodes.reason}`]),
+  ];
   return {
-    kind,
+    kind: kindOf(owner.role),
     name,
     version,
     replicas,
     updated: fresh.length,
     outdated: outdated.size,
-    ...(available === undefined
-      ? {}
-      : {
-          ready: staying.filter((machine) => machine.phase === 'Running' && nodeOf(machine)?.ready === 'True').length,
-          available: available.length,
-        }),
+    ...(nodes.known ? { ready: ready.length, available: available.length } : {}),
     ...defined({ canary }),
-    complete: isWhole,
-    waitsFor,
+    complete,
+    waitsFor: complete ? [] : [...new Set(waitsFor)],
   };
 }
 
-type Found = {
-  readonly machines: readonly Machine[];
-  readonly available: readonly Machine[] | undefined;
-  readonly nodes: Observed<readonly ObservedNode[]>;
-};
-
-/** Lists pauses first, then the reasons of the planner, then the Machines that are not available. */
-function waitReasons(
-  state: ClusterState,
-  { kind, wanted, outdated }: RolloutOwner,
-  { machines, available, nodes }: Found,
-): readonly string[] {
-  const isOutdated = outdated.size > 0;
-  const owner = { role: roleOf(kind), name: wanted.name };
-  const held = (state.holdUps ?? []).filter((each) => concerns(each, owner)).flatMap(({ reasons }) => reasons);
-  const turn = isOutdated && 'nodeRegistration' in wanted ? whoIsFirst(state, wanted) : [];
-  const onDelete = isOutdated && isOnDelete(wanted) ? ['OnDelete: its Machines are replaced only when you delete them'] : [];
-  const unseen = nodes.known ? [] : [`could not check which Nodes are Ready: ${nodes.reason}`];
-  const coming = machines.filter((machine) => available?.includes(machine) === false).map(describe);
-  return [...new Set([...(isOutdated ? pauseReasons(state, owner) : []), ...held, ...turn, ...onDelete, ...unseen, ...coming])];
-}
-
-function whoIsFirst(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
+/** Returns why the outdated Machines of a pool are not replaced yet. */
+function poolReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   const turn = turnReasons(state, deployment);
-  return turn.length > 0 ? turn : addonsFirst(state, deployment);
-}
-
-function isOnDelete(wanted: RolloutOwner['wanted']): boolean {
-  return 'nodeRegistration' in wanted && wanted.rollout?.strategy === 'OnDelete';
+  const onDelete = deployment.rollout?.strategy === 'OnDelete' ? ['OnDelete: its Machines are replaced only when you delete them'] : [];
+  return [...(turn.length > 0 ? turn : addonsFirst(state, deployment)), ...onDelete];
 }
 
 function describe({ name, phase }: Machine): string {

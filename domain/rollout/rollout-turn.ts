@@ -2,28 +2,28 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { lastChange } from '../state/operations-of.ts';
-import { isStaying, type Machine, type MachineRole } from '../state/machine.ts';
+import { isStaying, type Machine } from '../state/machine.ts';
 import { isTooOld, firstSafeRelease } from '../version/etcd-upgrade.ts';
 import type { MachineTemplate } from './machine-template.ts';
 import { certificateDaysOf, outdatedReasons } from './outdated.ts';
 import { pauseReasons } from './hold-rollout.ts';
 import { publishedBefore, wantedPublished } from './published.ts';
-import { oldestServing, wantedTemplates } from './wanted-templates.ts';
+import { oldestServing, wantedTemplates, type WantedTemplates } from './wanted-templates.ts';
 import { isOlder } from '../version/oldest-version.ts';
+import { ownerOfControlPlane, machinesOf } from '../state/owner.ts';
 
 /** Machines of one owner that have to be replaced. Maps their names to the reasons. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
 
 export function outdatedControlPlanes(state: ClusterState): Outdated {
-  return collect(state, { role: 'control-plane', owner: state.desired.controlPlane, template: wantedTemplates(state).controlPlane });
+  return collect(state, state.desired.controlPlane, wantedTemplates(state));
 }
 
 /**
  * @returns an empty map if the pool was removed from the manifest, because its Machines are removed and not replaced
  */
 export function outdatedWorkers(state: ClusterState, deployment: DesiredMachineDeployment | undefined): Outdated {
-  if (deployment === undefined) return new Map();
-  return collect(state, { role: 'worker', owner: deployment, template: wantedTemplates(state).workers.get(deployment.name) });
+  return deployment === undefined ? new Map() : collect(state, deployment, wantedTemplates(state));
 }
 
 /** A shared empty list of Machines, because `wantedTemplates` caches its result by the identity of the list. */
@@ -34,26 +34,19 @@ const none: readonly Machine[] = [];
  * new version first needs a newer control plane.
  */
 export function behindTemplate(state: ClusterState, owner: DesiredControlPlane | DesiredMachineDeployment): Outdated {
-  const { controlPlane, workers } = wantedTemplates({ desired: state.desired, machines: none });
-  const isPool = 'nodeRegistration' in owner;
-  return collect(state, { role: isPool ? 'worker' : 'control-plane', owner, template: isPool ? workers.get(owner.name) : controlPlane });
+  return collect(state, owner, wantedTemplates({ desired: state.desired, machines: none }));
 }
 
-type Wanted = {
-  /** Role of the owner. It is needed because a KubeadmControlPlane and a MachineDeployment may have the same name. */
-  readonly role: MachineRole;
-  readonly owner: DesiredControlPlane | DesiredMachineDeployment;
-  readonly template: MachineTemplate | undefined;
-};
-
-function collect(state: ClusterState, { role, owner, template }: Wanted): Outdated {
+function collect(state: ClusterState, owner: DesiredControlPlane | DesiredMachineDeployment, templates: WantedTemplates): Outdated {
+  const role = 'nodeRegistration' in owner ? 'worker' : 'control-plane';
+  const template = role === 'worker' ? templates.workers.get(owner.name) : templates.controlPlane;
   if (template === undefined) return new Map();
   const { name, infrastructure, rollout } = owner;
   const certificateDays = certificateDaysOf(owner);
   // A rollout.after or certificate deadline that passes during an operation is left to the next one, because the plan that the user
   // confirmed does not contain those replacements.
   const wanted = { template, infrastructure, asOf: lastChange(state, { role, name }), ...defined({ rollout, certificateDays }) };
-  const own = state.machines.filter((machine) => machine.role === role && machine.owner === name && isStaying(machine));
+  const own = machinesOf(state.machines, { role, name }).filter(isStaying);
   const reasons = own.map((machine) => [machine.name, [...outdatedReasons(machine, wanted), ...etcdReasons(machine, template)]] as const);
   return new Map(reasons.filter(([, list]) => list.length > 0));
 }
@@ -91,7 +84,7 @@ export function addonsFirst(state: ClusterState, deployment: DesiredMachineDeplo
 }
 
 function goesBesidePaused(state: ClusterState, deployment: DesiredMachineDeployment): boolean {
-  const isPaused = pauseReasons(state, { role: 'control-plane', name: state.desired.controlPlane.name }).length > 0;
+  const isPaused = pauseReasons(state, ownerOfControlPlane(state.desired)).length > 0;
   return isPaused && !needsNewer(state, deployment);
 }
 

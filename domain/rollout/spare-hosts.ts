@@ -1,8 +1,7 @@
-import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { MachineRole } from '../state/machine.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { describeOwner, type Owner } from '../state/owner.ts';
+import { mapOwners, describeOwner, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 
 /**
@@ -24,14 +23,8 @@ function noteFor(state: ClusterState, owner: Owner): ClusterState {
 export function heedSpareHosts(state: Pick<ClusterState, 'desired' | 'operations'>): DesiredCluster {
   const { desired, operations } = state;
   if (operations.every(({ withoutSpareHost }) => withoutSpareHost === undefined)) return desired;
-  const heed = <Wanted extends DesiredControlPlane | DesiredMachineDeployment>(wanted: Wanted, role: MachineRole): Wanted => {
-    const owner = { role, name: wanted.name };
+  return mapOwners(desired, (wanted, owner) => {
     const isWithout = operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
     return isWithout ? { ...wanted, rollout: { ...wanted.rollout, maxSurge: 0 } } : wanted;
-  };
-  return {
-    ...desired,
-    controlPlane: heed(desired.controlPlane, 'control-plane'),
-    machineDeployments: desired.machineDeployments.map((deployment) => heed(deployment, 'worker')),
-  };
+  });
 }

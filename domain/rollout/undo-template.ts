@@ -1,6 +1,10 @@
-import { defined } from '../../api/defined.ts';
-import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Owner } from '../state/owner.ts';
+
+/** Fields that are not part of an owner's template. An undo leaves them as they are. */
+const ofBoth = ['replicas', 'metadata', 'rollout', 'safeguards'] as const;
+const ofControlPlane = [...ofBoth, 'remediation', 'secretsKey'] as const;
+const ofDeployment = [...ofBoth, 'maxInFlight', 'minReadySeconds', 'progressDeadlineSeconds', 'deletePolicy'] as const;
 
 /**
  * Returns the current specification with the owner's template from an earlier revision, like `kubectl rollout undo`.
@@ -16,46 +20,22 @@ export function withEarlierTemplate(
   if (owner === undefined) return earlier;
   if (owner.role === 'control-plane') {
     if (earlier.controlPlane.name !== owner.name) return undefined;
-    return { ...current, controlPlane: earlierControlPlane(current.controlPlane, earlier.controlPlane) };
+    return { ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) };
   }
   const before = earlier.machineDeployments.find(({ name }) => name === owner.name);
   if (before === undefined) return undefined;
   const machineDeployments = current.machineDeployments.map((deployment) =>
-    deployment.name === owner.name ? earlierDeployment(deployment, before) : deployment,
+    deployment.name === owner.name ? keeping(before, deployment, ofDeployment) : deployment,
   );
   return { ...current, machineDeployments };
 }
 
-function earlierControlPlane(current: DesiredControlPlane, earlier: DesiredControlPlane): DesiredControlPlane {
-  const {
-    replicas: _replicas,
-    metadata: _metadata,
-    rollout: _rollout,
-    remediation: _remediation,
-    safeguards: _safeguards,
-    secretsKey: _key,
-    ...template
-  } = earlier;
-  const { replicas, metadata, rollout, remediation, safeguards, secretsKey } = current;
-  return { ...template, replicas, ...defined({ metadata, rollout, remediation, safeguards, secretsKey }) };
-}
-
-function earlierDeployment(current: DesiredMachineDeployment, earlier: DesiredMachineDeployment): DesiredMachineDeployment {
-  const {
-    replicas: _replicas,
-    metadata: _metadata,
-    rollout: _rollout,
-    maxInFlight: _inFlight,
-    minReadySeconds: _ready,
-    progressDeadlineSeconds: _deadline,
-    deletePolicy: _policy,
-    safeguards: _safeguards,
-    ...template
-  } = earlier;
-  const { replicas, metadata, rollout, maxInFlight, minReadySeconds, progressDeadlineSeconds, deletePolicy, safeguards } = current;
-  return {
-    ...template,
-    replicas,
-    ...defined({ metadata, rollout, maxInFlight, minReadySeconds, progressDeadlineSeconds, deletePolicy, safeguards }),
-  };
+/** Returns `earlier` with these fields of `current`. */
+function keeping<Wanted extends object>(earlier: Wanted, current: Wanted, fields: readonly (keyof Wanted)[]): Wanted {
+  const kept = { ...earlier };
+  for (const field of fields) {
+    if (current[field] === undefined) delete kept[field];
+    else kept[field] = current[field];
+  }
+  return kept;
 }

@@ -6,7 +6,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasGeneratedName, type Machine, type MachineUpgrade } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
 import { lastChange } from '../state/operations-of.ts';
-import { describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
+import { machinesOf, describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { decideVersionChange } from '../version/decide-version-change.ts';
@@ -129,10 +129,7 @@ export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts>
  */
 function surplusBeside({ desired, machines }: ClusterState, owner: Owner): number {
   const rivals = ownersIn(desired).filter((other) => hostsOf(desired, other) === hostsOf(desired, owner));
-  return rivals.reduce((sum, rival) => {
-    const own = machines.filter((machine) => machine.role === rival.role && machine.owner === rival.name);
-    return sum + own.length - (findDesired(desired, rival)?.replicas ?? 0);
-  }, 0);
+  return rivals.reduce((sum, rival) => sum + machinesOf(machines, rival).length - (findDesired(desired, rival)?.replicas ?? 0), 0);
 }
 
 function hostsOf(desired: DesiredCluster, owner: Owner): string {

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, isStaying, type Machine, type MachinePhase, workersOf } from '../state/machine.ts';
+import { joinedControlPlanes, isStaying, type Machine, type MachinePhase, workersOf } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneRollout } from './control-plane-rollout.ts';
 import { poolHeldUp } from './plan-pool.ts';
@@ -23,10 +23,8 @@ export function withheldMachines(
   // A cluster that is being created has no outdated Machines and needs no facts.
   if (verb === 'create') return new Set();
   const { outdated } = controlPlaneRollout(state);
-  const joined = state.machines.filter((machine) => machine.role === 'control-plane' && isStaying(machine) && hasJoined(machine));
-  const isAnyAsked = state.machines.some(
-    (machine) => machine.role === 'control-plane' && hasJoined(machine) && machine.deletion !== undefined,
-  );
+  const joined = joinedControlPlanes(state.machines);
+  const isAnyAsked = !joined.every(isStaying);
   const controlPlanes = state.machines.filter(({ name, phase }) => {
     if (!outdated.has(name) || phase === 'Running') return false;
     // Never holds back a Machine whose etcd member already votes: it must become healthy before any other Machine can be removed.

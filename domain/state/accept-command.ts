@@ -2,15 +2,12 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { ClusterPlacement } from './identity.ts';
-import { isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb } from './operation.ts';
+import { automatic, isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb } from './operation.ts';
 import { includesScope } from './scope.ts';
 
-export function newCluster(request: {
-  readonly placement: ClusterPlacement;
-  readonly desired: DesiredCluster;
-  readonly now: number;
-}): ClusterState {
-  const { placement, desired, now } = request;
+type NewCluster = { readonly placement: ClusterPlacement; readonly desired: DesiredCluster; readonly now: number };
+
+export function newCluster({ placement, desired, now }: NewCluster): ClusterState {
   return {
     schemaVersion: 1,
     identity: { installation: placement.installation, name: desired.name, uid: placement.uid },
@@ -66,6 +63,14 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
     operationCount: count,
     version: state.version + 1,
   };
+}
+
+/** Starts an operation that no person has asked for. Its reason is also its only listed change, unless `changes` has others. */
+export function startAutomatic(
+  state: ClusterState,
+  start: Pick<OperationStart, 'verb' | 'scope' | 'changes' | 'now'> & { readonly reason: string },
+): ClusterState {
+  return startOperation(state, { actor: automatic, onFailure: 'block', changes: [start.reason], ...start });
 }
 
 /**

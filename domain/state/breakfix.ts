@@ -11,17 +11,13 @@ export type BreakfixTicket = {
   readonly journal?: readonly string[];
 };
 
+type WithTickets = { readonly machines: readonly Machine[]; readonly breakfix?: readonly BreakfixTicket[] };
+
 /**
  * Returns all Machines whose infrastructure exists, including those in breakfix. Their names, addresses and ports are
  * taken.
  */
-export function existingMachines({
-  machines,
-  breakfix = [],
-}: {
-  readonly machines: readonly Machine[];
-  readonly breakfix?: readonly BreakfixTicket[];
-}): readonly Machine[] {
+export function existingMachines({ machines, breakfix = [] }: WithTickets): readonly Machine[] {
   return breakfix.length === 0 ? machines : [...machines, ...breakfix.map(({ machine }) => machine)];
 }
 

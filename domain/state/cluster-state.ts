@@ -2,7 +2,6 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { MachineAlert } from './alert.ts';
 import type { BackupStale } from './backup-stale.ts';
 import type { BreakfixTicket } from './breakfix.ts';
-import type { CommandedSchedule } from './commanded-schedule.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { ControlPlaneHealth } from './control-plane-health.ts';
 import type { HoldUp } from './hold-up.ts';
@@ -11,13 +10,13 @@ import { joinedControlPlanes, type Machine } from './machine.ts';
 import type { ToldNotice } from './notice.ts';
 import { isOpen, type Operation } from './operation.ts';
 import type { Owner } from './owner.ts';
-import type { PatchSchedule } from './patch-schedule.ts';
 import type { Recovery } from './recovery.ts';
 import type { Remediation } from './remediation.ts';
 import type { Published } from './published-hashes.ts';
 import type { RolloutControl } from './rollout-control.ts';
 import type { SkippedPhase, Step } from './step.ts';
 import type { Failure } from './failure.ts';
+import type { CommandedSchedule, PatchSchedule } from './schedules.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';

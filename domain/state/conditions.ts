@@ -20,16 +20,12 @@ export function condition(
 }
 
 /**
- * Combines conditions into one, as Cluster API does: False if any is False, else Unknown if any is Unknown, else True.
+ * Combines conditions into one with the worst of their statuses, as Cluster API does.
  * `since` is the newest date among the conditions that decide the status. The message names them and says the same text
  * only once.
  */
 export function summarize(type: string, parts: readonly Condition[]): Condition {
-  const status = parts.some((part) => part.status === 'False')
-    ? 'False'
-    : parts.some((part) => part.status === 'Unknown')
-      ? 'Unknown'
-      : 'True';
+  const status = worstStatus(parts);
   const deciding = parts.filter((part) => part.status === status);
   const dates = deciding.map(({ since }) => since).filter((since) => since !== undefined);
   const since = dates.length === 0 ? undefined : Math.max(...dates);
@@ -40,6 +36,11 @@ export function summarize(type: string, parts: readonly Condition[]): Condition 
     message: joinMessages(deciding),
     since,
   });
+}
+
+/** Returns False if any part is False, else Unknown if any is Unknown, else True. */
+export function worstStatus(parts: readonly Pick<Condition, 'status'>[]): Condition['status'] {
+  return (['False', 'Unknown'] as const).find((status) => parts.some((part) => part.status === status)) ?? 'True';
 }
 
 function joinMessages(parts: readonly Condition[]): string {

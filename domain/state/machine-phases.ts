@@ -1,39 +1,4 @@
 import type { Machine, MachinePhase } from './machine.ts';
-import type { StepKind } from './step.ts';
-
-/** Phase of the Machine when a step of each kind starts, and when it is done. */
-const phasesOf: Readonly<Record<StepKind, { readonly start?: MachinePhase; readonly done?: MachinePhase }>> = {
-  ProvisionMachine: { start: 'Provisioning', done: 'Provisioned' },
-  InitControlPlane: { start: 'Bootstrapping', done: 'Running' },
-  RestoreControlPlane: { start: 'Bootstrapping', done: 'Running' },
-  JoinControlPlane: { start: 'Bootstrapping', done: 'Running' },
-  JoinWorker: { start: 'Bootstrapping', done: 'Running' },
-  RemoveMachine: { start: 'Deleting' },
-  UncordonNode: {},
-  RestartMachine: {},
-  PatchMachine: {},
-  PrepareControlPlane: {},
-  RemoveEtcdMember: {},
-  StopControlPlane: {},
-  EnsureInfrastructure: {},
-  InstallAddons: {},
-  TakeBackup: {},
-  UploadConfig: {},
-  UpgradeMachine: {},
-  UpgradeAddons: {},
-  UpdateNodes: {},
-  ConfigureDetector: {},
-  RotateSecretsKey: {},
-  DeleteCluster: {},
-};
-
-export function phaseAtStart(kind: StepKind): MachinePhase | undefined {
-  return phasesOf[kind].start;
-}
-
-export function phaseWhenDone(kind: StepKind): MachinePhase | undefined {
-  return phasesOf[kind].done;
-}
 
 const order: readonly MachinePhase[] = ['Pending', 'Provisioning', 'Provisioned', 'Bootstrapping', 'Joined', 'Running', 'Deleting'];
 

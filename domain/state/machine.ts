@@ -140,7 +140,11 @@ export function workersOf<M extends Pick<Machine, 'role' | 'owner'>>(machines: r
   return machines.filter(({ role, owner }) => role === 'worker' && owner === deployment);
 }
 
+export function controlPlanesOf<M extends Pick<Machine, 'role'>>(machines: readonly M[]): readonly M[] {
+  return machines.filter(({ role }) => role === 'control-plane');
+}
+
 /** Returns the control-plane Machines that have joined and so have an etcd member and an API server. */
 export function joinedControlPlanes<M extends Pick<Machine, 'role' | 'phase'>>(machines: readonly M[]): readonly M[] {
-  return machines.filter((machine) => machine.role === 'control-plane' && hasJoined(machine));
+  return controlPlanesOf(machines).filter(hasJoined);
 }

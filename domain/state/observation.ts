@@ -3,6 +3,11 @@ export type Observed<T> =
   | { readonly known: true; readonly value: T; readonly at: number }
   | { readonly known: false; readonly reason: string; readonly at: number };
 
+/** Returns the observation with another value. An unknown fact stays unknown. */
+export function mapObserved<T>(observed: Observed<T>, change: (value: T) => T): Observed<T> {
+  return observed.known ? { ...observed, value: change(observed.value) } : observed;
+}
+
 export type ObservedNode = {
   readonly name: string;
   readonly ready: 'True' | 'False' | 'Unknown';

@@ -9,3 +9,18 @@ export function once<K extends object, V>(find: (key: K) => V): (key: K) => V {
     return value;
   };
 }
+
+/**
+ * Memoizes `compute` by specification object and Kubernetes version, because a plan asks for the same hashes hundreds of times. This is
+ * safe because a specification is never changed in place.
+ */
+export function remember<Desired extends object, Value>(
+  compute: (desired: Desired, version: string) => Value,
+): (desired: Desired, version: string) => Value {
+  const known = once((_: Desired) => new Map<string, Value>());
+  return (desired, version) => {
+    const value = known(desired).get(version) ?? compute(desired, version);
+    known(desired).set(version, value);
+    return value;
+  };
+}

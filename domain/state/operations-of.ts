@@ -1,7 +1,7 @@
 import type { ClusterState } from './cluster-state.ts';
 import { once } from './once.ts';
 import { isOpen, isUnfinished, type Operation } from './operation.ts';
-import { ownerOf, type Owner } from './owner.ts';
+import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
 import { plannedId, runningSteps, type PlannedStep } from './plan-parts.ts';
 import type { Step } from './step.ts';
@@ -44,7 +44,7 @@ export function ownerOfStep(
   { machine: name }: Pick<Step, 'machine'>,
 ): Owner {
   const machine = name === undefined ? undefined : machines.find((each) => each.name === name);
-  return machine === undefined ? { role: 'control-plane', name: desired.controlPlane.name } : ownerOf(machine);
+  return machine === undefined ? ownerOfControlPlane(desired) : ownerOf(machine);
 }
 
 /**

@@ -17,6 +17,18 @@ export function ownerOf({ role, owner: name }: Pick<Machine, 'role' | 'owner'>):
   return { role, name };
 }
 
+export function ownerOfControlPlane({ controlPlane }: DesiredCluster): Owner {
+  return { role: 'control-plane', name: controlPlane.name };
+}
+
+export function isSameOwner(a: Owner, b: Owner): boolean {
+  return a.role === b.role && a.name === b.name;
+}
+
+export function machinesOf(machines: readonly Machine[], { role, name }: Owner): readonly Machine[] {
+  return machines.filter((machine) => machine.role === role && machine.owner === name);
+}
+
 export function roleOf(kind: OwnerKind): MachineRole {
   return kind === 'KubeadmControlPlane' ? 'control-plane' : 'worker';
 }
@@ -42,6 +54,18 @@ export function findOwner(
   return machine.role === 'control-plane' ? desired.controlPlane : findDesired(desired, { role: 'worker', name: machine.owner });
 }
 
-export function ownersIn({ controlPlane, machineDeployments }: DesiredCluster): readonly Owner[] {
-  return [{ role: 'control-plane', name: controlPlane.name }, ...machineDeployments.map(({ name }): Owner => ({ role: 'worker', name }))];
+export function ownersIn(desired: DesiredCluster): readonly Owner[] {
+  return [ownerOfControlPlane(desired), ...desired.machineDeployments.map(({ name }): Owner => ({ role: 'worker', name }))];
+}
+
+/** Returns the specification with `change` applied to the control plane and to each MachineDeployment. */
+export function mapOwners(
+  desired: DesiredCluster,
+  change: <Wanted extends DesiredControlPlane | DesiredMachineDeployment>(wanted: Wanted, owner: Owner) => Wanted,
+): DesiredCluster {
+  return {
+    ...desired,
+    controlPlane: change(desired.controlPlane, ownerOfControlPlane(desired)),
+    machineDeployments: desired.machineDeployments.map((deployment) => change(deployment, { role: 'worker', name: deployment.name })),
+  };
 }

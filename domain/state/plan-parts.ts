@@ -56,6 +56,11 @@ export function plannedId(cluster: string, { kind, machine, member }: PlannedSte
   return stepId(cluster, kind, member ?? machine);
 }
 
+/** Returns a wait of the control plane for checks of the running cluster, which the cluster workflow has to repeat. */
+export function controlPlaneWait({ desired }: ClusterState, { reasons, checks = [] }: Pick<Wait, 'reasons' | 'checks'>): Wait {
+  return { subject: desired.controlPlane.name, role: 'control-plane', reasons, recheck: true, ...(checks.length === 0 ? {} : { checks }) };
+}
+
 /**
  * Next steps of one lane, the sequence of steps for one control plane or MachineDeployment. A lane waits for another one only
  * for a reason that it names.
@@ -78,7 +83,7 @@ export function runningSteps({ steps }: Pick<ClusterState, 'steps'>): readonly S
 
 const running = once((steps: readonly Step[]) => steps.filter((step) => step.state === 'Running'));
 
-export function isStepRunning(state: ClusterState, machine: Machine, kinds: readonly StepKind[]): boolean {
+export function isStepRunning(state: ClusterState, machine: Pick<Machine, 'name'>, kinds: readonly StepKind[]): boolean {
   return runningSteps(state).some((step) => step.machine === machine.name && kinds.includes(step.kind));
 }
 

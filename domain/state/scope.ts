@@ -1,4 +1,4 @@
-import { describeOwner, type Owner } from './owner.ts';
+import { ownerOfControlPlane, isSameOwner, describeOwner, type Owner } from './owner.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 
 /** An owner of Machines, or one Machine of it. The add-ons and the endpoint belong to the control plane. */
@@ -22,7 +22,7 @@ export function includesOwner(scope: Scope, { role, name }: Owner): boolean {
 }
 
 export function touchesOwner(scope: Scope, owner: Owner): boolean {
-  return scope === undefined || scope.some(({ role, name }) => role === owner.role && name === owner.name);
+  return scope === undefined || scope.some((part) => isSameOwner(part, owner));
 }
 
 /** Returns an owner or a Machine as text, for example "machinedeployment/demo-md-0" or "machine/demo-md-0-x2f9k". */
@@ -31,7 +31,7 @@ export function describePart({ machine, ...owner }: ScopePart): string {
 }
 
 function isSamePart(a: ScopePart, b: ScopePart): boolean {
-  return a.role === b.role && a.name === b.name && a.machine === b.machine;
+  return isSameOwner(a, b) && a.machine === b.machine;
 }
 
 /**
@@ -40,7 +40,7 @@ function isSamePart(a: ScopePart, b: ScopePart): boolean {
  */
 export function withScopeOf(desired: DesiredCluster, other: DesiredCluster, scope: Scope): DesiredCluster {
   const isWithin = ({ name }: DesiredMachineDeployment): boolean => includesOwner(scope, { role: 'worker', name });
-  const isControlPlane = includesOwner(scope, { role: 'control-plane', name: desired.controlPlane.name });
+  const isControlPlane = includesOwner(scope, ownerOfControlPlane(desired));
   const machineDeployments = [
     ...desired.machineDeployments.flatMap((deployment) =>
       isWithin(deployment) ? (other.machineDeployments.find(({ name }) => name === deployment.name) ?? []) : deployment,

@@ -17,23 +17,10 @@ export type Standing = Pick<
 export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 
 export function sayingsOf({ overrides, rollouts, paused, backupSchedule, patchSchedule }: Standing): Sayings {
-  return {
-    ...defined({ overrides, rollouts, paused, backupSchedule, patchSchedule }),
-  };
+  return defined({ overrides, rollouts, paused, backupSchedule, patchSchedule });
 }
 
-export function standingOf({
-  overrides,
-  published,
-  rollouts,
-  paused,
-  backupSchedule,
-  patchSchedule,
-  remediations,
-  breakfix,
-  alerts,
-}: ClusterState): Standing {
-  return {
-    ...defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts }),
-  };
+export function standingOf(state: ClusterState): Standing {
+  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts } = state;
+  return defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts });
 }

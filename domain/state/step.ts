@@ -1,35 +1,43 @@
 import type { Evidence } from './evidence.ts';
+import type { MachinePhase } from './machine.ts';
 
-const stepKinds = [
-  'EnsureInfrastructure',
-  'ProvisionMachine',
-  'InitControlPlane',
-  'PrepareControlPlane',
-  'JoinControlPlane',
-  'JoinWorker',
-  'InstallAddons',
-  'TakeBackup',
-  'UploadConfig',
-  'UpgradeMachine',
-  'UpgradeAddons',
-  'UpdateNodes',
-  'ConfigureDetector',
-  'RotateSecretsKey',
-  'RemoveMachine',
-  'UncordonNode',
-  'RestartMachine',
-  'PatchMachine',
-  'RemoveEtcdMember',
-  'StopControlPlane',
-  'RestoreControlPlane',
-  'DeleteCluster',
-] as const;
+/**
+ * For each kind of step: its workflow ID below "cluster/NAME/", in which "*" stands for the Machine's name or the etcd member's ID, and
+ * the phase that its Machine gets when the step starts and when it is done.
+ */
+const kinds = {
+  EnsureInfrastructure: { id: 'infrastructure' },
+  ProvisionMachine: { id: 'machine/*/provision', start: 'Provisioning', done: 'Provisioned' },
+  InitControlPlane: { id: 'machine/*/init', start: 'Bootstrapping', done: 'Running' },
+  PrepareControlPlane: { id: 'machine/*/prepare' },
+  JoinControlPlane: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
+  JoinWorker: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
+  InstallAddons: { id: 'addons' },
+  TakeBackup: { id: 'backup-before-rollout' },
+  UploadConfig: { id: 'upload-config' },
+  UpgradeMachine: { id: 'machine/*/upgrade' },
+  UpgradeAddons: { id: 'upgrade-addons' },
+  UpdateNodes: { id: 'update-nodes' },
+  ConfigureDetector: { id: 'node-problem-detector' },
+  RotateSecretsKey: { id: 'secrets-key' },
+  RemoveMachine: { id: 'machine/*/remove', start: 'Deleting' },
+  UncordonNode: { id: 'machine/*/uncordon' },
+  RestartMachine: { id: 'machine/*/repair' },
+  PatchMachine: { id: 'machine/*/patch' },
+  RemoveEtcdMember: { id: 'etcd-member/*/remove' },
+  StopControlPlane: { id: 'stop-control-plane' },
+  RestoreControlPlane: { id: 'machine/*/restore', start: 'Bootstrapping', done: 'Running' },
+  DeleteCluster: { id: 'delete' },
+} as const;
 
 /**
  * Kind of a step. A step is one Machine-sized piece of work: a child workflow of the cluster workflow, or one activity
  * of it.
  */
-export type StepKind = (typeof stepKinds)[number];
+export type StepKind = keyof typeof kinds;
+
+export const stepKinds: Readonly<Record<StepKind, { readonly id: string; readonly start?: MachinePhase; readonly done?: MachinePhase }>> =
+  kinds;
 
 /** Steps that make a control-plane Machine a member of etcd. */
 export const controlPlaneBootstraps: readonly StepKind[] = ['InitControlPlane', 'RestoreControlPlane', 'JoinControlPlane'];
@@ -38,7 +46,7 @@ export const controlPlaneBootstraps: readonly StepKind[] = ['InitControlPlane', 
 export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine', 'PatchMachine'];
 
 export function isStepKind(text: string): text is StepKind {
-  return stepKinds.some((kind) => kind === text);
+  return Object.hasOwn(kinds, text);
 }
 
 /** A phase of a step, as timings and the live tree show it, for example "kubeadm init" or "Node ready". */
@@ -155,50 +163,6 @@ export type StepView = {
 };
 
 /** @param subject name of the Machine, or the ID of the etcd member for RemoveEtcdMember */
-export function stepId(cluster: string, kind: StepKind, subject?: string): string {
-  switch (kind) {
-    case 'EnsureInfrastructure':
-      return `cluster/${cluster}/infrastructure`;
-    case 'InstallAddons':
-      return `cluster/${cluster}/addons`;
-    case 'TakeBackup':
-      return `cluster/${cluster}/backup-before-rollout`;
-    case 'UploadConfig':
-      return `cluster/${cluster}/upload-config`;
-    case 'UpgradeAddons':
-      return `cluster/${cluster}/upgrade-addons`;
-    case 'UpdateNodes':
-      return `cluster/${cluster}/update-nodes`;
-    case 'ConfigureDetector':
-      return `cluster/${cluster}/node-problem-detector`;
-    case 'RotateSecretsKey':
-      return `cluster/${cluster}/secrets-key`;
-    case 'DeleteCluster':
-      return `cluster/${cluster}/delete`;
-    case 'RemoveEtcdMember':
-      return `cluster/${cluster}/etcd-member/${subject}/remove`;
-    case 'StopControlPlane':
-      return `cluster/${cluster}/stop-control-plane`;
-    case 'RestoreControlPlane':
-      return `cluster/${cluster}/machine/${subject}/restore`;
-    case 'ProvisionMachine':
-      return `cluster/${cluster}/machine/${subject}/provision`;
-    case 'PrepareControlPlane':
-      return `cluster/${cluster}/machine/${subject}/prepare`;
-    case 'InitControlPlane':
-      return `cluster/${cluster}/machine/${subject}/init`;
-    case 'JoinControlPlane':
-    case 'JoinWorker':
-      return `cluster/${cluster}/machine/${subject}/join`;
-    case 'RemoveMachine':
-      return `cluster/${cluster}/machine/${subject}/remove`;
-    case 'RestartMachine':
-      return `cluster/${cluster}/machine/${subject}/repair`;
-    case 'UpgradeMachine':
-      return `cluster/${cluster}/machine/${subject}/upgrade`;
-    case 'PatchMachine':
-      return `cluster/${cluster}/machine/${subject}/patch`;
-    case 'UncordonNode':
-      return `cluster/${cluster}/machine/${subject}/uncordon`;
-  }
+export function stepId(cluster: string, kind: StepKind, subject = ''): string {
+  return `cluster/${cluster}/${kinds[kind].id.replace('*', subject)}`;
 }

@@ -4,20 +4,20 @@ import type { Machine } from './machine.ts';
 import type { Operation } from './operation.ts';
 
 /** Returns the cluster state with its version number increased. Every function that changes the state calls this last. */
-
 export function bump(state: ClusterState): ClusterState {
   return { ...state, version: state.version + 1 };
 }
 
 export function withOperation(state: ClusterState, operation: Operation): ClusterState {
-  return bump({
-    ...state,
-    operations: state.operations.map((other) => (other.id === operation.id ? operation : other)),
-  });
+  return bump({ ...state, operations: state.operations.map((other) => (other.id === operation.id ? operation : other)) });
 }
 
 export function addMachines(state: ClusterState, machines: readonly Machine[]): ClusterState {
   return bump({ ...state, machines: [...state.machines, ...machines] });
+}
+
+export function changeMachine(state: ClusterState, name: string | undefined, change: (machine: Machine) => Machine): ClusterState {
+  return { ...state, machines: state.machines.map((machine) => (machine.name === name ? change(machine) : machine)) };
 }
 
 /** Blocks an operation. The first evidence is kept, because later failures are often a consequence of it. */

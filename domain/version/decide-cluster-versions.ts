@@ -1,6 +1,6 @@
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';
-import { workersOf, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, workersOf, type Machine } from '../state/machine.ts';
 import { decideVersionChange, type VersionChange } from './decide-version-change.ts';
 import { knownFor, unknownReason, type KnownVersions } from './known-versions.ts';
 import { isOlder, newestVersion, oldestVersion } from './oldest-version.ts';
@@ -37,7 +37,7 @@ export function decideClusterVersions(request: ClusterVersions): VersionChange {
 function decideControlPlane({ desired, machines, ...request }: ClusterVersions): VersionChange {
   const { version: wanted, infrastructure } = desired.controlPlane;
   const known = knownFor(infrastructure, request.known);
-  const versions = machines.filter(({ role }) => role === 'control-plane');
+  const versions = controlPlanesOf(machines);
   const [oldest, newest] = [oldestVersion(versions) ?? wanted, newestVersion(versions) ?? wanted];
   const unknown = unknownReason(wanted, known);
   // If no Machine changes its version, it does not matter that this version can no longer be built.

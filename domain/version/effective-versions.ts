@@ -1,5 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { Machine } from '../state/machine.ts';
+import { controlPlanesOf, type Machine } from '../state/machine.ts';
 import { decideVersionChange } from './decide-version-change.ts';
 import { knownFor, type KnownVersions } from './known-versions.ts';
 import { minorsBetween, readVersion } from './minors.ts';
@@ -38,7 +38,7 @@ export type VersionFacts = {
  */
 export function controlPlaneVersion({ desired, machines, known }: VersionFacts): EffectiveVersion {
   const { version: wanted, infrastructure } = desired.controlPlane;
-  const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
+  const controlPlanes = controlPlanesOf(machines);
   const oldest = oldestVersion(controlPlanes);
   if (oldest === undefined) return { version: wanted, reasons: [], held: false };
   const { hops, reasons, action } = decideVersionChange({ current: oldest, wanted, known: knownFor(infrastructure, known), undo: true });

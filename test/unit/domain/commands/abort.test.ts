@@ -104,7 +104,7 @@ test('a scale that succeeds beside a paused rollout also updates the replicas to
   );
   const scaled = { ...scaleTo(atRest, 4), desired: wanted, machines: [...members, ...pools] };
   const plan = { action: 'finished', start: [], waiting, reasons: [] } as const;
-  const held = concludeOperation(scaled, newestOperation(scaled).id, { plan, now: now + 30 });
+  const held = concludeOperation(scaled, newestOperation(scaled).id, plan, now + 30);
   expect(held.previous?.machineDeployments).toMatchObject([
     { name: 'demo-md-0', replicas: 4 },
     { name: 'demo-b', version: 'v1.34.4' },

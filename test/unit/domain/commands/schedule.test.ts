@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { DEFAULT_BACKUP_SCHEDULE, type BackupSchedule } from '../../../../api/backup-schedule.ts';
-import type { CommandedSchedule } from '../../../../domain/state/commanded-schedule.ts';
 import { wantedSchedule } from '../../../../domain/backup/wanted-schedule.ts';
 import { schedule as scheduleCommand } from '../../../../domain/commands/schedule.ts';
 import type { ScheduleRequest } from '../../../../domain/backup/backup-view.ts';
@@ -10,6 +9,7 @@ import { sayingsOf, standingOf } from '../../../../domain/state/standing.ts';
 import { recovering, running } from '../recovery/recoveries.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted } from '../support/clusters.ts';
+import type { CommandedSchedule } from '../../../../domain/state/schedules.ts';
 
 const schedule = (cron: string, more: Partial<BackupSchedule> = {}): BackupSchedule => ({
   ...DEFAULT_BACKUP_SCHEDULE,

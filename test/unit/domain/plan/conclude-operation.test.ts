@@ -30,7 +30,7 @@ function conclude({ verb = 'create', phase, onFailure = 'block', steps = [], pla
     phase: verb === 'delete' || phase === 'Undoing' ? ('Deleting' as const) : state.phase,
     operations: state.operations.map((operation) => ({ ...operation, verb, phase, onFailure })),
   };
-  return { before, after: concludeOperation(before, newestOperation(before).id, { plan, now: later }) };
+  return { before, after: concludeOperation(before, newestOperation(before).id, plan, later) };
 }
 
 describe('when an operation changes its phase', () => {

@@ -81,7 +81,7 @@ describe('an abort that cancels the removal of a Machine', () => {
     );
     const plan = planSteps(done, healthyFacts(done.machines));
     expect(plan.action).toBe('finished');
-    const rest = concludeOperation(done, newestOperation(done).id, { plan, now });
+    const rest = concludeOperation(done, newestOperation(done).id, plan, now);
     expect(currentOperation(rest)?.phase).toBe('Succeeded');
     expect(rest.machines.find(({ name }) => name === 'w-1')).not.toHaveProperty('takenBack');
   });

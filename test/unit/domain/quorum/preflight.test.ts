@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { dateChecks } from '../../../../domain/quorum/date-checks.ts';
 import { preflight, type PreflightRequest } from '../../../../domain/quorum/preflight.ts';
 import type { ControlPlaneMachine, ControlPlaneView } from '../../../../domain/quorum/control-plane-view.ts';
 import { now } from '../support/clusters.ts';
@@ -244,13 +243,5 @@ describe('messages of failed preflight checks', () => {
       status: 'False',
       message: 'cp-1: NodeExists is False; cp-2: NodeExists is Unknown',
     });
-  });
-
-  test('a check says since when it has had its status', () => {
-    const first = dateChecks(preflight(view([cp1, broken, cp3]), up).checks, { before: [], now: 1000 });
-    const second = dateChecks(preflight(view([cp1, cp2, cp3]), up).checks, { before: first, now: 2000 });
-    const since = (checks: typeof first, type: string) => checks.find((check) => check.type === type)?.since;
-    expect([since(first, 'NodeExists'), since(second, 'NodeExists')]).toEqual([1000, 1000]);
-    expect([since(first, 'APIServerPodHealthy'), since(second, 'APIServerPodHealthy')]).toEqual([1000, 2000]);
   });
 });
