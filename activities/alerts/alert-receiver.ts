@@ -21,15 +21,10 @@ type Answer = { readonly status: number; readonly text: string; readonly headers
  * @throws Error if the address cannot be used or the token cannot be read
  */
 export async function receiveAlerts(
-  {
-    address: { host, port },
-    tokenFile,
-  }: {
-    readonly address: ListenAddress;
-    /** Reads the token file for each message, so that users can replace the token. */ readonly tokenFile: string;
-  },
+  { address: { host, port }, tokenFile }: { readonly address: ListenAddress; readonly tokenFile: string },
   { take, failed }: { readonly take: AlertTaker; readonly failed: (reason: string) => void },
 ): Promise<Server> {
+  // Reads the token file for each message, so that users can replace the token.
   const token = async (): Promise<string> => {
     const text = await readToken(tokenFile, 'SLIPWAY_ALERTS_TOKEN_FILE');
     if (text === '') throw new Error(`${tokenFile} (SLIPWAY_ALERTS_TOKEN_FILE) is empty`);
@@ -39,14 +34,20 @@ export async function receiveAlerts(
 
   const answer = async (request: IncomingMessage): Promise<Answer> => {
     if (!isSame(/^bearer +(.*)$/i.exec(request.headers.authorization ?? '')?.[1] ?? '', await token())) {
-      return { status: 401, text: 'no such token', headers: { 'www-authenticate': 'Bearer' } };
+      return {
+        status: 401,
+        text: 'the request has no bearer token, or not the one in SLIPWAY_ALERTS_TOKEN_FILE',
+        headers: { 'www-authenticate': 'Bearer' },
+      };
     }
-    if (request.url !== path) return { status: 404, text: `alerts are taken at ${path}` };
-    if (request.method !== 'POST') return { status: 405, text: 'alerts are posted', headers: { allow: 'POST' } };
+    if (request.url !== path) return { status: 404, text: `send alerts to the path ${path}` };
+    if (request.method !== 'POST') return { status: 405, text: 'send alerts with the method POST', headers: { allow: 'POST' } };
     const isTooLong = Number(request.headers['content-length'] ?? 0) > longestMessage;
     // Keeps the connection open, because a client that is still sending would otherwise miss the answer.
     const body = isTooLong ? undefined : await readUpTo(request.iterator({ destroyOnReturn: false }), longestMessage);
-    if (body === undefined) return { status: 413, text: `a message has at most ${longestMessage} bytes: group alerts by more labels` };
+    if (body === undefined) {
+      return { status: 413, text: `the message is larger than ${longestMessage} bytes; add labels to group_by in Alertmanager` };
+    }
     const message = readAlertMessage(body);
     if ('wrong' in message) return { status: 400, text: `the request is not a valid Alertmanager webhook message: ${message.wrong}` };
     await take(message.alerts, message.group);
@@ -68,7 +69,9 @@ export async function receiveAlerts(
     (request, response) => void respond(request, response),
   );
   await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => reject(new Error(`nothing can listen at ${host}:${port} (SLIPWAY_ALERTS_ADDRESS): ${error.message}`)));
+    server.once('error', (error) =>
+      reject(new Error(`the worker cannot listen at ${host}:${port} (SLIPWAY_ALERTS_ADDRESS): ${error.message}`)),
+    );
     server.listen(port, host, resolve);
   });
   return server;

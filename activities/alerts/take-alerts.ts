@@ -1,9 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { alertedMachines, readAlertLabels } from '../../domain/remediation/find-alerted.ts';
-import { rulesOf } from '../../domain/remediation/rules.ts';
+import { actionFor } from '../../domain/remediation/rules.ts';
 import { alertKey, type AlertReport, type MachineAlert } from '../../domain/state/alert.ts';
-import { ownerOf } from '../../domain/state/owner.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { SentAlert } from './alert-message.ts';
@@ -69,10 +68,7 @@ export function createAlertTaker(deps: {
       ...[...uids].map((uid) => records.load(uid)),
       records.listAlerted(),
     ]);
-    const live = found
-      .flat()
-      .filter((record) => record !== undefined)
-      .filter(({ deletedAt }) => deletedAt === undefined);
+    const live = found.flat().filter((record): record is ClusterRecord => record !== undefined && record.deletedAt === undefined);
     return [...new Map(live.map((record) => [record.identity.uid, record])).values()];
   };
 
@@ -92,15 +88,14 @@ export function createAlertTaker(deps: {
       const alert = { ...describeAlert(sent, machine.name), ...defined({ group }) };
       const key = keyOf(cluster.identity, alert);
       const word = sent.status === 'firing' ? `firing since ${sent.startsAt}` : 'resolved';
-      const rule = rulesOf(cluster.desired, ownerOf(machine)).get(alert.signal);
-      if (!told.has(key) && (rule === undefined || rule.rung === 'ignore')) {
+      if (!told.has(key) && actionFor(cluster.desired, machine, alert.signal) === undefined) {
         passOver(sent, `no remediation rule matches the signal ${alert.signal}`);
       } else if (told.get(key)?.word !== word || Date.now() - (told.get(key)?.at ?? 0) >= renewMs) {
         changes.set(cluster, [...(changes.get(cluster) ?? []), { alert, status: sent.status, key, word }]);
       }
     }
     for (const cluster of clusters) {
-      const ended = group === undefined ? [] : findEnded(knownAlerts(cluster, told), { group, sent: alerts });
+      const ended = group === undefined ? [] : findEnded(knownAlerts(cluster, told), group, alerts);
       if (ended.length > 0) changes.set(cluster, [...(changes.get(cluster) ?? []), ...ended]);
     }
     const ends = await Promise.allSettled([...changes].map(([cluster, its]) => tellCluster(cluster, its)));
@@ -124,10 +119,7 @@ function knownAlerts({ identity, standing }: ClusterRecord, told: ReadonlyMap<st
  * Finds alerts that are missing from the newest message of their group, and reports them as resolved. Alertmanager
  * itself does not report the end of an alert that a user has silenced.
  */
-function findEnded(
-  known: readonly Change[],
-  { group, sent }: { readonly group: string; readonly sent: readonly SentAlert[] },
-): readonly Change[] {
+function findEnded(known: readonly Change[], group: string, sent: readonly SentAlert[]): readonly Change[] {
   const listed = new Set(sent.map(({ fingerprint }) => fingerprint));
   return known
     .filter(({ alert }) => alert.group === group && !listed.has(alert.id))

@@ -1,5 +1,4 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredControlPlane } from '../../api/desired-cluster.ts';
 import { findExpiring } from '../../domain/state/expiring.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import type { MembersAnswer, WatchedFacts } from '../../domain/health/judge-control-plane.ts';
@@ -59,22 +58,18 @@ export function createControlPlaneLook(deps: {
     const apiServer =
       nodes?.known === true ? { ...nodes, value: true } : await observe((limited) => workload.isReady(apiAccess(request), limited));
     const serves = apiServer.known && apiServer.value;
-    const expiring = ends === undefined ? {} : { expiring: findExpiring(ends, { now: now(), ...certificateDates(desired.controlPlane) }) };
+    const { rollout, clusterConfiguration } = desired.controlPlane;
+    const days = defined({
+      certificatesExpiryDays: rollout?.certificatesExpiryDays,
+      certificateDays: clusterConfiguration.certificateValidityPeriodDays,
+    });
+    const expiring = ends && findExpiring(ends, { now: now(), ...days });
     const etcd = serves ? undefined : await askEtcd(cluster, machines, signal);
     // Checks load balancer, kubeadm configuration and add-ons for drift only if the API server answers or etcd has its quorum.
     const isWell = serves || (etcd?.members !== undefined && !hasLostQuorum(etcd.members));
     const beside = isWell ? await lookForDrift(request, observe, nodes) : {};
-    return { infrastructure, apiServer, ...beside, ...expiring, ...defined({ etcd, nodes }) };
+    return { infrastructure, apiServer, ...beside, ...defined({ expiring, etcd, nodes }) };
   };
-}
-
-function certificateDates({
-  rollout,
-  clusterConfiguration,
-}: DesiredControlPlane): Pick<Parameters<typeof findExpiring>[1], 'certificatesExpiryDays' | 'certificateDays'> {
-  const { certificatesExpiryDays } = rollout ?? {};
-  const { certificateValidityPeriodDays: certificateDays } = clusterConfiguration;
-  return defined({ certificatesExpiryDays, certificateDays });
 }
 
 /** True if etcdctl ran on the Machine, but its etcd could not answer. */

@@ -34,7 +34,16 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
   const seenAt = new Map<string, number>();
   /** When listing a cluster's Nodes last failed, in epoch milliseconds, by cluster UID. */
   const hiddenAt = new Map<string, number>();
-  const withFlapping = createFlappingMemory({ now });
+  /** When Nodes became Ready or stopped being Ready, by cluster UID and Node name. */
+  const changes = new Map<string, ReadyChanges>();
+  /** Adds the condition Flapping to a Node that changes repeatedly, because it can look healthy at each single check. */
+  const withFlapping = (cluster: string, node: WatchedNode): WatchedNode => {
+    const key = `${cluster} ${node.name}`;
+    const { condition, ...seen } = judgeFlapping(changes.get(key) ?? { changedAt: [] }, node, now());
+    if (seen.changedAt.length === 0) changes.delete(key);
+    else changes.set(key, seen);
+    return condition === undefined ? node : { ...node, conditions: [...node.conditions, condition] };
+  };
   return async (request: LookRequest, observe: Observe): Promise<Observed<readonly WatchedNode[]> | undefined> => {
     const { uid } = request.cluster;
     const everyMs = nodesEveryMs * Math.floor(request.machines.length / nodesOfEachLook);
@@ -46,7 +55,7 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
       return nodes;
     }
     seenAt.set(uid, now());
-    const seen = withFlapping(uid, nodes.value);
+    const seen = nodes.value.map((node) => withFlapping(uid, node));
     const mayReturn = now() - (hiddenAt.get(uid) ?? Number.NEGATIVE_INFINITY) < kubeletsReturnMs;
     return {
       ...nodes,
@@ -96,21 +105,4 @@ export function createDriftLook(deps: {
     else wellAt.delete(uid);
     return { drift: [...seen, ...labels], backends };
   };
-}
-
-/**
- * Remembers when Nodes became Ready or stopped being Ready. A Node that changes repeatedly can look healthy at each
- * single check, so it gets a condition of its own.
- */
-function createFlappingMemory({ now }: { readonly now: () => number }) {
-  /** Times at which Nodes became Ready or stopped being Ready, in epoch milliseconds, by cluster UID and Node name. */
-  const changes = new Map<string, ReadyChanges>();
-  return (cluster: string, nodes: readonly WatchedNode[]): readonly WatchedNode[] =>
-    nodes.map((node) => {
-      const key = `${cluster} ${node.name}`;
-      const { condition, ...seen } = judgeFlapping(changes.get(key) ?? { changedAt: [] }, node, now());
-      if (seen.changedAt.length === 0) changes.delete(key);
-      else changes.set(key, seen);
-      return condition === undefined ? node : { ...node, conditions: [...node.conditions, condition] };
-    });
 }

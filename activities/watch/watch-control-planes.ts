@@ -3,9 +3,9 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { HealthReport } from '../../domain/state/control-plane-health.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { confirmHealth } from '../../domain/health/confirm-health.ts';
+import { confirmHealth, isSameHealth } from '../../domain/health/confirm-health.ts';
 import { findCommonCause } from '../../domain/health/common-cause.ts';
-import { isSameHealth, judgeControlPlane } from '../../domain/health/judge-control-plane.ts';
+import { judgeControlPlane } from '../../domain/health/judge-control-plane.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { ControlPlaneLook } from './look-at-control-plane.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
@@ -26,7 +26,6 @@ const sideBySide = 8;
 export type ListedCluster = { readonly name: string; /** True if the cluster's workflow reports no problem. */ readonly healthy: boolean };
 
 type Watched = {
-  readonly uid: string;
   /** The last report that the cluster's workflow received. */ readonly told: HealthReport;
   /** Health of the cluster according to the previous check. */ readonly seen?: HealthReport;
 };
@@ -66,27 +65,11 @@ export function createControlPlaneWatch(deps: {
     const before = watched.get(name);
     if (watched.has(name) && (before === undefined || (healthy && isWell(before.told)))) return before;
     const state = await deps.findCluster(name);
-    const quorumLost = state?.health?.quorumLost?.message;
-    const expiring = state?.health?.expiring?.certificates;
-    const uid = state?.identity.uid ?? '';
-    const told: HealthReport = {
-      uid,
-      lost: state?.health?.lost ?? [],
-      ...defined({
-        quorumLost,
-        expiring,
-        drift: state?.health?.drift,
-        nodes: state?.health?.nodes,
-        unseen: state?.health?.unseen,
-        returning: state?.health?.returning?.machines,
-        common: state?.health?.common,
-      }),
-    };
-    const seen = before?.uid === uid ? before.seen : undefined;
     // Until a cluster is created, its workflow steps notice problems themselves.
-    if (state !== undefined && state.phase !== 'Provisioned') return undefined;
-    const met = state === undefined || ![host, anyHost].includes(servingHost(state)) ? undefined : { uid, told, ...defined({ seen }) };
-    if (state !== undefined) watched.set(name, met);
+    if (state?.phase !== 'Provisioned') return undefined;
+    const seen = before?.told.uid === state.identity.uid ? before.seen : undefined;
+    const met = [host, anyHost].includes(servingHost(state)) ? { told: lastReport(state), ...defined({ seen }) } : undefined;
+    watched.set(name, met);
     return met;
   };
 
@@ -96,7 +79,7 @@ export function createControlPlaneWatch(deps: {
     const lookedAt = Date.now();
     const known = await meet(listed);
     if (known === undefined) return;
-    const record = await records.load(known.uid);
+    const record = await records.load(known.told.uid);
     if (record !== undefined) deps.met?.(record);
     if (record?.allocation === undefined || record.deletedAt !== undefined) {
       watched.delete(name);
@@ -107,33 +90,25 @@ export function createControlPlaneWatch(deps: {
     const seen = judgeControlPlane({ machines, desired }, facts, known.told);
     if (signal.aborted) return;
     const found = confirmHealth(known.told, { before: known.seen ?? known.told, seen });
-    const confirmed = {
-      ...found,
-      ...defined({
-        common: findCommonCause(
-          found,
-          [...watched.values()].flatMap((each) => each?.told ?? []),
-        ),
-      }),
-    };
+    const reports = [...watched.values()].flatMap((each) => each?.told ?? []);
+    const confirmed = { ...found, ...defined({ common: findCommonCause(found, reports) }) };
     if (!isSameHealth(confirmed, known.told)) await deps.tell(name, { ...confirmed, lookedAt });
-    watched.set(name, { uid: known.uid, told: confirmed, seen });
+    watched.set(name, { told: confirmed, seen });
   };
 
-  const orWarn = async (cluster: string, look: Promise<void>): Promise<void> => {
-    await look.catch((error: unknown) =>
-      deps.warn('the health check of a control plane failed to run', { cluster, error: describe(error) }),
+  const lookOrWarn = (listed: ListedCluster, signal: AbortSignal): Promise<void> =>
+    lookAt(listed, signal).catch((error: unknown) =>
+      deps.warn('the health check of a control plane failed to run', { cluster: listed.name, error: describe(error) }),
     );
-  };
 
   return {
     async lookAt({ name, uid }, signal) {
-      if (watched.has(name) && watched.get(name)?.uid !== uid) return;
+      if (watched.has(name) && watched.get(name)?.told.uid !== uid) return;
       // `healthy: true` lets the check reuse the cluster's cached health report instead of querying its workflow, if that report is clean.
       const listed = { name, healthy: true };
       for (const waitMs of looksAfterMs) {
         await delay(waitMs, undefined, { signal }).catch(() => undefined);
-        if (!signal.aborted) await orWarn(name, lookAt(listed, signal));
+        if (!signal.aborted) await lookOrWarn(listed, signal);
       }
     },
     async look(signal) {
@@ -142,12 +117,19 @@ export function createControlPlaneWatch(deps: {
       for (const name of watched.keys()) if (!names.has(name)) watched.delete(name);
       const lane = async (): Promise<void> => {
         for (let listed = waiting.shift(); listed !== undefined && !signal.aborted; listed = waiting.shift()) {
-          await orWarn(listed.name, lookAt(listed, signal));
+          await lookOrWarn(listed, signal);
         }
       };
       await Promise.all(Array.from({ length: sideBySide }, lane));
     },
   };
+}
+
+/** Returns the last report that a cluster's workflow has received, from what its state keeps of it. */
+function lastReport({ identity: { uid }, health }: ClusterState): HealthReport {
+  const { lost = [], quorumLost, expiring, returning, drift, nodes, unseen, common } = health ?? {};
+  const unwrapped = { quorumLost: quorumLost?.message, expiring: expiring?.certificates, returning: returning?.machines };
+  return { uid, lost, ...defined({ ...unwrapped, drift, nodes, unseen, common }) };
 }
 
 function isWell({ lost, quorumLost, drift, nodes, unseen }: HealthReport): boolean {
@@ -158,14 +140,32 @@ function describe(error: unknown): string {
   return scrub(error instanceof Error ? error.message : String(error));
 }
 
+type Loop = { readonly signal: AbortSignal; readonly failed: (reason: string) => void };
+type MachineEnds = (signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>;
+
 /** Checks all clusters periodically until the signal aborts. */
-export async function keepWatching(
-  watch: ControlPlaneWatch,
-  { signal, failed }: { readonly signal: AbortSignal; readonly failed: (reason: string) => void },
-): Promise<void> {
+export async function keepWatching(watch: ControlPlaneWatch, { signal, failed }: Loop): Promise<void> {
   while (!signal.aborted) {
     await watch.look(signal).catch((error: unknown) => failed(describe(error)));
     // An abort ends the delay early, and the loop's condition then ends the loop.
     await delay(lookEveryMs, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+/** Milliseconds to wait before subscribing to a Docker engine's events again after their stream has ended or failed. */
+const listenAgainMs = 5_000;
+
+/** Checks a cluster as soon as `ends` reports that one of its machines has stopped. The periodic check finds missed events. */
+export async function listenForEnds(
+  watch: ControlPlaneWatch,
+  { ends, signal, failed }: Loop & { readonly ends: MachineEnds },
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      for await (const cluster of ends(signal)) void watch.lookAt(cluster, signal);
+    } catch (error) {
+      if (!signal.aborted) failed(describe(error));
+    }
+    await delay(listenAgainMs, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -1,5 +1,14 @@
 import { defined } from '../../api/defined.ts';
-import type { HealthReport } from '../state/control-plane-health.ts';
+import { isApiSilent, type Drift, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
+import type { CertificateEnd } from '../state/expiring.ts';
+
+/** Identifies a finding of a health check across reports. Signals leave out their messages, which may change while the state stays. */
+const keyOf = {
+  lost: ({ name, state }: LostMachine) => `${name} ${state}`,
+  expiring: ({ kind, name, endsAt }: CertificateEnd) => `${kind} ${name} ${endsAt}`,
+  drift: ({ part, reason }: Drift) => `${part} ${reason}`,
+  nodes: ({ machine, signal }: NodeSignal) => `${machine} ${signal}`,
+};
 
 /**
  * Combines two successive checks of the health watch into a report. A finding appears or disappears only if both checks agree on it.
@@ -9,51 +18,44 @@ export function confirmHealth(
   told: HealthReport,
   { before, seen }: { readonly before: HealthReport; readonly seen: HealthReport },
 ): HealthReport {
-  const agree = <T>(of: (report: HealthReport) => readonly T[] | undefined, keyOf: (finding: T) => string): readonly T[] => {
-    const keys = (report: HealthReport): ReadonlySet<string> => new Set((of(report) ?? []).map(keyOf));
-    const [inTold, inBefore, inSeen] = [keys(told), keys(before), keys(seen)];
-    const there = (of(seen) ?? []).filter((finding) => inTold.has(keyOf(finding)) || inBefore.has(keyOf(finding)));
-    return [...there, ...(of(told) ?? []).filter((finding) => !inSeen.has(keyOf(finding)) && inBefore.has(keyOf(finding)))];
+  const agree = <T>(of: (report: HealthReport) => readonly T[] | undefined, key: (finding: T) => string): readonly T[] => {
+    const isIn = (report: HealthReport) => {
+      const keys = new Set(of(report)?.map(key));
+      return (finding: T) => keys.has(key(finding));
+    };
+    const [inTold, inBefore, inSeen] = [isIn(told), isIn(before), isIn(seen)];
+    const there = (of(seen) ?? []).filter((finding) => inTold(finding) || inBefore(finding));
+    return [...there, ...(of(told) ?? []).filter((finding) => !inSeen(finding) && inBefore(finding))];
   };
-  const [quorumLost] = agree(
-    ({ quorumLost: message }) => (message === undefined ? [] : [message]),
-    () => 'lost',
-  );
-  const [unseen] = agree(
-    ({ unseen: reason }) => (reason === undefined ? [] : [reason]),
-    () => 'unseen',
-  );
+  const agreeOnText = (field: 'quorumLost' | 'unseen'): string | undefined => {
+    const isInMost = [told, before, seen].filter((report) => report[field] !== undefined).length >= 2;
+    return isInMost ? (seen[field] ?? told[field]) : undefined;
+  };
+  const unseen = agreeOnText('unseen');
   return {
     uid: seen.uid,
-    lost: agree(
-      ({ lost }) => lost,
-      ({ name, state }) => `${name} ${state}`,
-    ),
+    lost: agree(({ lost }) => lost, keyOf.lost),
     ...defined({
-      quorumLost,
+      quorumLost: agreeOnText('quorumLost'),
       unseen,
       // Keeps the list of Machines whose kubelets have not reported yet, until a second check confirms that the API server is back.
       returning: unseen === undefined ? undefined : (seen.returning ?? told.returning),
-      expiring: unlessEmpty(
-        agree(
-          ({ expiring }) => expiring,
-          ({ kind, name, endsAt }) => `${kind} ${name} ${endsAt}`,
-        ),
-      ),
-      drift: unlessEmpty(
-        agree(
-          ({ drift }) => drift,
-          ({ part, reason }) => `${part} ${reason}`,
-        ),
-      ),
-      nodes: unlessEmpty(
-        agree(
-          ({ nodes }) => nodes,
-          ({ machine, signal }) => `${machine} ${signal}`,
-        ),
-      ),
+      expiring: unlessEmpty(agree(({ expiring }) => expiring, keyOf.expiring)),
+      drift: unlessEmpty(agree(({ drift }) => drift, keyOf.drift)),
+      nodes: unlessEmpty(agree(({ nodes }) => nodes, keyOf.nodes)),
     }),
   };
+}
+
+/** True if two reports have the same findings, whatever their messages are. */
+export function isSameHealth(a: HealthReport, b: HealthReport): boolean {
+  return fingerprint(a) === fingerprint(b);
+}
+
+function fingerprint(report: HealthReport): string {
+  const { uid, lost, expiring = [], drift = [], nodes = [], returning, quorumLost, unseen, common } = report;
+  const findings = [lost.map(keyOf.lost).sort(), expiring.map(keyOf.expiring), drift.map(keyOf.drift), nodes.map(keyOf.nodes).sort()];
+  return JSON.stringify([uid, findings, returning, [quorumLost, unseen, common].map((text) => text === undefined), isApiSilent(report)]);
 }
 
 /** Returns undefined for an empty list, because health reports leave out empty fields. */

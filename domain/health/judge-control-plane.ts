@@ -8,14 +8,7 @@ import type { CertificateEnd } from '../state/expiring.ts';
 import { unlessEmpty } from './confirm-health.ts';
 import { mergeDrift, type SeenPart } from './find-drift.ts';
 import { judgeNodes, type WatchedNode } from './judge-nodes.ts';
-import {
-  isApiSilent,
-  kubeletsReport,
-  wellAgain,
-  type HealthReport,
-  type LostMachine,
-  type NodeSignal,
-} from '../state/control-plane-health.ts';
+import { kubeletsReport, wellAgain, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
 
 /** Facts that the health watch has read about one cluster. It asks etcd only if the API server did not answer. */
 export type WatchedFacts = {
@@ -53,8 +46,8 @@ export function judgeControlPlane(
   const { machines } = cluster;
   const joined = joinedControlPlanes(machines);
   const lost = judgeMachines(machines, facts) ?? before.lost;
-  const quorum = judgeQuorum(joined, { facts, lost: lost.filter(({ name }) => joined.some((machine) => machine.name === name)) });
-  const quorumLost = quorum.known ? quorum.lost : before.quorumLost;
+  const lostMembers = lost.filter(({ name }) => joined.some((machine) => machine.name === name));
+  const quorumLost = judgeQuorum(joined.length, lostMembers, facts, before);
   const expiring = facts.expiring ?? before.expiring ?? [];
   const drift = mergeDrift(before.drift ?? [], facts.drift ?? []);
   const running = machines.filter(({ name }) => !lost.some((each) => each.name === name));
@@ -132,63 +125,23 @@ function judgeMachines(machines: readonly Machine[], { infrastructure }: Watched
   });
 }
 
-type Quorum = { readonly known: false } | { readonly known: true; readonly lost?: string };
-
-function judgeQuorum(joined: readonly Machine[], seen: { readonly facts: WatchedFacts; readonly lost: readonly LostMachine[] }): Quorum {
-  const {
-    facts: { apiServer, etcd },
-    lost,
-  } = seen;
-  if (apiServer.known && apiServer.value) return { known: true };
-  const members = etcd?.members;
+/** Returns why etcd has no majority; undefined if it has one. If the facts do not tell, the finding stays as it was `before`. */
+function judgeQuorum(
+  all: number,
+  lost: readonly LostMachine[],
+  { apiServer, etcd }: WatchedFacts,
+  before: HealthReport,
+): string | undefined {
+  if (apiServer.known && apiServer.value) return undefined;
+  const { members, refused = [] } = etcd ?? {};
   if (members !== undefined) {
-    return hasLostQuorum(members)
-      ? { known: true, lost: `etcd has lost its majority: ${describeMembership(countMembership(members))}` }
-      : { known: true };
+    return hasLostQuorum(members) ? `etcd has lost its majority: ${describeMembership(countMembership(members))}` : undefined;
   }
   // Without a majority no etcd member returns the member list. Members that could not be asked may be healthy, so only
   // those that are known to be down count.
-  const down = new Set([...lost.map(({ name }) => name), ...(etcd?.refused ?? [])]);
-  const [all, needed] = [joined.length, quorumOf(joined.length)];
-  if (all === 0 || all - down.size >= needed) return { known: false };
+  const down = new Set([...lost.map(({ name }) => name), ...refused]);
+  const needed = quorumOf(all);
+  if (all === 0 || all - down.size >= needed) return before.quorumLost;
   const stopped = lost.length === 0 ? '' : `${lost.length} of ${all} Machines do not run, `;
-  return { known: true, lost: `etcd has lost its majority: ${stopped}${down.size} of ${all} members do not answer, and ${needed} must` };
-}
-
-export function isSameHealth(a: HealthReport, b: HealthReport): boolean {
-  return (
-    a.uid === b.uid &&
-    listLost(a) === listLost(b) &&
-    (a.quorumLost === undefined) === (b.quorumLost === undefined) &&
-    listEnds(a) === listEnds(b) &&
-    listDrift(a) === listDrift(b) &&
-    listSignals(a) === listSignals(b) &&
-    (a.unseen === undefined) === (b.unseen === undefined) &&
-    isApiSilent(a) === isApiSilent(b) &&
-    a.returning?.join() === b.returning?.join() &&
-    (a.common === undefined) === (b.common === undefined)
-  );
-}
-
-/** Compares signals without their messages, because messages may change while the state stays the same. */
-function listSignals({ nodes = [] }: HealthReport): string {
-  return nodes
-    .map(({ machine, signal }) => `${machine} ${signal}`)
-    .toSorted()
-    .join('\n');
-}
-
-function listDrift({ drift = [] }: HealthReport): string {
-  return drift.map(({ part, reason }) => `${part} ${reason}`).join('\n');
-}
-
-function listEnds({ expiring = [] }: HealthReport): string {
-  return expiring.map(({ kind, name, endsAt }) => `${kind} ${name} ${endsAt}`).join('\n');
-}
-
-function listLost({ lost }: HealthReport): string {
-  return lost
-    .map(({ name, state }) => `${name} ${state}`)
-    .toSorted()
-    .join('\n');
+  return `etcd has lost its majority: ${stopped}${down.size} of ${all} members do not answer, and ${needed} must`;
 }

@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { NamedNode } from '../node/node-drift.ts';
-import { rulesOf } from '../remediation/rules.ts';
+import { actionFor, healthChecksOf, rulesOf } from '../remediation/rules.ts';
 import { nodeRegistered, wellAgain, type NodeSignal } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import type { NodeCondition, Observed } from '../state/observation.ts';
@@ -33,7 +33,7 @@ type Seen = Omit<NodeSignal, 'machine'>;
 function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: DesiredCluster): readonly Seen[] {
   const { name, phase, deletion } = machine;
   const rules = rulesOf(desired, ownerOf(machine));
-  const isActedOn = ({ signal }: Seen): boolean => (rules.get(signal)?.rung ?? 'ignore') !== 'ignore';
+  const isActedOn = ({ signal }: Seen): boolean => actionFor(desired, machine, signal) !== undefined;
   const isAskedFor = (seen: Seen): boolean => isActedOn(seen) || rules.get(seen.signal)?.taint !== undefined;
   if (node === undefined) {
     const gone = { signal: 'NodeGone', message: `the Node of Machine ${name} was deleted outside Slipway` };
@@ -47,17 +47,11 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   const faults = all.filter((seen) => isAskedFor(seen) || (seen.signal.startsWith('Ready=') && seen.signal !== nodeReady));
   if (phase === 'Running') return faults;
   // A Machine that is not Running yet gets signals only if a MachineHealthCheck selects it, because its join step waits for the Node.
-  if (!isChecked(machine, desired)) return [];
+  if (healthChecksOf(desired, ownerOf(machine)).length === 0) return [];
   return faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
 }
 
 const nodeReady = 'Ready=True';
-
-function isChecked(machine: Machine, { remediation }: DesiredCluster): boolean {
-  return (remediation?.healthChecks ?? []).some(({ owners }) =>
-    owners.some(({ role, name }) => role === machine.role && name === machine.owner),
-  );
-}
 
 function signalOf(node: string, { type, status, reason, message }: NodeCondition): Seen {
   const why = [reason, message].filter((part) => part !== '').join(': ');

@@ -5,7 +5,7 @@ import { withHealth } from '../state/forget-health.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import { joinedControlPlanes } from '../state/machine.ts';
-import { describeEnd, type CertificateEnd } from '../state/expiring.ts';
+import { describeEnd } from '../state/expiring.ts';
 import { isApiSilent, type ControlPlaneHealth, type HealthReport, type LostMachine } from '../state/control-plane-health.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
 
@@ -21,15 +21,8 @@ export function recordHealth(
   const next: ControlPlaneHealth = {
     lost: lost.map((machine) => known(machine) ?? { ...machine, since: now }),
     ...(quorumLost === undefined ? {} : { quorumLost: before?.quorumLost ?? { message: quorumLost, since: now } }),
-    ...(expiring === undefined
-      ? {}
-      : {
-          expiring:
-            isSameEnds(before?.expiring?.certificates, expiring) && before?.expiring !== undefined
-              ? before.expiring
-              : { certificates: expiring, since: before?.expiring?.since ?? now },
-        }),
     ...defined({
+      expiring: expiring && { certificates: expiring, since: before?.expiring?.since ?? now },
       common,
       unseen:
         unseen !== undefined && before?.unseen !== undefined && isApiSilent(before) === isApiSilent({ unseen }) ? before.unseen : unseen,
@@ -45,15 +38,15 @@ export function recordHealth(
   const isSame =
     next.lost.length === (before?.lost.length ?? 0) &&
     next.lost.every((machine) => before?.lost.includes(machine)) &&
-    next.quorumLost === before?.quorumLost &&
-    next.expiring === before?.expiring;
+    next.quorumLost === before?.quorumLost;
   return isSame && JSON.stringify(partsOf(next)) === JSON.stringify(partsOf(before))
     ? state
     : recordStorms(state, withConditionTaints(withHealth(state, next)), now);
 }
 
 function partsOf(health: ControlPlaneHealth | undefined): readonly unknown[] {
-  return [health?.drift, health?.nodes, health?.common, health?.unseen, health?.apiSilentSince, health?.returning];
+  const ends = health?.expiring?.certificates.map(({ name, endsAt }) => [name, endsAt]);
+  return [ends, health?.drift, health?.nodes, health?.common, health?.unseen, health?.apiSilentSince, health?.returning];
 }
 
 /**
@@ -62,12 +55,6 @@ function partsOf(health: ControlPlaneHealth | undefined): readonly unknown[] {
  */
 function isOvertaken({ operations }: ClusterState, lookedAt = Number.POSITIVE_INFINITY): boolean {
   return operations.some(({ phase, endedAt = 0 }) => phase === 'Succeeded' && endedAt >= lookedAt);
-}
-
-function isSameEnds(before: readonly CertificateEnd[] | undefined, now: readonly CertificateEnd[]): boolean {
-  return (
-    before?.length === now.length && before.every(({ name, endsAt }, index) => name === now[index]?.name && endsAt === now[index].endsAt)
-  );
 }
 
 /** Clears the health watch's report that etcd has lost its quorum, because the planner has since seen a quorum. */
@@ -92,18 +79,10 @@ export function healthConditions(state: ClusterState): readonly Condition[] {
   const controlPlanes = new Set(joinedControlPlanes(state.machines).map(({ name }) => name));
   const lost = lostMachines(state).filter(({ name }) => controlPlanes.has(name));
   const { quorumLost } = state.health ?? {};
+  const message = lost.map((machine) => describeLost(state, machine)).join('; ');
+  const since = Math.min(...lost.map((machine) => machine.since));
   return [
-    ...(lost.length === 0
-      ? []
-      : [
-          condition('MachinesPresent', 'False', {
-            reason: 'MachineLost',
-            message: lost.map((machine) => describeLost(state, machine)).join('; '),
-            since: Math.min(...lost.map(({ since }) => since)),
-          }),
-        ]),
-    ...(quorumLost === undefined
-      ? []
-      : [condition('EtcdHasQuorum', 'False', { reason: 'QuorumLost', message: quorumLost.message, since: quorumLost.since })]),
+    ...(lost.length === 0 ? [] : [condition('MachinesPresent', 'False', { reason: 'MachineLost', message, since })]),
+    ...(quorumLost === undefined ? [] : [condition('EtcdHasQuorum', 'False', { reason: 'QuorumLost', ...quorumLost })]),
   ];
 }

@@ -2,8 +2,7 @@ import type { Signal } from '../../api/remediation.ts';
 import { alertKey, type MachineAlert, type AlertReport } from '../state/alert.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
-import { ownerOf } from '../state/owner.ts';
-import { rulesOf } from './rules.ts';
+import { actionFor } from './rules.ts';
 import { bump } from '../state/update-state.ts';
 
 /**
@@ -28,12 +27,12 @@ export function currentAlerts(
     const { machine: name, signal, since } = alert;
     const machine = machines.find((each) => each.name === name);
     if (machine === undefined || machine.phaseSince > since || isUnconfirmed(state, alert)) return false;
-    const { rung = 'ignore' } = rulesOf(desired, ownerOf(machine)).get(signal) ?? {};
-    if (rung === 'ignore') return false;
+    const action = actionFor(desired, machine, signal);
+    if (action === undefined) return false;
     const hasRecovered = remediations.some(
       (each) => each.machine === name && each.phase === 'Recovered' && (each.endedAt ?? 0) + lagMs >= since,
     );
-    return !hasRecovered || rung !== 'restart';
+    return !hasRecovered || action !== 'restart';
   });
 }
 

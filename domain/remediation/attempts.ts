@@ -1,7 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { ownerOf, type Owner } from '../state/owner.ts';
-import type { Remediation } from '../state/remediation.ts';
 
 /**
  * How long a Machine must have been healthy so that a new failure counts as unrelated to the earlier ones
@@ -24,10 +23,7 @@ export function lastReplacement(state: ClusterState, owner: Owner): number | und
   return replacementsOf(state, owner).at(-1)?.at;
 }
 
-function replacementsOf(
-  { remediations = [] }: Pick<ClusterState, 'remediations'>,
-  owner: Owner,
-): readonly (Pick<Remediation, 'attempt'> & { readonly at: number })[] {
+function replacementsOf({ remediations = [] }: ClusterState, owner: Owner): readonly { readonly at: number; readonly attempt: number }[] {
   return remediations
     .filter((remediation) => remediation.owner.role === owner.role && remediation.owner.name === owner.name)
     .filter(({ phase }) => phase !== 'Recovered')

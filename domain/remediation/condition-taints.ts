@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { ownerOf } from '../state/owner.ts';
@@ -11,21 +10,13 @@ import { signalsOf } from './signals.ts';
  */
 export function withConditionTaints(state: ClusterState): ClusterState {
   const signals = Map.groupBy(signalsOf(state), ({ machine }) => machine);
-  const machines = state.machines.map((machine) => {
+  const machines = state.machines.map((machine): Machine => {
+    const { conditionTaints = [], ...rest } = machine;
     const taints = (signals.get(machine.name) ?? []).flatMap(
       ({ signal }) => rulesOf(state.desired, ownerOf(machine)).get(signal)?.taint ?? [],
     );
-    return isSame(machine.conditionTaints ?? [], taints) ? machine : withTaints(machine, taints);
+    if (JSON.stringify(conditionTaints) === JSON.stringify(taints)) return machine;
+    return taints.length === 0 ? rest : { ...rest, conditionTaints: taints };
   });
   return machines.every((machine, index) => machine === state.machines[index]) ? state : bump({ ...state, machines });
-}
-
-type Taints = NonNullable<Machine['conditionTaints']>;
-
-function withTaints({ conditionTaints: _before, ...machine }: Machine, taints: Taints): Machine {
-  return { ...machine, ...defined({ conditionTaints: taints.length === 0 ? undefined : taints }) };
-}
-
-function isSame(a: Taints, b: Taints): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
 }

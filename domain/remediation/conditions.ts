@@ -18,9 +18,14 @@ export function remediationConditions(state: ClusterState, machine: Machine, now
   if (first === undefined) return unconfirmedAlerts(state, machine);
   const { signal, since } = first;
   const message = signals.map((each) => each.message).join('; ');
+  const running = runningRemediation(state, machine.name);
+  const next =
+    running === undefined
+      ? { reason: 'Waiting', message: describeWait(state, machine, now) }
+      : { reason: 'InProgress', message: `${lastAction(running)}, operation ${running.operation}` };
   return [
     condition('HealthCheckSucceeded', 'False', { reason: signal.replace(/^alert\/|=/g, ''), message, since }),
-    condition('OwnerRemediated', 'False', describeNext(state, machine, now)),
+    condition('OwnerRemediated', 'False', next),
   ];
 }
 
@@ -31,22 +36,11 @@ function unconfirmedAlerts(state: ClusterState, { name }: Machine): readonly Con
   return [condition('HealthCheckSucceeded', 'True', { reason: 'AlertNotConfirmed', message })];
 }
 
-function describeNext(state: ClusterState, machine: Machine, now: number): { readonly reason: string; readonly message: string } {
-  const running = runningRemediation(state, machine.name);
-  if (running !== undefined) return { reason: 'InProgress', message: `${lastAction(running)}, operation ${running.operation}` };
-  if (!mayRemediate(state)) {
-    return {
-      reason: 'Waiting',
-      message: state.paused === undefined ? 'another operation changes the whole cluster' : 'the cluster is paused',
-    };
-  }
+function describeWait(state: ClusterState, machine: Machine, now: number): string {
+  if (!mayRemediate(state)) return state.paused === undefined ? 'another operation changes the whole cluster' : 'the cluster is paused';
   const decision = decideRemediation(state, machine, now);
-  if (decision.action !== 'wait') {
-    return {
-      reason: 'Waiting',
-      message: decision.action === 'none' ? 'no remediation rule applies to it' : `${decision.action} comes next`,
-    };
-  }
+  if (decision.action === 'none') return 'no remediation rule applies to it';
+  if (decision.action !== 'wait') return `${decision.action} comes next`;
   const until = decision.until === undefined ? '' : `; continues ${describeTimeLeft(decision.until, now)}`;
-  return { reason: 'Waiting', message: `${decision.reasons.join('; ')}${until}` };
+  return `${decision.reasons.join('; ')}${until}`;
 }

@@ -127,10 +127,9 @@ function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
     ({ scope, phase }) => phase !== 'Running' && scope?.some((part) => part.machine === machine.name),
   );
   if (own === undefined) return undefined;
+  const advice = own.phase === 'Blocked' ? `: slipway resume operation ${own.id} --retry continues it` : '';
   return {
-    reasons: [
-      `operation ${own.id} is ${own.phase}${own.phase === 'Blocked' ? `: slipway resume operation ${own.id} --retry continues it` : ''}`,
-    ],
+    reasons: [`operation ${own.id} is ${own.phase}${advice}`],
     waitsFor: `a person to decide about operation ${own.id}`,
     person: true,
   };

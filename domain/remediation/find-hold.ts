@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import type { RemediationAction, Signal } from '../../api/remediation.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { amountOf } from '../state/resolve-amount.ts';
@@ -129,12 +128,8 @@ function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted)
 }
 
 function forInstallation({ health }: ClusterState, { machine }: Wanted): Hold | undefined {
-  return health?.common === undefined
-    ? undefined
-    : {
-        reasons: [`${health.common}: ${goAhead(machine)}`],
-        waitsFor: 'most clusters of this installation to be healthy again',
-      };
+  if (health?.common === undefined) return undefined;
+  return { reasons: [`${health.common}: ${goAhead(machine)}`], waitsFor: 'most clusters of this installation to be healthy again' };
 }
 
 function goAhead({ name }: Machine): string {
@@ -222,7 +217,7 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
   const underWay = remediationsBeside(state, machine).length;
   if (underWay < most || isStart(wanted)) return undefined;
   return {
-    reasons: [`${underWay} of ${describeOwner(owner)} are being remediated, and maxInFlight is ${maxInFlight}`],
+    reasons: [`Slipway is already remediating ${underWay} of the Machines of ${describeOwner(owner)}, and maxInFlight is ${maxInFlight}`],
     waitsFor: 'one of these remediations to end',
   };
 }
@@ -260,11 +255,10 @@ function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number)
     };
   }
   const until = (lastReplacement(state, owner) ?? Number.NEGATIVE_INFINITY) + retryPeriodSeconds * 1000;
-  return before > 0 && until > now
-    ? {
-        reasons: [`retryPeriodSeconds: the next of ${describeOwner(owner)} is replaced later`],
-        waitsFor: `the end of retryPeriodSeconds, which is ${retryPeriodSeconds} s`,
-        ...defined({ until }),
-      }
-    : undefined;
+  if (before === 0 || until <= now) return undefined;
+  return {
+    reasons: [`a Machine of ${describeOwner(owner)} was replaced a short time ago, and retryPeriodSeconds delays the next replacement`],
+    waitsFor: `the end of retryPeriodSeconds, which is ${retryPeriodSeconds} s`,
+    until,
+  };
 }

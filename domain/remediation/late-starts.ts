@@ -5,20 +5,15 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { remediationOf } from '../state/remediation.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import type { SeenSignal } from './signals.ts';
-
-const signal = 'NodeStartupTimeout';
+import { healthChecksOf } from './rules.ts';
+import { ownerOf } from '../state/owner.ts';
 
 /**
  * Returns Machines without a Node, each with the time from which it is late according to nodeStartupTimeout. Only
  * Machines that a MachineHealthCheck selects are included. The time starts when the Machine's join starts, so a Machine
  * that waits for its turn is never late. If the join has to provision the Machine again, the time starts again after that.
  */
-export function lateStarts({
-  machines,
-  desired,
-  steps,
-  health,
-}: Pick<ClusterState, 'machines' | 'desired' | 'steps' | 'health'>): readonly SeenSignal[] {
+export function lateStarts({ machines, desired, steps, health }: ClusterState): readonly SeenSignal[] {
   const haveNodes = new Set((health?.nodes ?? []).map(({ machine }) => machine));
   const joinedAt = new Map(steps.flatMap((step) => (isJoin(step) ? [[step.machine, step.provisionedAt ?? step.startedAt] as const] : [])));
   return machines.flatMap((machine): readonly SeenSignal[] => {
@@ -26,14 +21,8 @@ export function lateStarts({
     const seconds = isStarting ? startupSeconds(desired, machine) : undefined;
     const begunAt = joinedAt.get(machine.name);
     if (seconds === undefined || begunAt === undefined) return [];
-    return [
-      {
-        machine: machine.name,
-        signal,
-        message: `Machine ${machine.name} has no Node ${seconds} s after its join began (nodeStartupTimeoutSeconds)`,
-        since: begunAt + seconds * 1000,
-      },
-    ];
+    const message = `Machine ${machine.name} has no Node ${seconds} s after its join began (nodeStartupTimeoutSeconds)`;
+    return [{ machine: machine.name, signal: 'NodeStartupTimeout', message, since: begunAt + seconds * 1000 }];
   });
 }
 
@@ -47,9 +36,8 @@ function isJoin({ kind, state, provisioning }: Step): boolean {
  * Returns the shortest nodeStartupTimeout of the Machine's health checks in seconds. Undefined: there is none, or all
  * are 0, which means no limit.
  */
-function startupSeconds({ remediation }: DesiredCluster, { owner, role }: Machine): number | undefined {
-  const checks = (remediation?.healthChecks ?? []).filter(({ owners }) => owners.some((each) => each.name === owner && each.role === role));
-  const limits = checks
+function startupSeconds(desired: DesiredCluster, machine: Machine): number | undefined {
+  const limits = healthChecksOf(desired, ownerOf(machine))
     .map(({ nodeStartupTimeoutSeconds = DEFAULT_REMEDIATION.nodeStartupTimeoutSeconds }) => nodeStartupTimeoutSeconds)
     .filter((seconds) => seconds > 0);
   return limits.length === 0 ? undefined : Math.min(...limits);

@@ -3,9 +3,10 @@ import { amountOf } from '../state/resolve-amount.ts';
 import { isHeldBack } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
-import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
+import { describeOwner, type Owner } from '../state/owner.ts';
 import { machinesToRemediate } from './signals.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { healthChecksOf } from './rules.ts';
 
 /**
  * Share of a pool that may be unhealthy at once. If there are more, they have a common cause, which remediating a Machine
@@ -33,9 +34,7 @@ export type UnhealthyLimit = {
  * Control planes have no built-in limit, because etcd's quorum decides there.
  */
 export function limitsFor(state: ClusterState, owner: Owner): readonly UnhealthyLimit[] {
-  const checks = (state.desired.remediation?.healthChecks ?? []).filter(
-    (check) => selects(check, owner) && (check.maxUnhealthy !== undefined || check.unhealthyRange !== undefined),
-  );
+  const checks = healthChecksOf(state.desired, owner).filter((check) => (check.maxUnhealthy ?? check.unhealthyRange) !== undefined);
   if (checks.length > 0) return checks.map((check) => countSelected(state, check));
   if (owner.role === 'control-plane') return [];
   const counted = count(state, (machine) => machine.role === 'worker' && machine.owner === owner.name);
@@ -43,12 +42,8 @@ export function limitsFor(state: ClusterState, owner: Owner): readonly Unhealthy
   return [{ of: describeOwner(owner), isFromManifest: false, ...counted, allowed: { min: 0, max } }];
 }
 
-function selects({ owners }: MachineHealthCheck, owner: Owner): boolean {
-  return owners.some(({ role, name }) => role === owner.role && name === owner.name);
-}
-
 function countSelected(state: ClusterState, check: MachineHealthCheck): UnhealthyLimit {
-  const counted = count(state, (machine) => selects(check, ownerOf(machine)));
+  const counted = count(state, (machine) => check.owners.some(({ role, name }) => role === machine.role && name === machine.owner));
   const { maxUnhealthy = '100%', unhealthyRange } = check;
   const allowed = unhealthyRange ?? { min: 0, max: amountOf(maxUnhealthy, counted.count, Math.floor) };
   return { of: `MachineHealthCheck ${check.name}`, isFromManifest: true, ...counted, allowed };

@@ -1,7 +1,14 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { BUILT_IN_RULES, type RemediationRule, type Signal } from '../../api/remediation.ts';
+import {
+  BUILT_IN_RULES,
+  type MachineHealthCheck,
+  type RemediationAction,
+  type RemediationRule,
+  type Signal,
+} from '../../api/remediation.ts';
 import { once } from '../state/once.ts';
-import type { Owner } from '../state/owner.ts';
+import { ownerOf, type Owner } from '../state/owner.ts';
+import type { Machine } from '../state/machine.ts';
 
 type Rules = ReadonlyMap<Signal, RemediationRule>;
 
@@ -9,21 +16,30 @@ type Rules = ReadonlyMap<Signal, RemediationRule>;
  * Returns the remediation rules for an owner's Machines, by signal. If MachineHealthChecks select the owner, they decide
  * which Node conditions count and for how long. Signals about missing Machines or Nodes always count.
  */
-export function rulesOf(desired: DesiredCluster, { role, name }: Owner): Rules {
-  return byOwner(desired)(`${role}/${name}`);
+export function rulesOf(desired: DesiredCluster, owner: Owner): Rules {
+  const known = knownRules(desired);
+  const key = `${owner.role}/${owner.name}`;
+  const rules = known.get(key) ?? findRules(desired, owner);
+  known.set(key, rules);
+  return rules;
 }
 
-const byOwner = once((desired: DesiredCluster) => {
-  const known = new Map<string, Rules>();
-  return (owner: string): Rules => {
-    const rules = known.get(owner) ?? findRules(desired, owner);
-    known.set(owner, rules);
-    return rules;
-  };
-});
+const knownRules = once((_desired: DesiredCluster) => new Map<string, Rules>());
 
-function findRules({ remediation = {} }: DesiredCluster, owner: string): Rules {
-  const checks = (remediation.healthChecks ?? []).filter(({ owners }) => owners.some(({ role, name }) => `${role}/${name}` === owner));
+/** Returns the action with which a Machine's remediation for a signal begins. Undefined: no rule acts on the signal. */
+export function actionFor(desired: DesiredCluster, machine: Machine, signal: Signal): RemediationAction | undefined {
+  const action = rulesOf(desired, ownerOf(machine)).get(signal)?.rung;
+  return action === 'ignore' ? undefined : action;
+}
+
+/** Returns the MachineHealthChecks that select an owner's Machines. */
+export function healthChecksOf({ remediation }: DesiredCluster, { role, name }: Owner): readonly MachineHealthCheck[] {
+  return (remediation?.healthChecks ?? []).filter(({ owners }) => owners.some((each) => each.role === role && each.name === name));
+}
+
+function findRules(desired: DesiredCluster, owner: Owner): Rules {
+  const { remediation = {} } = desired;
+  const checks = healthChecksOf(desired, owner);
   const builtIn = checks.length === 0 ? BUILT_IN_RULES : BUILT_IN_RULES.filter(({ signal }) => !isOfNode(signal));
   const rungs = toMap([...BUILT_IN_RULES, ...(remediation.rules ?? [])]);
   const checked = checks.flatMap(({ nodeConditions }) =>

@@ -1,10 +1,10 @@
 import type { Signal } from '../../api/remediation.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isStaying } from '../state/machine.ts';
+import { isStaying, type Machine } from '../state/machine.ts';
 import { ownerOf } from '../state/owner.ts';
 import { currentAlerts } from './alerts.ts';
-import { rulesOf } from './rules.ts';
+import { actionFor, rulesOf } from './rules.ts';
 
 export type SeenSignal = {
   readonly machine: string;
@@ -37,9 +37,7 @@ export function signalsOf(state: ClusterState): readonly SeenSignal[] {
 export function machinesToRemediate(state: ClusterState): ReadonlySet<string> {
   const signals = Map.groupBy(signalsOf(state), ({ machine }) => machine);
   if (signals.size === 0) return new Set();
-  const isActedUpon = (machine: ClusterState['machines'][number]): boolean => {
-    const rules = rulesOf(state.desired, ownerOf(machine));
-    return (signals.get(machine.name) ?? []).some(({ signal }) => (rules.get(signal)?.rung ?? 'ignore') !== 'ignore');
-  };
+  const isActedUpon = (machine: Machine) =>
+    signals.get(machine.name)?.some(({ signal }) => actionFor(state.desired, machine, signal) !== undefined);
   return new Set(state.machines.filter(isActedUpon).map(({ name }) => name));
 }

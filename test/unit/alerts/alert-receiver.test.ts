@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import type { Server } from 'node:http';
 import { join } from 'node:path';
-import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { receiveAlerts } from '../../../activities/alerts/alert-receiver.ts';
 import { createAlertTaker } from '../../../activities/alerts/take-alerts.ts';
 import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
@@ -13,10 +12,7 @@ import { wholeCluster } from '../domain/rollout/support/rolling.ts';
 
 const scratch = scratchOfFile();
 const tokenFile = join(scratch, 'token');
-const servers: Server[] = [];
 const startsAt = '2026-11-20T13:00:00.123456789+01:00';
-
-afterEach(() => servers.splice(0).forEach((server) => server.close()));
 
 type Sent = { readonly status?: 'firing' | 'resolved'; readonly startsAt?: string; readonly labels: Readonly<Record<string, string>> };
 
@@ -75,7 +71,7 @@ async function listen(answers: { readonly tell?: () => Promise<'told' | 'absent'
     { address: { host: '127.0.0.1', port: 0 }, tokenFile },
     { take, failed: (reason) => failures.push(reason) },
   );
-  servers.push(server);
+  onTestFinished(() => void server.close());
   const address = server.address();
   if (address === null || typeof address === 'string') throw new Error('no port');
   const url = `http://127.0.0.1:${address.port}/alerts`;
@@ -92,23 +88,12 @@ describe('webhook messages from Alertmanager', () => {
     const { post, told } = await listen();
     const first = { machine: 'w-1', signal: 'alert/KubeNodeNotReady', id: 'KubeNodeNotReady-w-1' };
     expect(await post(message(notReady('w-1'), notReady('w-2')))).toBe(200);
-    expect(told).toMatchObject([
-      [
-        'demo',
-        {
-          uid: 'uid-demo',
-          firing: [
-            {
-              ...first,
-              since: Date.UTC(2026, 10, 20, 12, 0, 0, 123),
-              message: 'alert KubeNodeNotReady: w-1 has been unready for more than 15 minutes.',
-            },
-            { machine: 'w-2' },
-          ],
-          resolved: [],
-        },
-      ],
-    ]);
+    const since = Date.UTC(2026, 10, 20, 12, 0, 0, 123);
+    const firing = [
+      { ...first, since, message: 'alert KubeNodeNotReady: w-1 has been unready for more than 15 minutes.' },
+      { machine: 'w-2' },
+    ];
+    expect(told).toMatchObject([['demo', { uid: 'uid-demo', firing, resolved: [] }]]);
     expect(await post(message(notReady('w-1', { status: 'resolved' }), notReady('w-2')))).toBe(200);
     expect(told[1]).toEqual(['demo', { uid: 'uid-demo', firing: [], resolved: [first] }]);
     expect(await post(message(notReady('w-1', { status: 'resolved' }), notReady('w-2')))).toBe(200);
@@ -175,19 +160,10 @@ describe('webhook messages from Alertmanager', () => {
   });
 
   test('asks Alertmanager to repeat a message if Temporal is unavailable', async () => {
-    const answers = [
-      Promise.reject(new Error('14 UNAVAILABLE: password: hunter2hunter2')),
-      Promise.resolve('absent' as const),
-      Promise.resolve('told' as const),
-    ];
-    answers[0]?.catch(() => undefined);
-    const { post, told, failures } = await listen({ tell: async () => answers.shift() ?? 'told' });
-    expect([
-      await post(message(notReady('w-1'))),
-      await post(message(notReady('w-1'))),
-      await post(message(notReady('w-1'))),
-      await post(message(notReady('w-1'))),
-    ]).toEqual([503, 200, 200, 200]);
+    const tell = vi.fn<() => Promise<'told' | 'absent'>>(async () => 'told');
+    tell.mockRejectedValueOnce(new Error('14 UNAVAILABLE: password: hunter2hunter2')).mockResolvedValueOnce('absent');
+    const { post, told, failures } = await listen({ tell });
+    for (const status of [503, 200, 200, 200]) expect(await post(message(notReady('w-1')))).toBe(status);
     expect(told).toHaveLength(2);
     expect(failures).toEqual([expect.stringMatching(/^14 UNAVAILABLE: (?!.*hunter2)/)]);
   });

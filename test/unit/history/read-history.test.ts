@@ -1,62 +1,46 @@
-import { beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { createHistoryActivities } from '../../../activities/history-activities.ts';
 import { ClusterNotFoundError, RevisionNotFoundError } from '../../../activities/request-errors.ts';
-import { createClusterRecords, type ClusterRecords } from '../../../activities/store/cluster-records.ts';
+import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { desired } from '../domain/support/clusters.ts';
 import { sampleEntry, sampleRecord } from '../../integration/store/sample-records.ts';
-import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
+import { scratchOfFile } from '../../scratch.ts';
 
-let records: ClusterRecords;
-let uids: readonly string[] = [];
-let read: ReturnType<typeof createHistoryActivities>['readHistory'];
-let revisions: ReturnType<typeof createHistoryActivities>['readRevisions'];
+// A real store in which cluster "demo" was created, deleted with its secrets, and created again. The tests only read it.
+const directory = scratchOfFile();
+const store = await openFileStore(`${directory}/store`);
+const secrets = createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(`${directory}/key.json`)) });
+const records = createClusterRecords(store);
+const history = createHistoryActivities({ records });
 
-/** Opens a real store in which cluster "demo" was created, deleted with its secrets, and created again. */
-beforeEach(async () => {
-  const directory = await temporaryDirectory();
-  const store = await openFileStore(`${directory}/store`);
-  const secrets = createClusterSecrets({ store, box: createSecretBox(await loadStoreKey(`${directory}/key.json`)) });
-  records = createClusterRecords(store);
-  const activities = createHistoryActivities({ records });
-  read = (request) => activities.readHistory(request);
-  revisions = (request) => activities.readRevisions(request);
-  const make = async (entry: string): Promise<string> => {
-    const uid = await records.reserveUid('demo');
-    await records.save(sampleRecord({ installation: store.id, version: 1, uid }));
-    await records.appendJournal(uid, sampleEntry(`${entry}/accepted`), sampleEntry(`${entry}/step`));
-    return uid;
-  };
-  const first = await make('first');
-  await records.markDeleted(first, 5_000);
-  await secrets.deleteAll(first);
-  await records.appendJournal(first, sampleEntry('first/ended'));
-  uids = [first, await make('second')];
-  await records.reserveUid('reserved');
-});
+async function create(entry: string): Promise<string> {
+  const uid = await records.reserveUid('demo');
+  await records.save(sampleRecord({ installation: store.id, version: 1, uid }));
+  await records.appendJournal(uid, sampleEntry(`${entry}/accepted`), sampleEntry(`${entry}/step`));
+  return uid;
+}
 
-const at = (revision: number, replicas: number) => ({
-  desired: { ...desired(replicas), name: 'demo' },
-  actor: 'ada',
-  reason: `reason ${revision}`,
-  at: revision,
-});
-const current = { revision: 3, desired: { ...desired(5), name: 'demo' } };
+const first = await create('first');
+await records.markDeleted(first, 5_000);
+await secrets.deleteAll(first);
+await records.appendJournal(first, sampleEntry('first/ended'));
+const second = await create('second');
+await records.reserveUid('reserved');
+for (const [index, replicas] of [1, 3, 5].entries()) {
+  const revision = index + 1;
+  await records.saveRevision(second, revision, { desired: desired(replicas), actor: 'ada', reason: `reason ${revision}`, at: revision });
+}
+
+const current = { revision: 3, desired: desired(5) };
 
 describe("reading a cluster's revisions", () => {
-  beforeEach(async () => {
-    const uid = uids[1] ?? '';
-    await records.saveRevision(uid, 1, at(1, 1));
-    await records.saveRevision(uid, 2, at(2, 3));
-    await records.saveRevision(uid, 3, at(3, 5));
-  });
-
   test('lists each revision with its reason and changes', async () => {
-    const answer = await revisions({ name: 'demo' });
-    expect(answer.uid).toBe(uids[1]);
+    const answer = await history.readRevisions({ name: 'demo' });
+    expect(answer.uid).toBe(second);
     expect(answer.revisions.map(({ revision, reason, changes }) => [revision, reason, changes.length])).toEqual([
       [1, 'reason 1', 0],
       [2, 'reason 2', 1],
@@ -66,25 +50,24 @@ describe("reading a cluster's revisions", () => {
   });
 
   test('returns the revision that an undo restores', async () => {
-    expect((await revisions({ name: 'demo', undo: { current } })).undo).toMatchObject({ revision: 2 });
-    expect((await revisions({ name: 'demo', undo: { current, toRevision: 1 } })).undo).toMatchObject({
+    expect((await history.readRevisions({ name: 'demo', undo: { current } })).undo).toMatchObject({ revision: 2 });
+    expect((await history.readRevisions({ name: 'demo', undo: { current, toRevision: 1 } })).undo).toMatchObject({
       revision: 1,
       desired: { controlPlane: { replicas: 1 } },
     });
   });
 
   test('fails for a revision that does not exist, and lists the existing ones', async () => {
-    const missing = revisions({ name: 'demo', undo: { current, toRevision: 7 } });
+    const missing = history.readRevisions({ name: 'demo', undo: { current, toRevision: 7 } });
     await expect(missing).rejects.toThrow(RevisionNotFoundError);
     await expect(missing).rejects.toThrow('cluster demo: there is no revision 7; there are 1, 2, 3');
-    await expect(revisions({ name: 'nobody' })).rejects.toThrow(ClusterNotFoundError);
+    await expect(history.readRevisions({ name: 'nobody' })).rejects.toThrow(ClusterNotFoundError);
   });
 });
 
 describe("reading a cluster's history", () => {
   test('reads the newest cluster with that name, and lists the earlier ones', async () => {
-    const [first, second] = uids;
-    const page = await read({ name: 'demo', limit: 10 });
+    const page = await history.readHistory({ name: 'demo', limit: 10 });
     expect(page.uid).toBe(second);
     expect(page.entries.map(({ id }) => id)).toEqual(['second/accepted', 'second/step']);
     expect(page.clusters).toEqual([
@@ -94,7 +77,7 @@ describe("reading a cluster's history", () => {
   });
 
   test('reads the journal of a deleted cluster, which stays when its secrets are removed', async () => {
-    const page = await read({ name: 'demo', uid: uids[0] ?? '', limit: 2 });
+    const page = await history.readHistory({ name: 'demo', uid: first, limit: 2 });
     expect(page.entries.map(({ id }) => id)).toEqual(['first/step', 'first/ended']);
     expect(page.from).toBe(1);
   });
@@ -104,7 +87,7 @@ describe("reading a cluster's history", () => {
     [{ name: 'reserved' }, 'the store has no record of cluster reserved'],
     [{ name: 'demo', uid: 'uid-of-another' }, 'the store has no record of cluster demo with the UID uid-of-another'],
   ])('fails for the unknown cluster %j', async (wanted, message) => {
-    const failure = read({ ...wanted, limit: 1 });
+    const failure = history.readHistory({ ...wanted, limit: 1 });
     await expect(failure).rejects.toThrow(ClusterNotFoundError);
     await expect(failure).rejects.toThrow(message);
   });

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { describeNotices } from '../../../cli/render/notices.ts';
-import { withOperation } from '../../../domain/state/update-state.ts';
-import { currentOperation, type ClusterState } from '../../../domain/state/cluster-state.ts';
+import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { currentNotices, decideNotices, recordDelivery, recordNotices } from '../../../domain/notices/decide-notices.ts';
 import type { Notice, ToldNotice } from '../../../domain/state/notice.ts';
 import { acceptedCluster, now, step } from '../domain/support/clusters.ts';
@@ -69,15 +68,10 @@ describe("a cluster's current notifications", () => {
 
 describe('delivery of notices', () => {
   const state = recordNotices(acceptedCluster(), [{ ...blocked, delivery: 'underWay' }]);
+  const about = { kind: blocked.kind, subject: blocked.subject, since: now };
 
   test('the result of a delivery is stored with its notice and shown', () => {
-    const failed = recordDelivery(state, {
-      kind: 'Blocked',
-      subject: blocked.subject,
-      since: now,
-      delivery: 'failed',
-      problem: 'it answered 500',
-    });
+    const failed = recordDelivery(state, { ...about, delivery: 'failed', problem: 'it answered 500' });
     expect(describeNotices(failed.notices ?? [], now + 60_000)).toEqual(['', 'Blocked for 60s: could not be sent: it answered 500']);
     expect(failed.version).toBe(state.version + 1);
   });
@@ -91,7 +85,7 @@ describe('delivery of notices', () => {
   });
 
   test('ignores the result of a delivery whose notice has ended or is another one', () => {
-    const report = { kind: 'Blocked', subject: blocked.subject, since: now + 1, delivery: 'delivered' } as const;
+    const report = { ...about, since: now + 1, delivery: 'delivered' } as const;
     expect(recordDelivery(state, report)).toBe(state);
     expect(recordDelivery(acceptedCluster(), { ...report, since: now })).toEqual(acceptedCluster());
     expect(describeNotices([], now)).toEqual([]);
@@ -99,7 +93,6 @@ describe('delivery of notices', () => {
 
   test('does not change the state if the notices are the same', () => {
     expect(recordNotices(state, state.notices ?? [])).toBe(state);
-    const operation = currentOperation(state);
-    expect(operation === undefined ? undefined : recordNotices(withOperation(state, operation), []).notices).toBeUndefined();
+    expect(recordNotices(state, []).notices).toBeUndefined();
   });
 });

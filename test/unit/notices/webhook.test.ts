@@ -1,8 +1,9 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { createNoticeActivities } from '../../../activities/notice-activities.ts';
 import type { Webhook } from '../../../activities/webhook/webhook.ts';
 import type { Notice } from '../../../domain/state/notice.ts';
@@ -11,34 +12,19 @@ import { listen } from '../../listen.ts';
 import { scratchOfFile } from '../../scratch.ts';
 
 const scratch = scratchOfFile();
-const servers: Server[] = [];
-
-afterEach(() => servers.splice(0).forEach((server) => server.close()));
-
-type Received = {
-  readonly method: string;
-  readonly path: string;
-  readonly authorization: string | undefined;
-  readonly type: string | undefined;
-  readonly body: string;
-};
 
 /** Starts a local server that gives these answers one by one and records its requests. */
 async function startReceiver(...answers: readonly ((response: ServerResponse) => void)[]) {
-  const received: Received[] = [];
-  const server = createServer((request: IncomingMessage, response) => {
-    let body = '';
-    request.on('data', (chunk: Buffer) => (body += chunk.toString()));
-    request.on('end', () => {
-      const { method = '', url: path = '', headers } = request;
+  const received: (Pick<IncomingMessage, 'method' | 'url' | 'headers'> & { readonly body: string })[] = [];
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
       answers[received.length]?.(response);
-      received.push({ method, path, authorization: headers.authorization, type: headers['content-type'], body });
-      response.end();
+      received.push({ method: request.method, url: request.url, headers: request.headers, body });
+      return response.end();
     });
   });
-  servers.push(server);
-  const port = await listen(server);
-  return { received, url: `http://127.0.0.1:${port}/hooks/T0P-S3CRET` };
+  onTestFinished(() => void server.close());
+  return { server, received, url: `http://127.0.0.1:${await listen(server)}/hooks/T0P-S3CRET` };
 }
 
 const status =
@@ -78,7 +64,8 @@ describe('the webhook for notifications', () => {
     expect(await result).toEqual({ delivery: 'delivered' });
     expect(counted).toEqual(['Blocked delivered']);
     const [got] = received;
-    expect(got).toMatchObject({ method: 'POST', path: '/hooks/T0P-S3CRET', authorization: 'Bearer abc123', type: 'application/json' });
+    const headers = { authorization: 'Bearer abc123', 'content-type': 'application/json' };
+    expect(got).toMatchObject({ method: 'POST', url: '/hooks/T0P-S3CRET', headers });
     expect(JSON.parse(got?.body ?? '')).toEqual({
       schemaVersion: 1,
       text: expect.stringMatching(
@@ -109,10 +96,7 @@ describe('the webhook for notifications', () => {
   ])('that answers %i is called again only if that may help, and the error does not show its address', async (code, name) => {
     const { url } = await startReceiver(status(code));
     const { result, counted } = send({ url });
-    const error = await result.then(
-      () => undefined,
-      (thrown: unknown) => thrown,
-    );
+    const error = await result.catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({ name, message: expect.stringContaining(`answered ${code}`) });
     expect(String(error)).not.toContain('T0P-S3CRET');
     expect(counted).toEqual(['Blocked failed']);
@@ -138,8 +122,8 @@ describe('the webhook for notifications', () => {
   });
 
   test("that cannot be reached causes an error with the network's error code", async () => {
-    const { url } = await startReceiver();
-    await new Promise((resolve) => servers.splice(0)[0]?.close(resolve));
+    const { url, server } = await startReceiver();
+    await new Promise((resolve) => server.close(resolve));
     await expect(send({ url }).result).rejects.toMatchObject({
       name: 'WebhookFailedError',
       message: expect.stringMatching(/^the webhook at http:\/\/127.0.0.1:\d+ did not answer: ECONNREFUSED\./),

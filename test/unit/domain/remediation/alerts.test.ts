@@ -1,25 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { beginRemediations } from '../../../../domain/commands/remediate.ts';
-import { decideRemediation, nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
+import { nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 import { alertedMachines } from '../../../../domain/remediation/find-alerted.ts';
-import { defined } from '../../../../api/defined.ts';
 import { remediationConditions } from '../../../../domain/remediation/conditions.ts';
 import { recordAlerts } from '../../../../domain/remediation/alerts.ts';
 import { signalsOf } from '../../../../domain/remediation/signals.ts';
 import type { AlertReport, MachineAlert } from '../../../../domain/state/alert.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { Remediation } from '../../../../domain/state/remediation.ts';
-import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
+import { wholeCluster } from '../rollout/support/rolling.ts';
 import { machine, now } from '../support/clusters.ts';
+import { decide, minute, restarted, second, tells, withCheck } from './support/unhealthy.ts';
 
-const second = 1000;
-const minute = 60 * second;
 const atRest = wholeCluster(3, 5);
-/** A cluster in which the worker's own health checks confirm the alert. */
-const silent: ClusterState = {
-  ...atRest,
-  health: { lost: [], nodes: [{ machine: 'w-1', signal: 'Ready=False', message: 'Node w-1: Ready is False', since: now }] },
-};
+
+/** Health of a cluster in which the worker's own checks confirm that w-1 is not Ready. */
+const health = tells('Ready=False', 'w-1');
 
 const alert = (signal: string, of: string, since = now, id = '1'): MachineAlert => ({
   machine: of,
@@ -31,12 +26,6 @@ const alert = (signal: string, of: string, since = now, id = '1'): MachineAlert 
 const report = (change: Partial<AlertReport>): AlertReport => ({ uid: atRest.identity.uid, firing: [], resolved: [], ...change });
 const hear = (state: ClusterState, change: Partial<AlertReport>, at = now): ClusterState => recordAlerts(state, report(change), at);
 
-function decide(state: ClusterState, name: string, at = now) {
-  const found = state.machines.find((each) => each.name === name);
-  if (found === undefined) throw new Error(`the example has no ${name}`);
-  return decideRemediation(state, found, at);
-}
-
 describe('alerts from Alertmanager', () => {
   test.each([
     ['alert/KubeNodeNotReady', 'restart'],
@@ -45,19 +34,19 @@ describe('alerts from Alertmanager', () => {
     ['alert/NodeRAIDDiskFailure', 'breakfix'],
     ['alert/NodeClockSkewDetected', 'none'],
   ])('the remediation for the signal %s begins with %s', (signal, action) => {
-    const seen = signal.startsWith('alert/KubeNode') ? silent : atRest;
-    expect(decide(hear(seen, { firing: [alert(signal, 'w-1')] }), 'w-1').action).toBe(action);
+    const seen = signal.startsWith('alert/KubeNode') ? { ...atRest, health } : atRest;
+    expect(decide(hear(seen, { firing: [alert(signal, 'w-1')] }), 'w-1', now).action).toBe(action);
   });
 
   test("an alert that Slipway's own check does not confirm is recorded, but repairs nothing", () => {
     const ready = hear(atRest, { firing: [alert('alert/KubeNodeNotReady', 'w-1')] });
     const rules = [{ signal: 'alert/KubeNodeNotReady', rung: 'reprovision', afterSeconds: 0 }] as const;
     const eager = { ...ready, desired: { ...ready.desired, remediation: { rules } } };
-    expect([decide(ready, 'w-1').action, decide(eager, 'w-1').action]).toEqual(['none', 'none']);
+    expect([decide(ready, 'w-1', now).action, decide(eager, 'w-1', now).action]).toEqual(['none', 'none']);
     expect(remediationConditions(ready, machine('w-1', 'Running'), now)).toMatchObject([
       { type: 'HealthCheckSucceeded', status: 'True', reason: 'AlertNotConfirmed', message: expect.stringContaining('KubeNodeNotReady') },
     ]);
-    expect(decide({ ...eager, ...defined({ health: silent.health }) }, 'w-1').action).toBe('reprovision');
+    expect(decide({ ...eager, health }, 'w-1', now).action).toBe('reprovision');
   });
 
   test('a repeated alert changes nothing, and a resolved one is removed without others of its name', () => {
@@ -95,28 +84,13 @@ describe('alerts from Alertmanager', () => {
     expect(alerts.at(-1)?.id).toBe('999');
   });
 
-  const recovered: Remediation = {
-    machine: 'w-1',
-    owner: poolOwner,
-    operation: 'demo-repair-2',
-    signal: 'Ready=Unknown',
-    message: '',
-    since: now,
-    attempt: 1,
-    phase: 'Recovered',
-    tried: [{ rung: 'restart', at: now, endedAt: now + minute }],
-    endedAt: now + minute,
-  };
+  const recovered = restarted('w-1', now, now + minute);
 
   test('an alert from before the end of a successful restart causes no repair, but a newer one does', () => {
     const repaired = { ...atRest, remediations: [recovered] };
     const stale = hear(repaired, { firing: [alert('alert/KubeNodeNotReady', 'w-1', now + 30 * second)] }, now + 5 * minute);
     expect(decide(stale, 'w-1', now + 5 * minute).action).toBe('none');
-    const next = hear(
-      { ...repaired, ...defined({ health: silent.health }) },
-      { firing: [alert('alert/KubeNodeNotReady', 'w-1', now + 20 * minute)] },
-      now + 20 * minute,
-    );
+    const next = hear({ ...repaired, health }, { firing: [alert('alert/KubeNodeNotReady', 'w-1', now + 20 * minute)] }, now + 20 * minute);
     expect(decide(next, 'w-1', now + 21 * minute)).toMatchObject({
       action: 'reprovision',
       reasons: [expect.any(String), 'it was restarted less than an hour ago'],
@@ -135,12 +109,9 @@ describe('alerts from Alertmanager', () => {
   });
 
   test('for alerts based on Node conditions, a MachineHealthCheck decides how long the condition may last', () => {
-    const healthChecks = [
-      { name: 'check', owners: [poolOwner], nodeConditions: [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 3600 }] },
-    ] as const;
-    const checked = { ...atRest, desired: { ...atRest.desired, remediation: { healthChecks } } };
-    expect(decide(hear(checked, { firing: [alert('alert/KubeNodeNotReady', 'w-1')] }), 'w-1').action).toBe('none');
-    expect(decide(hear(checked, { firing: [alert('alert/NodeRAIDDegraded', 'w-1')] }), 'w-1').action).toBe('breakfix');
+    const checked = withCheck(atRest, { nodeConditions: [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 3600 }] });
+    expect(decide(hear(checked, { firing: [alert('alert/KubeNodeNotReady', 'w-1')] }), 'w-1', now).action).toBe('none');
+    expect(decide(hear(checked, { firing: [alert('alert/NodeRAIDDegraded', 'w-1')] }), 'w-1', now).action).toBe('breakfix');
   });
 });
 

@@ -10,68 +10,46 @@ import { decideRemediation, nextRemediation } from '../../../../domain/remediati
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { ControlPlaneHealth } from '../../../../domain/state/control-plane-health.ts';
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
-import { lastAction, phaseDuring, type Remediation } from '../../../../domain/state/remediation.ts';
+import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
-import type { Operation } from '../../../../domain/state/operation.ts';
 import { accepted, machine as machineNamed, now, step } from '../support/clusters.ts';
-
-const second = 1000;
-const minute = 60 * second;
-
-const stopped = (...names: readonly string[]): ControlPlaneHealth => ({
-  lost: names.map((name) => ({ name, state: 'stopped', since: now })),
-});
-const lostFor = (name: string): ControlPlaneHealth => ({ lost: [{ name, state: 'absent', since: now }] });
-const tellsNodes = (signal: string, ...names: readonly string[]) => ({
-  nodes: names.map((machine) => ({ machine, signal, message: `${machine}: ${signal}`, since: now })),
-});
-const tells = (signal: string, ...names: readonly string[]): ControlPlaneHealth => ({ lost: [], ...tellsNodes(signal, ...names) });
-
-function decide(state: ClusterState, name: string, at = now + 20 * second) {
-  const machine = state.machines.find((each) => each.name === name);
-  if (machine === undefined) throw new Error(`the example has no ${name}`);
-  return decideRemediation(state, machine, at);
-}
+import {
+  absent,
+  afterReplacements,
+  decide,
+  minute,
+  remediation,
+  reportSilent,
+  restarted,
+  second,
+  stopped,
+  tells,
+  withCheck,
+} from './support/unhealthy.ts';
+import { defined } from '../../../../api/defined.ts';
+import { startOperation } from '../../../../domain/state/accept-command.ts';
 
 const withPhases = (phases: Readonly<Record<string, MachinePhase>>): ClusterState => ({
   ...atRest,
   machines: atRest.machines.map((machine) => ({ ...machine, phase: phases[machine.name] ?? machine.phase })),
 });
 
-function remediation(machine: string, tried: Remediation['tried'], ended?: Pick<Remediation, 'endedAt' | 'phase'>): Remediation {
-  return {
-    machine,
-    owner: poolOwner,
-    operation: 'demo-repair-2',
-    signal: 'Ready=Unknown',
-    message: '',
-    since: now,
-    attempt: 1,
-    phase: tried.at(-1)?.endedAt === undefined ? phaseDuring(lastAction({ tried })) : 'Waiting',
-    tried,
-    ...ended,
-  };
-}
-
 const atRest = wholeCluster(3, 5);
+const helped = restarted('w-1', now - 50 * minute, now - 49 * minute);
+const failed = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + second, notHelped: 'its kubelet does not start' }]);
+const quorumLost = { message: 'etcd has lost its majority', since: now };
+const skipRemediation = { 'cluster.x-k8s.io/skip-remediation': '' };
+
 const goneAfter = (state: ClusterState, ms: number): readonly string[] =>
   beginRemediations(state, now + ms)
     .machines.filter(({ deletion }) => deletion !== undefined)
     .map(({ name }) => name);
-const operationOf = (id: string): Operation => ({
-  id,
-  verb: 'scale',
-  phase: 'Running',
-  actor: 'ada@laptop',
-  onFailure: 'block',
-  startedAt: now,
-});
 
 describe('deciding on the remediation of a Machine', () => {
   test.each<readonly [string, Partial<ClusterState>, string, string, RegExp]>([
     ['starts a Machine that was switched off', { health: stopped('w-1') }, 'w-1', 'restart', /is stopped/],
     ['restarts a Machine whose kubelet is silent', { health: tells('Ready=Unknown', 'w-1') }, 'w-1', 'restart', /Ready=Unknown/],
-    ['replaces a Machine that is gone', { health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } }, 'w-1', 'reprovision', /gone/],
+    ['replaces a Machine that is gone', { health: absent('w-1') }, 'w-1', 'reprovision', /gone/],
     [
       'replaces a Machine whose Node was deleted, because a restart would not restore its labels',
       { health: tells('NodeGone', 'w-1') },
@@ -101,25 +79,16 @@ describe('deciding on the remediation of a Machine', () => {
   });
 
   test('a Machine is replaced if a restart failed or helped for less than an hour', () => {
-    const failed = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + second, notHelped: 'its kubelet does not start' }]);
     const state = { ...atRest, health: stopped('w-1') };
     expect(decide({ ...state, remediations: [failed] }, 'w-1')).toMatchObject({
       action: 'reprovision',
       reasons: [expect.any(String), 'a restart has not helped: its kubelet does not start'],
-    });
-    const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
-      endedAt: now - 49 * minute,
-      phase: 'Recovered',
     });
     expect(decide({ ...state, remediations: [helped] }, 'w-1')).toMatchObject({ action: 'reprovision' });
     expect(decide({ ...state, remediations: [helped] }, 'w-1', now + 12 * minute)).toMatchObject({ action: 'restart' });
   });
 
   test('a Node that becomes unreachable again within an hour of a restart gets one more minute before its Machine is replaced', () => {
-    const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
-      endedAt: now - 49 * minute,
-      phase: 'Recovered',
-    });
     const state = { ...atRest, health: tells('Ready=Unknown', 'w-1'), remediations: [helped] };
     expect(decide(state, 'w-1')).toMatchObject({ action: 'wait', until: now + minute });
     expect(decide(state, 'w-1', now + minute)).toMatchObject({ action: 'reprovision' });
@@ -131,27 +100,19 @@ describe('deciding on the remediation of a Machine', () => {
     ['if it was switched off again', {}, stopped('w-1')],
   ])('a server has five minutes to boot before it is replaced, %s', (_when, result, health) => {
     const machines = atRest.machines.map((machine) => ({ ...machine, infrastructure: { extraMounts: [], ssh: {} } }));
-    const state = {
-      ...atRest,
-      machines,
-      health,
-      remediations: [remediation('w-1', [{ rung: 'restart', at: now, endedAt: now, ...result }])],
-    };
+    const remediations = [remediation('w-1', [{ rung: 'restart', at: now, endedAt: now, ...result }])];
+    const state = { ...atRest, machines, health, remediations };
     expect(decide(state, 'w-1', now + 2 * minute)).toMatchObject({ action: 'wait', until: now + 5 * minute });
     expect(decide(state, 'w-1', now + 5 * minute)).toMatchObject({ action: 'reprovision' });
   });
 
   test('a Machine that fails again soon is replaced without a grace period if a second symptom confirms the fault', () => {
-    const helped = remediation('w-1', [{ rung: 'restart', at: now - 50 * minute, endedAt: now - 49 * minute }], {
-      endedAt: now - 49 * minute,
-      phase: 'Recovered',
-    });
     const state = { ...atRest, remediations: [helped] };
-    expect(decide({ ...state, health: { ...stopped('w-1'), ...tellsNodes('Ready=Unknown', 'w-1') } }, 'w-1')).toMatchObject({
+    expect(decide({ ...state, health: { ...stopped('w-1'), nodes: tells('Ready=Unknown', 'w-1').nodes } }, 'w-1')).toMatchObject({
       action: 'reprovision',
       signal: { signal: 'MachineStopped' },
     });
-    const broken = [...tellsNodes('Ready=Unknown', 'w-1').nodes, ...tellsNodes('ReadonlyFilesystem=True', 'w-1').nodes];
+    const broken = [...tells('Ready=Unknown', 'w-1').nodes, ...tells('ReadonlyFilesystem=True', 'w-1').nodes];
     expect(decide({ ...state, health: { lost: [], nodes: broken } }, 'w-1')).toMatchObject({
       action: 'breakfix',
       signal: { signal: 'ReadonlyFilesystem=True' },
@@ -159,27 +120,14 @@ describe('deciding on the remediation of a Machine', () => {
   });
 
   test('symptoms that date from before the end of a repair get time to disappear', () => {
-    const recovered = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + 10 * second }], {
-      endedAt: now + 10 * second,
-      phase: 'Recovered',
-    });
-    expect(decide({ ...atRest, health: stopped('w-1'), remediations: [recovered] }, 'w-1')).toMatchObject({
-      action: 'wait',
-      until: now + 55 * second,
-    });
+    const state = { ...atRest, health: stopped('w-1'), remediations: [restarted('w-1', now, now + 10 * second)] };
+    expect(decide(state, 'w-1')).toMatchObject({ action: 'wait', until: now + 55 * second });
   });
 });
 
 describe('no Machine is remediated', () => {
-  const check: MachineHealthCheck = {
-    name: 'check',
-    owners: [poolOwner],
-    nodeConditions: [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 60 }],
-  };
-  const checked = (change: Partial<MachineHealthCheck>): ClusterState => ({
-    ...atRest,
-    desired: { ...atRest.desired, remediation: { healthChecks: [{ ...check, ...change }] } },
-  });
+  const nodeConditions = [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 60 }] as const;
+  const checked = (change: Partial<MachineHealthCheck>): ClusterState => withCheck(atRest, { nodeConditions, ...change });
   const inFlight = (maxInFlight: Amount): ClusterState => ({
     ...atRest,
     desired: {
@@ -218,24 +166,19 @@ describe('no Machine is remediated', () => {
       "if a health check's limit is exceeded over all Machines that it selects",
       {
         ...checked({ maxUnhealthy: 1, owners: [poolOwner, controlPlaneOwner] }),
-        health: { ...stopped('cp-1'), ...tellsNodes('Ready=Unknown', 'w-1') },
+        health: { ...stopped('cp-1'), nodes: tells('Ready=Unknown', 'w-1').nodes },
       },
       'w-1',
       /2 of 8 Machines of MachineHealthCheck check .* up to 1/,
     ],
     [
       'even for Machines that are gone, if a health check does not allow it',
-      { ...checked({ maxUnhealthy: 1 }), health: { lost: ['w-1', 'w-2'].map((name) => ({ name, state: 'absent', since: now })) } },
+      { ...checked({ maxUnhealthy: 1 }), health: absent('w-1', 'w-2') },
       'w-1',
       /2 of 5 .* up to 1/,
     ],
     ['if maxInFlight is 0, not even a Machine that is off', { ...inFlight(0), health: stopped('w-1') }, 'w-1', /maxInFlight .* is 0/],
-    [
-      'if maxInFlight is 0 %',
-      { ...inFlight('0%'), health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } },
-      'w-1',
-      /maxInFlight .* is 0%/,
-    ],
+    ['if maxInFlight is 0 %', { ...inFlight('0%'), health: absent('w-1') }, 'w-1', /maxInFlight .* is 0%/],
     [
       'if the manifest turns remediation off',
       { ...atRest, desired: { ...atRest.desired, remediation: { off: true } }, health: stopped('w-1') },
@@ -244,23 +187,13 @@ describe('no Machine is remediated', () => {
     ],
     [
       'for a Machine with the annotation skip-remediation',
-      {
-        ...atRest,
-        machines: atRest.machines.map((machine) => ({ ...machine, annotations: { 'cluster.x-k8s.io/skip-remediation': '' } })),
-        health: stopped('w-1'),
-      },
+      { ...atRest, machines: atRest.machines.map((machine) => ({ ...machine, annotations: skipRemediation })), health: stopped('w-1') },
       'w-1',
       /skips remediation/,
     ],
     [
       "if etcd's majority is lost and Machines are gone, because only a recovery helps",
-      {
-        ...atRest,
-        health: {
-          lost: [{ name: 'cp-1', state: 'absent', since: now }],
-          quorumLost: { message: 'etcd has lost its majority', since: now },
-        },
-      },
+      { ...atRest, health: { ...absent('cp-1'), quorumLost } },
       'cp-1',
       /slipway recover cluster\/demo/,
     ],
@@ -277,13 +210,9 @@ describe('no Machine is remediated', () => {
   });
 
   test('Machines with the skip-remediation annotation do not count towards maxUnhealthy', () => {
-    const annotations = { 'cluster.x-k8s.io/skip-remediation': '' };
-    const machines = atRest.machines.map((machine) => (machine.name === 'w-2' ? { ...machine, annotations } : machine));
-    expect(decide({ ...checked({ maxUnhealthy: 1 }), machines, health: tells('Ready=Unknown', 'w-1', 'w-2') }, 'w-1', later)).toMatchObject(
-      {
-        action: 'restart',
-      },
-    );
+    const machines = atRest.machines.map((machine) => (machine.name === 'w-2' ? { ...machine, annotations: skipRemediation } : machine));
+    const state = { ...checked({ maxUnhealthy: 1 }), machines, health: tells('Ready=Unknown', 'w-1', 'w-2') };
+    expect(decide(state, 'w-1', later).action).toBe('restart');
   });
 
   test('a MachineHealthCheck decides which Node conditions count, and after how long', () => {
@@ -302,31 +231,21 @@ test('workers that were switched off are started again, however many there are',
 });
 
 test('control planes that were switched off are started again, even if etcd has lost its majority', () => {
-  const state = { ...atRest, health: { ...stopped('cp-1', 'cp-2'), quorumLost: { message: 'etcd has lost its majority', since: now } } };
+  const state = { ...atRest, health: { ...stopped('cp-1', 'cp-2'), quorumLost } };
   expect([decide(state, 'cp-1').action, decide(state, 'cp-2').action]).toEqual(['restart', 'restart']);
 });
 
 test('a Machine that is switched off again soon is replaced, or restarted if it cannot be replaced', () => {
-  const before = ['cp-1', 'cp-2', 'w-1'].map((name) =>
-    remediation(name, [{ rung: 'restart', at: now - 5 * minute, endedAt: now - 4 * minute }], {
-      endedAt: now - 4 * minute,
-      phase: 'Recovered',
-    }),
-  );
-  const quorumLost = { message: 'etcd has lost its majority', since: now };
-  expect(decide({ ...atRest, remediations: before, health: stopped('w-1') }, 'w-1')).toMatchObject({ action: 'reprovision' });
-  expect(decide({ ...atRest, remediations: before, health: stopped('w-1', 'w-2', 'w-3') }, 'w-1')).toMatchObject({ action: 'restart' });
-  expect(decide({ ...atRest, remediations: before, health: { ...stopped('cp-1', 'cp-2'), quorumLost } }, 'cp-1')).toMatchObject({
-    action: 'restart',
-  });
+  const remediations = ['cp-1', 'cp-2', 'w-1'].map((name) => restarted(name, now - 5 * minute, now - 4 * minute));
+  expect(decide({ ...atRest, remediations, health: stopped('w-1') }, 'w-1').action).toBe('reprovision');
+  expect(decide({ ...atRest, remediations, health: stopped('w-1', 'w-2', 'w-3') }, 'w-1').action).toBe('restart');
+  expect(decide({ ...atRest, remediations, health: { ...stopped('cp-1', 'cp-2'), quorumLost } }, 'cp-1').action).toBe('restart');
 });
 
 const afterFailedRestart = (name: string, owner: Remediation['owner'], health: Partial<ControlPlaneHealth>): ClusterState => ({
   ...atRest,
   health: { ...stopped(name), ...health },
-  remediations: [
-    { ...remediation(name, [{ rung: 'restart', at: now, endedAt: now + 10 * second, notHelped: 'it does not start' }]), owner },
-  ],
+  remediations: [{ ...failed, machine: name, owner }],
 });
 
 describe('a Machine that cannot be started again', () => {
@@ -335,7 +254,7 @@ describe('a Machine that cannot be started again', () => {
   test.each<readonly [string, ClusterState, string, string]>([
     ['is replaced at once', afterFailedRestart('w-1', poolOwner, {}), 'w-1', 'reprovision'],
     ['is not replaced while Slipway cannot see the other workers', afterFailedRestart('w-1', poolOwner, { unseen }), 'w-1', 'wait'],
-    ['is replaced if it no longer exists', afterFailedRestart('w-1', poolOwner, { unseen, ...lostFor('w-1') }), 'w-1', 'reprovision'],
+    ['is replaced if it no longer exists', afterFailedRestart('w-1', poolOwner, { unseen, ...absent('w-1') }), 'w-1', 'reprovision'],
     [
       'is replaced if it is a control plane, which may bring the API server back',
       afterFailedRestart('cp-1', controlPlaneOwner, { unseen }),
@@ -355,10 +274,7 @@ describe('a Machine that cannot be started again', () => {
 
 test('running control planes are repaired one at a time', () => {
   const health = tells('Ready=Unknown', 'cp-1', 'cp-2');
-  const underWay: Remediation = {
-    ...remediation('cp-1', [{ rung: 'restart', at: now }]),
-    owner: { role: 'control-plane', name: 'demo-control-plane' },
-  };
+  const underWay = remediation('cp-1', [{ rung: 'restart', at: now }], { owner: controlPlaneOwner });
   expect(decide({ ...atRest, health, remediations: [underWay] }, 'cp-2')).toMatchObject({
     action: 'wait',
     reasons: [expect.stringContaining('one at a time')],
@@ -366,21 +282,14 @@ test('running control planes are repaired one at a time', () => {
 });
 
 describe('a second unhealthy control plane', () => {
-  const first = (change: Partial<Remediation>): Remediation => ({
-    ...remediation('cp-1', [{ rung: 'reprovision', at: now }]),
-    owner: controlPlaneOwner,
-    ...change,
-  });
-  const notHelped = {
-    ...remediation('cp-2', [{ rung: 'restart', at: now, endedAt: now + second, notHelped: 'its kubelet does not start' }]),
-    owner: controlPlaneOwner,
-  };
+  const first = remediation('cp-1', [{ rung: 'reprovision', at: now }], { owner: controlPlaneOwner });
+  const notHelped = { ...failed, machine: 'cp-2', owner: controlPlaneOwner };
   const without = atRest.machines.filter(({ name }) => name !== 'cp-1');
   const newcomer = { ...machineNamed('cp-4'), phase: 'Bootstrapping' as const };
   const health = tells('Ready=Unknown', 'cp-2');
 
   test.each<readonly [string, Partial<ClusterState>]>([
-    ['while the first one is being replaced', { remediations: [first({}), notHelped] }],
+    ['while the first one is being replaced', { remediations: [first, notHelped] }],
     ['until the replacement of the first one has joined', { remediations: [notHelped], machines: [...without, newcomer] }],
   ])('is not replaced %s', (_when, facts) => {
     expect(decide({ ...atRest, health, ...facts }, 'cp-2', now + 10 * minute)).toMatchObject({ action: 'wait' });
@@ -388,27 +297,23 @@ describe('a second unhealthy control plane', () => {
 
   test('does not delay the replacement of the first one', () => {
     const steps = [step('JoinControlPlane', { machine: 'cp-4' })];
-    const healthChecks = [{ name: 'check', owners: [controlPlaneOwner], nodeConditions: [] }];
-    const state = { ...atRest, desired: { ...atRest.desired, remediation: { healthChecks } }, machines: [...without, newcomer], steps };
-    expect(goneAfter({ ...state, remediations: [first({})] }, 10 * minute)).toEqual(['cp-4']);
+    const state = { ...withCheck(atRest, { owners: [controlPlaneOwner] }), machines: [...without, newcomer], steps };
+    expect(goneAfter({ ...state, remediations: [first] }, 10 * minute)).toEqual(['cp-4']);
   });
 
   test('is replaced after the replacement of the first one votes', () => {
     const machines = [...without, { ...newcomer, phase: 'Running' as const }];
-    expect(decide({ ...atRest, health, machines, remediations: [notHelped] }, 'cp-2', now + 10 * minute)).toMatchObject({
-      action: 'reprovision',
-    });
+    expect(decide({ ...atRest, health, machines, remediations: [notHelped] }, 'cp-2', now + 10 * minute).action).toBe('reprovision');
   });
 
   test('is replaced first if its etcd member is down, because etcd accepts no new member then', () => {
-    const state = { ...atRest, health: stopped('cp-2'), machines: [...without, newcomer], remediations: [first({}), notHelped] };
+    const state = { ...atRest, health: stopped('cp-2'), machines: [...without, newcomer], remediations: [first, notHelped] };
     expect(decide(state, 'cp-2', now + 10 * minute)).toMatchObject({ action: 'reprovision' });
   });
 });
 
 describe('a repair whose restart has not helped', () => {
-  const failed = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + second, notHelped: 'its kubelet does not start' }]);
-  const notAskedFor = { ...tells('Ready=False', 'w-1') };
+  const notAskedFor = tells('Ready=False', 'w-1');
   const eager = { remediation: { rules: [{ signal: 'Ready=False', rung: 'ignore' as const, afterSeconds: 0 }] } };
 
   test.each<readonly [string, ControlPlaneHealth | undefined, string | undefined]>([
@@ -416,18 +321,13 @@ describe('a repair whose restart has not helped', () => {
     ['does not end while the API server does not answer', { lost: [], unseen: 'no answer' }, 'Waiting'],
     ['does not end while the Node is not Ready, even if no rule covers that', notAskedFor, 'Waiting'],
   ])('%s', (_what, health, phase) => {
-    const state = {
-      ...atRest,
-      desired: { ...atRest.desired, ...eager },
-      remediations: [failed],
-      ...(health === undefined ? {} : { health }),
-    };
+    const state = { ...atRest, desired: { ...atRest.desired, ...eager }, remediations: [failed], ...defined({ health }) };
     expect(beginRemediations(state, now + minute).remediations?.[0]?.phase).toBe(phase);
   });
 });
 
 describe('a repair that replaces a Machine', () => {
-  const begun = beginRemediations({ ...atRest, health: { lost: [{ name: 'w-1', state: 'absent', since: now }] } }, now);
+  const begun = beginRemediations({ ...atRest, health: absent('w-1') }, now);
   const gone = { ...begun, machines: begun.machines.filter(({ name }) => name !== 'w-1') };
   const phaseWith = (phase: MachinePhase): string | undefined =>
     beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase, phaseSince: now + minute }] }, now + minute)
@@ -467,34 +367,16 @@ describe('a repair that replaces a Machine', () => {
 });
 
 test('after many Machines of a pool were unhealthy, each remaining one first gets time to recover', () => {
-  const signals = (...names: readonly string[]) => ({
-    uid: atRest.identity.uid,
-    lost: [],
-    nodes: names.map((machine) => ({ machine, signal: 'Ready=Unknown', message: 'silent' })),
-  });
-  const stormy = recordHealth(atRest, signals('w-1', 'w-2', 'w-3'), now);
+  const stormy = reportSilent(atRest, now, 'w-1', 'w-2', 'w-3');
   expect(decide(stormy, 'w-1', now + minute)).toMatchObject({ action: 'wait', reasons: [expect.stringContaining('3 of 5')] });
-  const calmer = recordHealth(stormy, signals('w-1'), now + minute);
+  const calmer = reportSilent(stormy, now + minute, 'w-1');
   expect(decide(calmer, 'w-1', now + 2 * minute)).toMatchObject({ action: 'wait', until: now + 6 * minute });
   expect(decide(calmer, 'w-1', now + 6 * minute)).toMatchObject({ action: 'restart' });
 });
 
-const before = (attempt: number): Remediation => ({
-  ...remediation(`old-${attempt}`, [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }], {
-    endedAt: now,
-    phase: 'Replaced',
-  }),
-  attempt,
-});
-const young = (state: ClusterState): ClusterState => ({
-  ...state,
-  health: { lost: [{ name: 'w-1', state: 'absent', since: now }] },
-  machines: state.machines.map((machine) => ({ ...machine, createdAt: now - 5 * minute })),
-});
-
 test('after four replacements in a row have failed, Slipway leaves the Machine to a person', () => {
-  expect(decide({ ...young(atRest), remediations: [before(3)] }, 'w-1')).toMatchObject({ action: 'reprovision' });
-  expect(decide({ ...young(atRest), remediations: [before(4)] }, 'w-1')).toMatchObject({
+  expect(decide(afterReplacements(atRest, 3), 'w-1')).toMatchObject({ action: 'reprovision' });
+  expect(decide(afterReplacements(atRest, 4), 'w-1')).toMatchObject({
     action: 'wait',
     reasons: [expect.stringMatching(/4 Machines .* one after another.*slipway remediate w-1/)],
   });
@@ -510,22 +392,7 @@ describe('a Machine that does not become a Node', () => {
     ),
     steps: [step('JoinWorker', { machine: 'w-1' })],
   };
-  const checked = (nodeStartupTimeoutSeconds?: number): ClusterState => ({
-    ...starting,
-    desired: {
-      ...starting.desired,
-      remediation: {
-        healthChecks: [
-          {
-            name: 'check',
-            owners: [poolOwner],
-            nodeConditions: [],
-            ...(nodeStartupTimeoutSeconds !== undefined && { nodeStartupTimeoutSeconds }),
-          },
-        ],
-      },
-    },
-  });
+  const checked = (nodeStartupTimeoutSeconds?: number): ClusterState => withCheck(starting, defined({ nodeStartupTimeoutSeconds }));
 
   test.each<readonly [string, ClusterState, number, readonly string[]]>([
     ['is replaced after ten minutes if a MachineHealthCheck selects it', checked(), 10 * minute, ['w-1']],
@@ -568,30 +435,19 @@ describe('a Machine that does not become a Node', () => {
   });
 
   test('the startup timeout of a control plane begins when it is its turn to join', () => {
-    const checks = [
-      {
-        name: 'check',
-        owners: [{ role: 'control-plane' as const, name: 'demo-control-plane' }],
-        nodeConditions: [],
-        nodeStartupTimeoutSeconds: 60,
-      },
-    ];
-    const inLine = { ...starting, steps: [], desired: { ...starting.desired, remediation: { healthChecks: checks } } };
+    const inLine = withCheck({ ...starting, steps: [] }, { owners: [controlPlaneOwner], nodeStartupTimeoutSeconds: 60 });
     expect(nextRemediation(inLine, now)).toBeUndefined();
     const joining = {
       ...inLine,
-      steps: [{ ...step('JoinControlPlane', { machine: 'cp-1', operation: 'demo-scale-2' }), startedAt: now + 5 * minute }],
+      steps: [step('JoinControlPlane', { machine: 'cp-1', operation: 'demo-scale-2', startedAt: now + 5 * minute })],
     };
     expect(goneAfter(joining, 6 * minute - 1)).toEqual([]);
     expect(goneAfter(joining, 6 * minute)).toEqual(['cp-1']);
   });
 
   test('after the startup timeout the join is stopped, and a timer wakes the workflow for it', () => {
-    const state = {
-      ...checked(),
-      steps: [step('JoinWorker', { machine: 'w-1', operation: 'demo-scale-2' })],
-      operations: [...atRest.operations, { ...operationOf('demo-scale-2'), scope: [poolOwner] }],
-    };
+    const scaling = startOperation(checked(), { verb: 'scale', actor: 'ada@laptop', onFailure: 'block', scope: [poolOwner], now });
+    const state = { ...scaling, steps: [step('JoinWorker', { machine: 'w-1', operation: 'demo-scale-2' })] };
     expect(nextRemediation(state, now)).toBe(now + 10 * minute);
     expect(stepsToStop(state)).toEqual([]);
     expect(stepsToStop(beginRemediations(state, now + 10 * minute)).map(({ machine }) => machine)).toEqual(['w-1']);

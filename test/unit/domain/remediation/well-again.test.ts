@@ -9,10 +9,12 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { addMachines, blockOperation } from '../../../../domain/state/update-state.ts';
+import { addMachines } from '../../../../domain/state/update-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { accepted, machine, now } from '../support/clusters.ts';
+import { tells } from './support/unhealthy.ts';
+import { blockNewest } from '../support/newest-operation.ts';
 
 const [decidedAt, later] = [now + 60_000, now + 600_000];
 const actor = 'ada@laptop';
@@ -21,19 +23,11 @@ const known = <T>(value: T) => ({ known: true, value, at: later }) as const;
 function replacing(signal = 'Ready=Unknown', name = 'w-1'): ClusterState {
   const state = wholeCluster(3, 3);
   const desired = { ...state.desired, remediation: { rules: [{ signal, rung: 'reprovision', afterSeconds: 0 } as const] } };
-  return beginRemediations(
-    { ...state, desired, health: { lost: [], nodes: [{ machine: name, signal, message: signal, since: now }] } },
-    decidedAt,
-  );
+  return beginRemediations({ ...state, desired, health: tells(signal, name) }, decidedAt);
 }
 
 function withoutHost(state: ClusterState): ClusterState {
-  return blockOperation(state, state.operations.at(-1)?.id ?? '', {
-    at: '',
-    error: 'NoHostError',
-    message: 'no host is free',
-    attempts: 1,
-  });
+  return blockNewest(state, { at: '', error: 'NoHostError', message: 'no host is free', attempts: 1 });
 }
 
 function blockedAt(phase: string, state: ClusterState): ClusterState {

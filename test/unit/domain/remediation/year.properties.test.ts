@@ -23,13 +23,13 @@ import {
   type Check,
   type FailingWorld,
 } from './support/failing-world.ts';
+import { howMany, isFull } from '../../../how-many.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
-const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 /** For each setting, the full run simulates 20 clusters with 200 failures each, the normal run 2 clusters with 30. */
-const clusters = isFull ? 20 : 2;
-const failures = isFull ? 200 : 30;
+const clusters = howMany(2, 20);
+const failures = howMany(30, 200);
 /** Random seed: fixed in normal runs, new in full runs. SLIPWAY_TEST_SEED repeats a run. */
 const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? (isFull ? Date.now() % 2 ** 31 : 20_261_222));
 
@@ -160,14 +160,7 @@ test('remediation does not restart a running control plane if etcd would lose it
   const { state } = failingWorld(3, 0);
   const [first, second] = state.machines;
   if (first === undefined || second === undefined) throw new Error('there are three');
-  const members = state.machines.map(({ name }, index) => ({
-    id: name,
-    name,
-    peerUrls: [],
-    learner: false,
-    healthy: index !== 1,
-    leader: index === 0,
-  }));
+  const members = state.machines.map(({ name }) => ({ id: name, name, peerUrls: [], learner: false, healthy: name !== second.name }));
   expect(whyNoPowerCycle(first, { known: true, value: members, at: 0 })).toEqual([
     expect.stringContaining('etcd needs the member of cp-1'),
   ]);

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { clusterConditions } from '../../../../domain/status/cluster-conditions.ts';
 import { findExpiring, type CertificateEnd } from '../../../../domain/state/expiring.ts';
-import { isSameHealth, judgeControlPlane } from '../../../../domain/health/judge-control-plane.ts';
+import { judgeControlPlane } from '../../../../domain/health/judge-control-plane.ts';
 import { forgetQuorumLost, recordHealth } from '../../../../domain/health/record-health.ts';
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
 import { runningState } from '../../cli/support/sample-cluster.ts';
+import { isSameHealth } from '../../../../domain/health/confirm-health.ts';
 
 const day = 24 * 60 * 60 * 1000;
 const now = Date.UTC(2027, 0, 1);

@@ -11,26 +11,22 @@ import { startOperation } from '../../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { kubeletsReport } from '../../../../domain/state/control-plane-health.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
-import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { findWaits } from '../../../../domain/status/waits.ts';
 import { gateReasons } from '../../../../domain/rollout/hold-rollout.ts';
 import { asking, controlPlaneOwner, poolOwner, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
 import { accepted, acceptedCluster, machine, now, step } from '../support/clusters.ts';
 import { tryCommand } from '../support/try-command.ts';
 import { blockNewest } from '../support/newest-operation.ts';
+import { absent, afterReplacements, minute, reportSilent, tells } from '../remediation/support/unhealthy.ts';
+import { backup as restorable } from '../recovery/recoveries.ts';
 
-const minute = 60_000;
 const later = now + 10 * minute;
 const whole = wholeCluster(3, 5);
 const who = { actor: 'ada@laptop', onFailure: 'block' as const, changes: [], now };
 const evidence = { at: 'step: join', step: 'step', phase: 'join', error: 'KubeadmFailedError', message: 'no\nlast line', attempts: 3 };
 
-const silent = (...names: readonly string[]): Partial<ClusterState> => ({
-  health: {
-    lost: [],
-    nodes: names.map((name) => ({ machine: name, signal: 'Ready=Unknown', message: `Node ${name} is silent`, since: now })),
-  },
-});
+const silent = (...names: readonly string[]): ClusterState => ({ ...whole, health: tells('Ready=Unknown', ...names) });
+const upgrading = rollTo(whole, withVersion(whole.desired, 'v1.34.5'));
 const scaled = (state: ClusterState, replicas: number): ClusterState =>
   accepted(scale(state, { owner: poolOwner, replicas, actor: who.actor }, now));
 const replaced = (state: ClusterState, name: string): ClusterState => accepted(replace(state, { machine: name, actor: who.actor }, now));
@@ -39,34 +35,11 @@ const ended = (state: ClusterState, change: Partial<Operation>): ClusterState =>
   operations: state.operations.map((operation, index) => (index === state.operations.length - 1 ? { ...operation, ...change } : operation)),
 });
 const cancelled = { phase: 'Cancelled', endedAt: now, cancelled: { actor: 'bob@desk', at: now, reason: 'it is Friday' } } as const;
-const backup = {
-  id: 'newest',
-  createdAt: now,
-  kubernetesVersion: whole.desired.controlPlane.version,
-  desired: whole.desired,
-  cluster: whole.identity,
-};
+const backup = { ...restorable({ desired: whole.desired }), cluster: whole.identity };
 const quorumLost = { message: '2 of 3 members of etcd do not answer', since: now };
-const replacedBefore = (attempt: number): Remediation => ({
-  machine: `old-${attempt}`,
-  owner: poolOwner,
-  operation: 'demo-repair-2',
-  signal: 'MachineGone',
-  message: '',
-  since: now - 10 * minute,
-  attempt,
-  tried: [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }],
-  endedAt: now,
-  phase: 'Replaced',
-});
-const storm = (() => {
-  const report = (...names: readonly string[]) => ({
-    uid: whole.identity.uid,
-    lost: [],
-    nodes: names.map((name) => ({ machine: name, signal: 'Ready=Unknown', message: `Node ${name} is silent` })),
-  });
-  return recordHealth(recordHealth(whole, report('w-1', 'w-2', 'w-3'), now), report('w-1'), later - minute);
-})();
+const storm = reportSilent(reportSilent(whole, now, 'w-1', 'w-2', 'w-3'), later - minute, 'w-1');
+const paused = { actor: 'ada@laptop', at: now };
+const twoBlocked = blockNewest(replaced(blockNewest(scaled(whole, 6), evidence), 'cp-1'), evidence);
 const off = { ...whole.desired, remediation: { off: true as const } };
 const inBreakfix = (name: string): Partial<ClusterState> => ({
   breakfix: [{ machine: machine(name, 'Running'), since: now, actor: 'slipway', reason: 'its file system takes no writes' }],
@@ -77,7 +50,7 @@ const gated = (() => {
   return { ...rolling, holdUps: [{ subject: controlPlaneOwner.name, role: controlPlaneOwner.role, reasons, since: now }] };
 })();
 const pausedRollout = {
-  ...rollTo(whole, withVersion(whole.desired, 'v1.34.5')),
+  ...upgrading,
   rollouts: { paused: [{ owner: poolOwner.name, role: poolOwner.role, actor: 'ada@laptop', at: now }] },
   holdUps: [{ subject: poolOwner.name, role: poolOwner.role, reasons: ['its rollout is paused by ada@laptop'], since: now }],
 };
@@ -93,22 +66,10 @@ const memberSilent = {
  * suggested command.
  */
 const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp, why: RegExp, first: string])[] = [
-  [
-    'a paused cluster',
-    { ...whole, paused: { actor: 'ada@laptop', at: now, reason: 'move' } },
-    /all new steps/,
-    /ada@laptop: move/,
-    'resumed pause',
-  ],
+  ['a paused cluster', { ...whole, paused: { ...paused, reason: 'move' } }, /all new steps/, /ada@laptop: move/, 'resumed pause'],
   ['a Blocked create', blockNewest(acceptedCluster(), evidence), /operation demo-create-1/, /at step: join/, 'resumed resume'],
   ['a Blocked scale', blockNewest(scaled(whole, 6), evidence), /operation demo-scale-2/, /at step: join/, 'resumed resume'],
-  [
-    'one of two Blocked operations',
-    blockNewest(replaced(blockNewest(scaled(whole, 6), evidence), 'cp-1'), evidence),
-    /operation demo-scale-2/,
-    /./,
-    'resumed resume',
-  ],
+  ['one of two Blocked operations', twoBlocked, /operation demo-scale-2/, /./, 'resumed resume'],
   [
     'a Blocked repair, which has nothing to go back to',
     blockNewest(startOperation(whole, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }), evidence),
@@ -126,29 +87,19 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ['a cancelled create', ended(acceptedCluster(), cancelled), /demo-create-1/, /bob@desk cancelled it \(it is Friday\)/, 'resumed apply'],
   ['a cancelled scale', ended(scaled(whole, 6), cancelled), /demo-scale-2/, /still asks for the rest/, 'resumed scale'],
   ['a cancelled replacement', ended(replaced(whole, 'w-1'), cancelled), /demo-replace-2/, /still asks for the rest/, 'started replace'],
-  [
-    'a cancelled rollout',
-    ended(rollTo(whole, withVersion(whole.desired, 'v1.34.5')), cancelled),
-    /operation demo-undo-2/,
-    /still asks for the rest/,
-    'resumed apply',
-  ],
+  ['a cancelled rollout', ended(upgrading, cancelled), /operation demo-undo-2/, /still asks for the rest/, 'resumed apply'],
   ['an approval gate', gated, /change of kubeadmcontrolplane/, /approval: control-plane/, 'resumed approve'],
   ['a paused rollout', pausedRollout, /change of machinedeployment/, /paused by ada/, 'resumed pauseRollout'],
   [
     'a check that a control plane does not pass',
-    { ...rollTo(whole, withVersion(whole.desired, 'v1.34.5')), holdUps: [memberSilent] },
+    { ...upgrading, holdUps: [memberSilent] },
     /change of kubeadmcontrolplane/,
     /EtcdMemberHealthy/,
     'show',
   ],
   [
     'a failed check of a control plane whose Machine does not run',
-    {
-      ...rollTo(whole, withVersion(whole.desired, 'v1.34.5')),
-      holdUps: [memberSilent],
-      health: { lost: [{ name: 'cp-1', state: 'absent', since: now }] },
-    },
+    { ...upgrading, holdUps: [memberSilent], health: absent('cp-1') },
     /change of kubeadmcontrolplane/,
     /EtcdMemberHealthy/,
     'started replace',
@@ -170,7 +121,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ],
   [
     'remediations of more Machines than may be unhealthy at once',
-    { ...whole, ...silent('w-1', 'w-2', 'w-3') },
+    silent('w-1', 'w-2', 'w-3'),
     /remediation of 3 Machines: w-1, w-2, w-3$/,
     /3 of 5 Machines of machinedeployment\/demo-md-0 are unhealthy, and remediations begin up to 2 at once$/,
     'started remediate',
@@ -184,19 +135,14 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ],
   [
     'a remediation after four failed replacements',
-    {
-      ...whole,
-      remediations: [replacedBefore(4)],
-      health: { lost: [{ name: 'w-1', state: 'absent', since: now }] },
-      machines: whole.machines.map((each) => ({ ...each, createdAt: now - 5 * minute })),
-    },
+    afterReplacements(whole, 4),
     /remediation of Machine w-1/,
     /4 Machines .* were replaced one after another/,
     'started remediate',
   ],
   [
     'a repair of a paused cluster',
-    { ...whole, ...silent('w-1'), paused: { actor: 'ada@laptop', at: now } },
+    { ...silent('w-1'), paused },
     /remediation of Machine w-1/,
     /the cluster is paused by ada/,
     'resumed pause',
@@ -204,7 +150,6 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   [
     'the remediation of a Machine that is annotated',
     {
-      ...whole,
       ...silent('w-1'),
       machines: whole.machines.map((each) => ({ ...each, annotations: { 'cluster.x-k8s.io/skip-remediation': '' } })),
     },
@@ -214,7 +159,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ],
   [
     'repairs that the manifest turns off',
-    { ...whole, ...silent('w-1'), desired: { ...whole.desired, remediation: { off: true } } },
+    { ...silent('w-1'), desired: off },
     /remediation of Machine w-1/,
     /turns remediation off/,
     'started replace',
@@ -222,7 +167,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   [
     'drift that waits for a Blocked operation',
     {
-      ...blockNewest(rollTo(whole, withVersion(whole.desired, 'v1.34.5')), evidence),
+      ...blockNewest(upgrading, evidence),
       health: { lost: [], drift: [{ part: 'endpoint', reason: 'the load balancer is gone' }] },
     },
     /correction of drift/,
@@ -263,31 +208,27 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
 ];
 
 describe('the explanation of what a cluster waits for', () => {
-  test.each(cases)('for %s, it says what waits and why, and suggests a command that works', async (_name, state, what, why, first) => {
+  test.each(cases)('for %s, it says what waits and why, and suggests only commands that work', async (_name, state, what, why, first) => {
     const waits = findWaits({ state }, later);
     const wait = waits.find((each) => what.test(each.what));
     expect(wait?.why.join('\n')).toMatch(why);
     expect(await tryCommand(state, wait?.next[0] ?? '', later)).toBe(first);
-  });
-
-  test.each(cases)('for %s, none of the suggested commands is refused', async (_name, state) => {
-    const commands = [...findWaits({ state }, later), ...currentNotices(state, later)].flatMap(({ next = [] }) => next);
+    const commands = [...waits, ...currentNotices(state, later)].flatMap(({ next = [] }) => next);
     const answers = await Promise.all(commands.map(async (command) => [command, await tryCommand(state, command, later)]));
     expect(answers.filter(([, answer]) => /^(refused|unchanged): /.test(answer ?? ''))).toEqual([]);
   });
 
   test('a retry that could mean several Blocked operations is refused, and the refusal suggests a command that works', async () => {
-    const state = blockNewest(replaced(blockNewest(scaled(whole, 6), evidence), 'cp-1'), evidence);
-    const [reason = ''] = resume(state, { how: 'retry', actor: who.actor }, later).reasons;
+    const [reason = ''] = resume(twoBlocked, { how: 'retry', actor: who.actor }, later).reasons;
     expect(reason).toMatch(/^2 operations are Blocked \(demo-scale-2, demo-replace-3\): say which, /);
-    expect(await tryCommand(state, /slipway .*/.exec(reason)?.[0] ?? '', later)).toBe('resumed resume');
+    expect(await tryCommand(twoBlocked, /slipway .*/.exec(reason)?.[0] ?? '', later)).toBe('resumed resume');
   });
 
   test.each([
-    ['too many unhealthy Machines', { ...whole, ...silent('w-1', 'w-2', 'w-3') }, /^at most 2 of 5 Machines .* to be unhealthy$/, false],
+    ['too many unhealthy Machines', silent('w-1', 'w-2', 'w-3'), /^at most 2 of 5 Machines .* to be unhealthy$/, false],
     ['a Machine that stays unhealthy after a mass failure', storm, /^the other Machines to recover by themselves$/, false],
-    ['repairs that the manifest turns off', { ...whole, ...silent('w-1'), desired: off }, /^a manifest that turns remediation on$/, true],
-    ['a paused cluster', { ...whole, ...silent('w-1'), paused: { actor: 'ada@laptop', at: now } }, /^$/, true],
+    ['repairs that the manifest turns off', { ...silent('w-1'), desired: off }, /^a manifest that turns remediation on$/, true],
+    ['a paused cluster', { ...silent('w-1'), paused }, /^$/, true],
   ])('a held repair says what has to happen first, and whether a person is needed: %s', (_name, state, waitsFor, person) => {
     const wait = findWaits({ state }, later).find(({ kind }) => kind === 'RepairHeld');
     expect(wait?.waitsFor ?? '').toMatch(waitsFor);
@@ -296,11 +237,7 @@ describe('the explanation of what a cluster waits for', () => {
 
   test('does not advise deleting a cluster without backups while its control planes run', () => {
     const controlPlane = { ...whole.desired.controlPlane, infrastructure: { extraMounts: [], inMemory: {} } };
-    const state = {
-      ...whole,
-      desired: { ...whole.desired, controlPlane },
-      health: { lost: [], quorumLost: { message: 'lost', since: now } },
-    };
+    const state = { ...whole, desired: { ...whole.desired, controlPlane }, health: { lost: [], quorumLost } };
     const backups = { type: 'BackupsHealthy', status: 'False', reason: 'NoBackup', message: '' } as const;
     expect(findWaits({ state, backups }, later)[0]?.next).toEqual([expect.stringMatching(/^slipway describe machine cp-1 /)]);
   });
@@ -321,13 +258,11 @@ describe('the explanation of what a cluster waits for', () => {
 });
 
 describe('commands that refusals and errors suggest', () => {
-  const blockedScale = blockNewest(scaled(whole, 6), evidence);
   const blockedRemediation = blockNewest(
-    startOperation({ ...whole, ...silent('w-1') }, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }),
+    startOperation(silent('w-1'), { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }),
     evidence,
   );
   const blockedRecovery = blockNewest(accepted(recover(whole, { backup, actor: who.actor }, now)), evidence);
-  const two = blockNewest(replaced(blockedScale, 'cp-1'), evidence);
 
   test.each([
     [
@@ -335,7 +270,7 @@ describe('commands that refusals and errors suggest', () => {
       blockedRemediation,
       remediate(blockedRemediation, { machine: 'w-1', actor: 'ada' }, later),
     ],
-    ['a retry names none of two Blocked operations', two, resume(two, { how: 'retry', actor: 'ada' }, later)],
+    ['a retry names none of two Blocked operations', twoBlocked, resume(twoBlocked, { how: 'retry', actor: 'ada' }, later)],
     ['a second recovery is asked for while one is Blocked', blockedRecovery, recover(blockedRecovery, { backup, actor: 'ada' }, later)],
   ])('work when %s', async (_name, state, { reasons }) => {
     const [command = ''] = /slipway resume operation \S+ --retry/.exec(reasons.join('\n')) ?? [];
@@ -363,7 +298,7 @@ describe('notifications about problems that block no operation', () => {
 });
 
 describe('notifications about long waits', () => {
-  const held = { ...whole, ...silent('w-1', 'w-2', 'w-3') };
+  const held = silent('w-1', 'w-2', 'w-3');
 
   test('a repair that has waited for five minutes causes one notice for its pool, and a timer wakes the workflow for it', () => {
     expect(currentNotices(held, now + 5 * minute - 1)).toEqual([]);
@@ -382,7 +317,7 @@ describe('notifications about long waits', () => {
 
   test('a check that has failed for ten minutes causes a notice for a control plane, but not for a pool', () => {
     const poolStarts = { subject: poolOwner.name, role: poolOwner.role, reasons: ['w-6 is Joined'], since: now };
-    const rolling = { ...rollTo(whole, withVersion(whole.desired, 'v1.34.5')), holdUps: [memberSilent, poolStarts] };
+    const rolling = { ...upgrading, holdUps: [memberSilent, poolStarts] };
     expect(currentNotices(rolling, later - 1)).toEqual([]);
     expect(currentNotices(rolling, later)).toMatchObject([{ kind: 'HeldUp', subject: 'kubeadmcontrolplane/demo-control-plane' }]);
   });
@@ -403,6 +338,6 @@ describe('notifications about long waits', () => {
     expect(currentNotices(gated, now)).toMatchObject([{ kind: 'HeldUp', subject: 'kubeadmcontrolplane/demo-control-plane' }]);
     expect(currentNotices(storm, later)).toEqual([]);
     expect(currentNotices(pausedRollout, later)).toEqual([]);
-    expect(currentNotices({ ...whole, paused: { actor: 'ada@laptop', at: now } }, later)).toEqual([]);
+    expect(currentNotices({ ...whole, paused }, later)).toEqual([]);
   });
 });

@@ -12,6 +12,10 @@ import { decide, type CommandName, type Requests } from '../../../../domain/comm
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 
 type Parsed = { readonly words: string; readonly args: readonly string[]; readonly flags: Readonly<Record<string, unknown>> };
+
+/** Parsed command lines, because building the CLI's program takes far longer than deciding on a command. */
+const parsedBefore = new Map<string, Parsed>();
+
 /**
  * Runs a command as it is printed after "Next:", explanation included: parses its command line, and calls the function
  * that decides on it in the cluster's workflow.
@@ -21,8 +25,9 @@ type Parsed = { readonly words: string; readonly args: readonly string[]; readon
  */
 export async function tryCommand(state: ClusterState, line: string, now: number, steps: Progress['steps'] = {}): Promise<string> {
   const [command = ''] = line.split('   (');
-  const { words, args, flags } = await parse(command.split(' ').slice(1));
-  return ask({ state, steps }, { words, args, flags }, now);
+  const parsed = parsedBefore.get(command) ?? (await parse(command.split(' ').slice(1)));
+  parsedBefore.set(command, parsed);
+  return ask({ state, steps }, parsed, now);
 }
 
 async function parse(words: readonly string[]): Promise<Parsed> {
