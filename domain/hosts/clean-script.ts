@@ -55,8 +55,8 @@ network=$(sed -n 's/^FLANNEL_NETWORK=//p' /run/flannel/subnet.env 2>/dev/null)
 for unit in ${units.join(' ')}; do systemctl disable --no-reload "$unit"; systemctl stop "$unit"; done >/dev/null 2>&1
 rm -f /etc/systemd/system/slipway-boot-commands.service
 systemctl daemon-reload
-# kube-network-policies deletes its nftables table on SIGTERM. That works also on a host without nft.
-! pkill -TERM -x netpol || sleep 1
+# kube-network-policies deletes its nftables table on SIGINT, and on no other signal. That works also on a host without nft.
+! pkill -INT -x netpol || sleep 1
 if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || [ -d /etc/kubernetes/manifests ]; then
   # etcd's member list has one writer, and that is the cluster's workflow.
   timeout 90 kubeadm reset --force --skip-phases=remove-etcd-member 2>&1 | tail -n 3
