@@ -3,9 +3,8 @@ import type { Host, HostEntry, HostNote } from '../domain/hosts/host.ts';
 import type { DescribedHost } from '../domain/hosts/match-host.ts';
 import { addHost, type AddedHost } from './hosts/add-host.ts';
 import { checkHosts } from './hosts/check-hosts.ts';
-import { cleanFreeHost } from './hosts/clean-free-host.ts';
 import type { Inventory } from './hosts/inventory.ts';
-import type { ForgetNode } from './hosts/quarantine.ts';
+import { cleanFreeHost, type ForgetNode } from './hosts/quarantine.ts';
 import { testReachBetween } from './hosts/reach-between.ts';
 import { cancellationSignal } from './progress.ts';
 import type { CommandRunner } from './seams/command-runner.ts';
@@ -48,12 +47,12 @@ export function createInventoryActivities(deps: {
 
     /** @throws HostNotFoundError */
     async checkHosts({ names }: { readonly names: readonly string[] }): Promise<readonly HostEntry[]> {
-      return (await checkHosts({ inventory, runner, testReach, names, signal: cancellationSignal(), now })).map(withoutPower);
+      return (await checkHosts({ inventory, runner, testReach, now }, names, cancellationSignal())).map(withoutPower);
     },
 
     /** Removes what Kubernetes left on the host. @throws HostNotFoundError, HostInUseError */
     async cleanHost({ name }: { readonly name: string }): Promise<void> {
-      await cleanFreeHost({ inventory, runner, forgetNode, name, signal: cancellationSignal(), now });
+      await cleanFreeHost({ inventory, runner, forgetNode, now }, name, cancellationSignal());
     },
 
     /** Keeps new Machines off the host. `cordoned` undefined allows them again. @throws HostNotFoundError */

@@ -7,10 +7,9 @@ import { moveNodeScript } from '../../domain/hosts/move-node-script.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import { createSshCommandRunner } from '../ssh/command-runner.ts';
-import { checkHostKey } from './check-host-key.ts';
+import { checkHostKey, findMoved, refuseCopy } from './check-host-key.ts';
 import type { Inventory } from './inventory.ts';
 import { lookAtHost } from './look-at-host.ts';
-import { findMoved, refuseCopy } from './moved-host.ts';
 import { NoHostKeyError, readHostKey } from './read-host-key.ts';
 import { createRunOnHost } from './run-on-host.ts';
 
@@ -49,24 +48,21 @@ export async function addHost({
   const first = matchHost(described, entries);
   if ('refused' in first) return first;
   const { address, port } = first.host;
+  const where = describeAddress({ host: address, port });
   const presented = await readHostKey({ host: address, port, timeoutMs: keyTimeoutMs }).catch(toRefusal);
   if ('refused' in presented) return presented;
-  const matched = await findMoved({ described, first, entries, presented });
+  const moved = first.known === undefined && described.name === undefined ? await findMoved(entries, presented) : undefined;
+  const matched = moved === undefined ? first : matchHost({ ...described, name: moved.name }, entries);
   if ('refused' in matched) return matched;
-  const refused = checkHostKey({
-    where: describeAddress({ host: address, port }),
-    presented,
-    trustOnFirstUse,
-    ...defined({ known: matched.known?.host, given: described.hostKey }),
-  });
+  const { known } = matched;
+  const refused = checkHostKey(presented, { where, known: known?.host, given: described.hostKey, trustOnFirstUse });
   if (refused !== undefined) return { refused };
   const host: Host = { ...matched.host, hostKey: presented.publicLine, ...defined({ ordered }) };
-  const { known } = matched;
   const isMoved = known !== undefined && (known.host.address !== address || known.host.port !== port);
   const copied = isMoved ? await refuseCopy(host, known, presented) : undefined;
   if (copied !== undefined) return { refused: copied };
   const look = await withKey(privateKey, host, async (runner) => {
-    const found = await lookAtHost({ runner, host, signal });
+    const found = await lookAtHost(runner, host, signal);
     const nodeAddress = 'failure' in found ? undefined : found.facts.nodeAddress;
     if (isMoved && known.claim !== undefined && nodeAddress !== undefined) {
       await createRunOnHost(runner)(host, "setting the kubelet's address", moveNodeScript(nodeAddress), {
@@ -76,20 +72,16 @@ export async function addHost({
     }
     return found;
   });
-  if ('failure' in look) {
-    return {
-      refused: { kind: 'unfit', what: `${describeAddress({ host: address, port })}: ${look.failure.message}`, next: [look.failure.next] },
-    };
-  }
+  if ('failure' in look) return { refused: { kind: 'unfit', what: `${where}: ${look.failure.message}`, next: [look.failure.next] } };
   // Saves the host before checking it for conflicts with other hosts. If two conflicting hosts are added at the same time, at least one of
   // the checks then finds the conflict.
   await inventory.save(host, privateKey);
   await inventory.noteAddress(host, known?.host);
-  const findings = judgeHost({ ...matched.known, host, ...look, others: await inventory.list() });
+  const findings = judgeHost({ ...known, host, ...look, others: await inventory.list() });
   const facts = summarizeFacts(look.facts, now());
   return {
     host: await inventory.update(host.name, (before) => ({ ...before, findings, ...defined({ facts }) })),
-    updated: matched.known !== undefined,
+    updated: known !== undefined,
   };
 }
 

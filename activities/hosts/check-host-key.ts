@@ -1,29 +1,29 @@
+import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import type { HostRefusal } from '../../domain/hosts/match-host.ts';
+import { describeAddress } from '../../domain/network/reach.ts';
 import { parsePinnedHostKey } from '../ssh/host-key.ts';
-import type { FoundHostKey } from './read-host-key.ts';
+import { readHostKey, type FoundHostKey } from './read-host-key.ts';
 
 const onHost = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+const keyTimeoutMs = 3_000;
+
+type Expectation = {
+  /** Address of the host for messages, "192.0.2.10:22". */
+  readonly where: string;
+  readonly known: Host | undefined;
+  /** The host key that the user expects: a fingerprint or a public key line. */
+  readonly given: string | undefined;
+  readonly trustOnFirstUse: boolean;
+};
 
 /**
  * Checks that the answering host is the expected one: by its pinned key, else by the key or fingerprint that the user
  * gave. Without either, the user has to accept the presented key with --trust-on-first-use.
  */
-export function checkHostKey({
-  where,
-  presented,
-  known,
-  given,
-  trustOnFirstUse,
-}: {
-  /** Address of the host for messages, "192.0.2.10:22". */
-  readonly where: string;
-  readonly presented: FoundHostKey;
-  readonly known?: { readonly name: string; readonly hostKey: string };
-  /** The host key that the user expects: a fingerprint or a public key line. */
-  readonly given?: string;
-  readonly trustOnFirstUse: boolean;
-}): HostRefusal | undefined {
-  const { fingerprint } = presented;
+export function checkHostKey(
+  { fingerprint }: FoundHostKey,
+  { where, known, given, trustOnFirstUse }: Expectation,
+): HostRefusal | undefined {
   const pinned = known === undefined ? undefined : parsePinnedHostKey(known.hostKey).fingerprint;
   if (known !== undefined && pinned !== fingerprint) {
     return {
@@ -40,8 +40,7 @@ export function checkHostKey({
       next: [`compare on the host itself: ${onHost}`],
     };
   }
-  if (known !== undefined || expected !== undefined) return undefined;
-  if (trustOnFirstUse) return undefined;
+  if (known !== undefined || expected !== undefined || trustOnFirstUse) return undefined;
   return {
     kind: 'unknown',
     what: `${where} is not known yet, and shows the host key ${fingerprint}`,
@@ -51,4 +50,38 @@ export function checkHostKey({
       'in a network that you trust: with --trust-on-first-use',
     ],
   };
+}
+
+/**
+ * Returns the host of the inventory that has moved to a new address: it has the presented key, and its old address no longer shows that
+ * key. If it still does, the machine at the new address is a copy.
+ */
+export async function findMoved(entries: readonly HostEntry[], presented: FoundHostKey): Promise<Host | undefined> {
+  const same = entries.find(({ host }) => host.hostKey === presented.publicLine)?.host;
+  return same === undefined || (await showsKey(same, presented)) ? undefined : same;
+}
+
+/**
+ * Refuses a new address for a host in use that still answers at its old one, because the cluster would then connect to
+ * a copy of that host.
+ */
+export async function refuseCopy(
+  host: Host,
+  { claim, host: before }: HostEntry,
+  presented: FoundHostKey,
+): Promise<HostRefusal | undefined> {
+  if (claim === undefined || !(await showsKey(before, presented))) return undefined;
+  const [old, other] = [before, host].map(({ address, port }) => describeAddress({ host: address, port }));
+  return {
+    kind: 'conflict',
+    what: `host ${host.name} still answers at ${old}, where cluster ${claim.cluster.name} reaches it, and ${other} shows the same host key`,
+    next: ['if that is a copy of it: on the copy, sudo rm /etc/ssh/ssh_host_*; sudo ssh-keygen -A; sudo systemctl restart ssh'],
+  };
+}
+
+async function showsKey({ address, port }: Host, { publicLine }: FoundHostKey): Promise<boolean> {
+  return readHostKey({ host: address, port, timeoutMs: keyTimeoutMs }).then(
+    (found) => found.publicLine === publicLine,
+    () => false,
+  );
 }

@@ -5,9 +5,8 @@ import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
 import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
 import type { ReachFinding } from '../../domain/hosts/reach-between.ts';
-import type { CommandRunner } from '../seams/command-runner.ts';
 import { HostPowerError } from './errors.ts';
-import type { Inventory } from './inventory.ts';
+import type { HostDeps } from './inventory.ts';
 import { lookAtHost } from './look-at-host.ts';
 import { isOff } from './power.ts';
 import type { testReachBetween } from './reach-between.ts';
@@ -18,33 +17,16 @@ import type { testReachBetween } from './reach-between.ts';
  */
 const sideBySide = 50;
 
-type Look = Awaited<ReturnType<typeof lookAtHost>>;
-
 /** Checks hosts again, compares their clocks and tests the connections between them. Stores the findings with each host. */
-export async function checkHosts({
-  inventory,
-  runner,
-  testReach,
-  names,
-  signal,
-  now,
-}: {
-  readonly inventory: Inventory;
-  readonly runner: CommandRunner;
-  readonly testReach: typeof testReachBetween;
-  readonly names: readonly string[];
-  readonly signal: AbortSignal;
-  readonly now: () => number;
-}): Promise<readonly HostEntry[]> {
-  const looked: { readonly name: string; readonly look: Look }[] = [];
+export async function checkHosts(
+  { inventory, runner, testReach, now }: HostDeps & { readonly testReach: typeof testReachBetween; readonly now: () => number },
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly HostEntry[]> {
+  const lookAt = async (name: string) => ({ name, look: await lookAtHost(runner, (await inventory.find(name)).host, signal, now) });
+  const looked: Awaited<ReturnType<typeof lookAt>>[] = [];
   for (let start = 0; start < names.length; start += sideBySide) {
-    looked.push(
-      ...(await Promise.all(
-        names
-          .slice(start, start + sideBySide)
-          .map(async (name) => ({ name, look: await lookAtHost({ runner, host: (await inventory.find(name)).host, signal, now }) })),
-      )),
-    );
+    looked.push(...(await Promise.all(names.slice(start, start + sideBySide).map(lookAt))));
   }
   const seen = new Map(looked.flatMap(({ name, look }) => ('failure' in look ? [] : [[name, look]])));
   const others = (await inventory.list()).map((entry) => ({ ...entry, ...seen.get(entry.host.name) }));
@@ -52,7 +34,7 @@ export async function checkHosts({
   const reachable = others.filter(({ host }) => seen.has(host.name));
   for (const neighbours of Map.groupBy(reachable, ({ host }) => networkOf(host)).values()) {
     for (let start = 0; start < neighbours.length; start += sideBySide) {
-      reached.push(...(await testReach({ runner, hosts: neighbours.slice(start, start + sideBySide), signal })));
+      reached.push(...(await testReach(runner, neighbours.slice(start, start + sideBySide), signal)));
     }
   }
   return Promise.all(

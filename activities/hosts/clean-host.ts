@@ -1,4 +1,4 @@
-import { cleanAfterUseScript } from '../../domain/hosts/clean-after-use.ts';
+import { cleanAfterUseScript } from '../../domain/hosts/balancer-scripts.ts';
 import { cleanMark } from '../../domain/hosts/clean-script.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
@@ -23,7 +23,7 @@ export async function cleanHost(
     const { stdout } = await runner.run(hostTarget(host), script, { signal, timeoutMs: cleanTimeoutMs });
     if (stdout.trimEnd().endsWith(cleanMark)) return undefined;
     const left = stdout.split('\n').flatMap((line) => /^left: (.+)$/.exec(line)?.[1] ?? []);
-    return `the host could not be cleaned: ${left.length > 0 ? `there are still ${left.join(', ')}` : stdout.trim().slice(-300)}`;
+    return `the host could not be cleaned: ${left.length > 0 ? `it still has ${left.join(', ')}` : stdout.trim().slice(-300)}`;
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
     return `the host could not be cleaned, so its old Pods may still run: ${error.message}`;

@@ -23,7 +23,7 @@ export function createEngineImages({ docker, packed }: { readonly docker: Docker
       } catch (error) {
         if (!(error instanceof DockerUnreachableError || error instanceof DockerPermissionError)) throw error;
         throw new VersionNotAvailableError(
-          `preLoadImages ${images.join(', ')}: the images come from the Docker engine of the worker's host, which does not answer: ${error.message} Nothing was started. Or leave preLoadImages out: hosts pull the images that they lack.`,
+          `preLoadImages ${images.join(', ')}: the images come from the Docker engine of the worker's host, which does not answer: ${error.message} Nothing was started. Without preLoadImages no engine is needed: hosts pull the images that they lack.`,
         );
       }
     },
@@ -32,15 +32,9 @@ export function createEngineImages({ docker, packed }: { readonly docker: Docker
       const { Id } = await callEngine(`look for the image ${image}`, signal, () => docker.getImage(image).inspect());
       const subject = `image-${image.replaceAll(/[^\w.]+/g, '_')}`;
       const id = Id.replace(/^sha256:/, '').slice(0, 12);
-      return packed(
-        {
-          subject,
-          id,
-          ending: '.tar',
-          pack: async (path, limited) => pipeline(await saveImage(docker, image, limited), createWriteStream(path), { signal: limited }),
-        },
-        signal,
-      );
+      const pack = async (path: string, limited: AbortSignal): Promise<void> =>
+        pipeline(await saveImage(docker, image, limited), createWriteStream(path), { signal: limited });
+      return packed({ subject, id, ending: '.tar', pack }, signal);
     },
   };
 }

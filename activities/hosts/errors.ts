@@ -34,9 +34,13 @@ export class HostRefusedError extends Error {
 export class HostNotClaimedError extends Error {
   override readonly name = 'HostNotClaimedError';
 
-  constructor(host: string, { cluster, machine }: Pick<HostClaim, 'cluster' | 'machine'>) {
+  /** @param host undefined if the claimant has no host at all */
+  constructor(host: string | undefined, { cluster, machine }: Pick<HostClaim, 'cluster' | 'machine'>) {
+    const claimant = `${machine === undefined ? 'the endpoint' : `Machine ${machine}`} of cluster ${cluster.name}`;
     super(
-      `host ${host} is not ${machine === undefined ? 'the endpoint' : `Machine ${machine}`} of cluster ${cluster.name}, or no longer. Nothing was changed there. See whose it is: slipway host describe ${host}`,
+      host === undefined
+        ? `no host of the inventory is assigned to ${claimant}. Nothing was changed. To see who uses which host: slipway host list`
+        : `host ${host} is not assigned to ${claimant}. Nothing was changed there. To see who uses it: slipway host describe ${host}`,
     );
   }
 }

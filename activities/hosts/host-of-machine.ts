@@ -10,6 +10,6 @@ export async function findHostOf(inventory: Inventory, cluster: ClusterIdentity,
 /** @throws HostNotClaimedError if no host is claimed for the Machine */
 export async function requireHostOf(inventory: Inventory, cluster: ClusterIdentity, machine: string): Promise<HostEntry> {
   const entry = await findHostOf(inventory, cluster, machine);
-  if (entry === undefined) throw new HostNotClaimedError('of its own', { cluster, machine });
+  if (entry === undefined) throw new HostNotClaimedError(undefined, { cluster, machine });
   return entry;
 }

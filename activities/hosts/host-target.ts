@@ -1,6 +1,8 @@
 import type { Host } from '../../domain/hosts/host.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
 
+export type HostLogin = Pick<Host, 'name' | 'address' | 'port' | 'user' | 'hostKey'>;
+
 /** Stands in for the cluster UID in SSH targets that log in with a host's key from the inventory, not with a cluster's key. */
 const inventoryUid = 'hosts';
 
@@ -8,12 +10,6 @@ const inventoryUid = 'hosts';
  * Returns the SSH target for work on the host itself, whichever Machine it carries. Its runner must use the key that
  * the user gave for this host.
  */
-export function hostTarget({
-  name,
-  address,
-  port,
-  user,
-  hostKey,
-}: Pick<Host, 'name' | 'address' | 'port' | 'user' | 'hostKey'>): SshTarget {
+export function hostTarget({ name, address, port, user, hostKey }: HostLogin): SshTarget {
   return { clusterUid: inventoryUid, machine: name, machineUid: name, host: address, port, user, hostKey };
 }

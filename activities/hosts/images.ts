@@ -1,23 +1,52 @@
-import type { CommandRunner } from '../seams/command-runner.ts';
+import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
+import type { Host } from '../../domain/hosts/host.ts';
+import { quote } from '../../domain/kubeadm/quote.ts';
+import { imagesToCarry } from '../../domain/node/images-to-carry.ts';
+import { imagesCommand } from '../docker/import-images.ts';
 import type { Images } from '../seams/images.ts';
-import { answers } from './answers.ts';
-import { carryImages, importImagesScript } from './carry-images.ts';
 import { requireHostOf } from './host-of-machine.ts';
 import { hostTarget } from './host-target.ts';
-import type { Inventory } from './inventory.ts';
-import { requireSuccess } from './run-on-host.ts';
+import type { HostDeps } from './inventory.ts';
+import { answers, createRunOnHost, createSendToHost, requireSuccess } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
 
+const ctr = imagesCommand.join(' ');
+
+/** Imports a tar of images from standard input. --no-unpack leaves unpacking to the first Pod that needs an image. */
+const importImagesScript = `${ctr} import --no-unpack - >/dev/null`;
+
+const listTimeoutMs = 30_000;
+
 /** Transfers container images to hosts over SSH. Kubernetes' own images do not need this, because they are installed with its programs. */
-export function createHostImages({
-  inventory,
-  runner,
-  software,
-}: {
-  readonly inventory: Inventory;
-  readonly runner: CommandRunner;
-  readonly software: HostSoftware;
-}): Images {
+export function createHostImages({ inventory, runner, software }: HostDeps & { readonly software: HostSoftware }): Images {
+  const [run, send] = [createRunOnHost(runner), createSendToHost(runner)];
+
+  const list = async (host: Host, signal: AbortSignal): Promise<readonly string[]> =>
+    (await run(host, 'listing its images', `${ctr} list --quiet`, { signal, timeoutMs: listTimeoutMs })).stdout.split('\n');
+
+  /** Streams images from one host's containerd to another's through the worker, without storing them there. */
+  const copy = async (images: readonly string[], from: Host, to: Host, signal: AbortSignal): Promise<void> => {
+    const over = new AbortController();
+    const both = { signal: AbortSignal.any([signal, over.signal]) };
+    const carried = new PassThrough();
+    const names = images.join(', ');
+    const onChunk = async (chunk: Uint8Array): Promise<void> => {
+      if (!carried.write(chunk)) await once(carried, 'drain', both);
+    };
+    const exportThem = async (): Promise<void> => {
+      const result = await runner.stream(hostTarget(from), `${ctr} export - ${images.map(quote).join(' ')}`, { ...both, onChunk });
+      requireSuccess(from, `exporting ${names}`, result);
+      carried.end();
+    };
+    try {
+      await Promise.all([exportThem(), send(to, `importing ${names}`, importImagesScript, { ...both, input: carried })]);
+    } finally {
+      // If the export or the import of the images has failed, this ends the other one, which would otherwise wait forever.
+      over.abort();
+    }
+  };
+
   return {
     async check({ version, infrastructure: { preLoadImages = [] } }) {
       await software.identify(version);
@@ -26,11 +55,7 @@ export function createHostImages({
     async load({ cluster, machine, images }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
       for (const image of images) {
-        requireSuccess(
-          host,
-          `loading the image ${image}`,
-          await runner.send(hostTarget(host), importImagesScript, { signal, input: await software.save(image, signal) }),
-        );
+        await send(host, `loading the image ${image}`, importImagesScript, { signal, input: await software.save(image, signal) });
       }
     },
     async carry({ cluster, from, to, repositories }, signal) {
@@ -38,7 +63,11 @@ export function createHostImages({
         requireHostOf(inventory, cluster, from.machine),
         requireHostOf(inventory, cluster, to.machine),
       ]);
-      return (await answers(runner, target, signal)) ? carryImages({ runner, from: source, to: target, repositories, signal }) : [];
+      if (!(await answers(runner, target, signal))) return [];
+      const [there, here] = await Promise.all([list(source, signal), list(target, signal)]);
+      const missing = imagesToCarry({ there, here, repositories });
+      if (missing.length > 0) await copy(missing, source, target, signal);
+      return missing;
     },
   };
 }

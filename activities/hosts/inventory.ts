@@ -1,9 +1,10 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { Host, HostClaim, HostEntry, MadeMachine } from '../../domain/hosts/host.ts';
 import { describeAddress, type HostAndPort } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Store } from '../seams/store.ts';
 import { StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
@@ -52,6 +53,9 @@ export type Inventory = {
   release(name: string, claimant: Claimant): Promise<void>;
 };
 
+/** The inventory, and a runner for commands on its hosts that logs in with the inventory's SSH keys. */
+export type HostDeps = { readonly inventory: Inventory; readonly runner: CommandRunner };
+
 const hostSchema = z.looseObject({
   name: z.string(),
   pool: z.string(),
@@ -79,19 +83,17 @@ export function createInventory({
   readonly box: SecretBox;
   readonly now?: () => number;
 }): Inventory {
-  const findClaim = async (name: string): Promise<HostClaim | undefined> => {
-    const bytes = await store.get(claimKey(name));
+  const read = async <Value>(key: string, isValid: (value: unknown) => value is Value): Promise<Value | undefined> => {
+    const bytes = await store.get(key);
     if (bytes === undefined) return undefined;
-    const claim = parseJson(bytes);
-    if (isClaim(claim)) return claim;
-    throw foreign(claimKey(name));
+    const value = parseJson(bytes);
+    if (isValid(value)) return value;
+    throw new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
   };
+  const findClaim = (name: string): Promise<HostClaim | undefined> => read(claimKey(name), isClaim);
   const findEntry = async (name: string): Promise<HostEntry | undefined> => {
-    const bytes = await store.get(hostKey(name));
-    if (bytes === undefined) return undefined;
-    const host = parseJson(bytes);
-    if (!isHost(host)) throw foreign(hostKey(name));
-    return { host, ...defined({ claim: await findClaim(name) }) };
+    const host = await read(hostKey(name), isHost);
+    return host && { host, ...defined({ claim: await findClaim(name) }) };
   };
   const find = async (name: string): Promise<HostEntry> => {
     const entry = await findEntry(name);
@@ -128,12 +130,9 @@ export function createInventory({
     async findMoved(key, before) {
       let found: HostAndPort | undefined;
       for (;;) {
-        const place = movedKey(key, found ?? before);
-        const bytes = await store.get(place);
-        if (bytes === undefined) return found;
-        const moved = movedSchema.safeParse(parseJson(bytes));
-        if (!moved.success) throw foreign(place);
-        found = moved.data;
+        const next: HostAndPort | undefined = await read(movedKey(key, found ?? before), isAddress);
+        if (next === undefined) return found;
+        found = next;
       }
     },
     async remove(name) {
@@ -172,18 +171,10 @@ function isHeldBy(claim: HostClaim | undefined, { cluster, machine }: Claimant):
   return claim?.cluster.uid === cluster.uid && claim.machine === machine;
 }
 
-/** Checks only the outer fields of a stored host. The rest was checked when the host was added. */
-function isHost(value: unknown): value is Host {
-  return hostSchema.safeParse(value).success;
-}
-
-function isClaim(value: unknown): value is HostClaim {
-  return claimSchema.safeParse(value).success;
-}
-
-function foreign(key: string): StoreVersionError {
-  return new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
-}
+// These check only the outer fields of a stored value. The rest was checked when it was stored.
+const isHost = (value: unknown): value is Host => hostSchema.safeParse(value).success;
+const isClaim = (value: unknown): value is HostClaim => claimSchema.safeParse(value).success;
+const isAddress = (value: unknown): value is HostAndPort => movedSchema.safeParse(value).success;
 
 function hostKey(name: string): string {
   return `hosts/${name}/host.json`;
@@ -191,9 +182,7 @@ function hostKey(name: string): string {
 
 /** Returns the store key under which a moved host's new address is kept. It is derived from the SSH host key and the old address. */
 function movedKey(key: string, before: HostAndPort): string {
-  return `moved-hosts/${createHash('sha256')
-    .update(`${key} ${describeAddress(before)}`)
-    .digest('hex')}.json`;
+  return `moved-hosts/${hash('sha256', `${key} ${describeAddress(before)}`)}.json`;
 }
 
 function claimKey(name: string): string {

@@ -11,15 +11,15 @@ import { backendStates, changeBackends, type RunningHaproxy } from '../haproxy/b
 import { LoadBalancerError } from '../haproxy/errors.ts';
 import { readAnswer, talkScript, talkVariables } from '../haproxy/talk.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
-import type { CommandRunner, RunOptions } from '../seams/command-runner.ts';
+import type { RunOptions } from '../seams/command-runner.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import { SshError } from '../ssh/errors.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { hostTarget } from './host-target.ts';
-import type { Inventory } from './inventory.ts';
+import type { HostDeps } from './inventory.ts';
 import { createRunOnHost } from './run-on-host.ts';
-import { lookAtCarrier, nodeAddress, renderHaproxyFiles, setUpCarriers } from './set-up-load-balancer.ts';
+import { lookAtCarrier, nodeAddress, renderHaproxyFiles, setUpCarriers, type Carrier } from './set-up-load-balancer.ts';
 
 /**
  * Timeout for reading the state of one load balancer host. Shorter than the callers' timeouts, so that a silent host does not fail them.
@@ -33,13 +33,9 @@ const changeTimeoutMs = 10_000;
 const serveTimeoutMs = 20_000;
 
 /** Runs HAProxy and keepalived on hosts of the inventory. keepalived moves the endpoint's address to a working host. */
-export function createHostLoadBalancer(deps: {
-  readonly inventory: Inventory;
-  /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
-  readonly runner: CommandRunner;
-  readonly isDeleted: (uid: string) => Promise<boolean>;
-  readonly serveTimeoutMs?: number;
-}): Endpoint {
+export function createHostLoadBalancer(
+  deps: HostDeps & { readonly isDeleted: (uid: string) => Promise<boolean>; readonly serveTimeoutMs?: number },
+): Endpoint {
   const { inventory, runner } = deps;
   const run = createRunOnHost(runner);
 
@@ -59,7 +55,7 @@ export function createHostLoadBalancer(deps: {
     name: `host ${host.name}`,
     async talk(commands) {
       const variables = Object.entries(talkVariables(balancerPaths, commands)).map(([name, value]) => `${name}=${quote(value)}\n`);
-      const { stdout } = await run(host, 'speaking to HAProxy', `${variables.join('')}${talkScript}`, options);
+      const { stdout } = await run(host, 'sending commands to HAProxy', `${variables.join('')}${talkScript}`, options);
       return readAnswer(stdout, { name: `host ${host.name}`, log: 'journalctl --unit slipway-haproxy' });
     },
     async write(slots) {
@@ -72,13 +68,16 @@ export function createHostLoadBalancer(deps: {
     },
   });
 
-  const untilServing = async (hosts: readonly Host[], endpoint: HostAndPort, signal: AbortSignal): Promise<void> => {
+  const untilServing = async (carriers: readonly Carrier[], endpoint: HostAndPort, signal: AbortSignal): Promise<void> => {
     const script = tryAddressScript({ address: endpoint.host, port: endpoint.port });
     const until = performance.now() + (deps.serveTimeoutMs ?? serveTimeoutMs);
     for (;;) {
       const standings = await Promise.all(
-        hosts.map(async (host) =>
-          parseStanding(host.name, (await run(host, 'trying the address', script, { signal, timeoutMs: changeTimeoutMs })).stdout),
+        carriers.map(async ({ host }) =>
+          parseStanding(
+            host.name,
+            (await run(host, 'connecting to the virtual address', script, { signal, timeoutMs: changeTimeoutMs })).stdout,
+          ),
         ),
       );
       const problem = explainStandings(standings, { address: endpoint.host, port: endpoint.port });
@@ -102,17 +101,12 @@ export function createHostLoadBalancer(deps: {
       if (silent[0] !== undefined && !isInUse) throw silent[0];
       const endpoint = heldAddress(allocation);
       await setUpCarriers({ run, carriers, addresses: hosts.map(nodeAddress), endpoint, virtualRouterID, signal });
-      await untilServing(
-        carriers.map(({ host }) => host),
-        endpoint,
-        signal,
-      );
+      await untilServing(carriers, endpoint, signal);
     },
     async setBackends(scope, backends, signal) {
-      const { answers, silent } = await askAll(await findOwn(scope), async (host) => {
-        await changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal);
-        return host.name;
-      });
+      const { answers, silent } = await askAll(await findOwn(scope), (host) =>
+        changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal),
+      );
       // One load balancer host that took the new backends is enough. Unreachable hosts get them later, and listBackends reports the gap.
       if (answers.length === 0) throw silent[0];
     },

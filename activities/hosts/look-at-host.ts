@@ -1,4 +1,3 @@
-import type { Host } from '../../domain/hosts/host.ts';
 import { parseHostFacts, type HostFacts } from '../../domain/hosts/host-facts.ts';
 import { fail, type HostFinding } from '../../domain/hosts/host-finding.ts';
 import type { Installation } from '../../domain/hosts/judge-among-others.ts';
@@ -10,7 +9,7 @@ import type { CommandResult, CommandRunner } from '../seams/command-runner.ts';
 import { HostKeyChangedError, SshAuthenticationError, SshError, SshUnreachableError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { explainUnreachable } from './explain-unreachable.ts';
-import { hostTarget } from './host-target.ts';
+import { hostTarget, type HostLogin } from './host-target.ts';
 
 const lookTimeoutMs = 30_000;
 
@@ -22,24 +21,16 @@ const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 
 
 export type HostLook = { readonly facts: HostFacts; readonly installation: Installation };
 
-type Reached = Pick<Host, 'name' | 'address' | 'port' | 'user' | 'hostKey'>;
-
 /**
  * Collects facts about a host without changing it. `failure` explains why that was not possible. Rejects only if the
  * signal aborts.
  */
-export async function lookAtHost({
-  runner,
-  host,
-  signal,
+export async function lookAtHost(
+  runner: CommandRunner,
+  host: HostLogin,
+  signal: AbortSignal,
   now = Date.now,
-}: {
-  /** Runs commands on the host. Logs in with the key that the user gave for it. */
-  readonly runner: CommandRunner;
-  readonly host: Reached;
-  readonly signal: AbortSignal;
-  readonly now?: () => number;
-}): Promise<HostLook | { readonly failure: HostFinding }> {
+): Promise<HostLook | { readonly failure: HostFinding }> {
   try {
     const result = await runner.run(hostTarget(host), lookScript, { signal, timeoutMs: lookTimeoutMs });
     const clock = now();
@@ -53,7 +44,7 @@ export async function lookAtHost({
   }
 }
 
-function explainError({ name, address, port, user }: Reached, error: SshError): HostFinding {
+function explainError({ name, address, port, user }: HostLogin, error: SshError): HostFinding {
   const where = describeAddress({ host: address, port });
   if (error instanceof HostKeyChangedError) {
     return fail(
@@ -78,13 +69,14 @@ function explainError({ name, address, port, user }: Reached, error: SshError): 
 }
 
 /** Returns a finding that explains why the script which inspects a host did not start or did not finish. */
-function explainAnswer({ user }: Reached, { exitCode, stdout, stderr }: CommandResult): HostFinding {
+function explainAnswer({ user }: HostLogin, { exitCode, stdout, stderr }: CommandResult): HostFinding {
   const said = lastLines(scrub(stderr), 1) || lastLines(scrub(stdout), 1) || `exit code ${exitCode}`;
   const kernel = /^kernel-name=(.*)$/m.exec(stdout)?.[1];
   if (kernel === 'Linux') return fail('ssh', `the check of the host ended early: ${said}`, 'Check it again.');
-  if (kernel !== undefined) return fail('system', `it runs ${kernel}, not Linux`, `Take a host with ${supportedSystems}.`);
+  if (kernel !== undefined) return fail('system', `it runs ${kernel}, not Linux`, `Use a host with ${supportedSystems}.`);
   const wanted = /Please login as the user "([^"]+)"/.exec(stdout)?.[1];
-  if (wanted !== undefined) return fail('ssh', `it lets ${wanted} in, not ${user}`, `Give the user: --user ${wanted}`);
+  if (wanted !== undefined)
+    return fail('ssh', `its image requires logging in as ${wanted}, not as ${user}`, `Add it with --user ${wanted}`);
   if (user !== 'root' && /\bsudo: (not found|command not found)/.test(stderr)) {
     return fail('sudo', 'it has no sudo', 'Install it there (apt-get install sudo), or log in as root.');
   }
@@ -97,5 +89,5 @@ function explainAnswer({ user }: Reached, { exitCode, stdout, stderr }: CommandR
       `On the host: echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/slipway`,
     );
   }
-  return fail('system', `the host does not run Linux shell commands: ${said}`, `Take a host with ${supportedSystems}.`);
+  return fail('system', `the host does not run Linux shell commands: ${said}`, `Use a host with ${supportedSystems}.`);
 }

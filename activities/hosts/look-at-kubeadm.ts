@@ -66,29 +66,26 @@ function describe({ entry: { host, claim }, seen }: Looked): KubeadmHost {
   return { name: host.name, seen, ...(cluster === undefined ? {} : { claim: { cluster, ...defined({ machine }) } }) };
 }
 
-async function lookFor(runner: KubeadmLook['runner'], entry: HostEntry, signal: AbortSignal): Promise<Looked> {
+async function lookFor(runner: CommandRunner, entry: HostEntry, signal: AbortSignal): Promise<Looked> {
   // Runs the general host check first, because it explains why a host cannot be reached.
-  const reached = await lookAtHost({ runner, host: entry.host, signal });
+  const reached = await lookAtHost(runner, entry.host, signal);
   if ('failure' in reached) return { entry, seen: reached };
   const { stdout } = await runner.run(hostTarget(entry.host), lookForKubeadmScript, { signal, timeoutMs: lookTimeoutMs });
   const read = readKubeadmHost(stdout);
   return read === undefined
-    ? { entry, seen: { failure: { message: 'the check of the host ended early', next: 'Look again.' } } }
+    ? { entry, seen: { failure: { message: 'the check of the host ended early', next: 'Run the command again.' } } }
     : { entry, ...read };
 }
 
 /** Asks the control planes of a kubeadm cluster to describe the cluster, and returns the first answer. */
 async function askControlPlanes(
-  runner: KubeadmLook['runner'],
+  runner: CommandRunner,
   hosts: readonly Looked[],
   signal: AbortSignal,
 ): Promise<Pick<KubeadmFacts, 'cluster' | 'unanswered'> & Pick<Looked, 'caCertificate'>> {
   const reasons: string[] = [];
-  for (const {
-    entry: { host },
-    seen,
-    caCertificate,
-  } of hosts) {
+  for (const { entry, seen, caCertificate } of hosts) {
+    const { host } = entry;
     if ('failure' in seen || seen.controlPlane === undefined) continue;
     const told = await askCluster(runner, host, signal);
     if (typeof told !== 'string') return { cluster: { ...told, toldBy: host.name }, ...defined({ caCertificate }) };
@@ -98,11 +95,7 @@ async function askControlPlanes(
 }
 
 /** Asks one control plane to describe its kubeadm cluster. Returns the reason as a message if it cannot. */
-async function askCluster(
-  runner: KubeadmLook['runner'],
-  host: Host,
-  signal: AbortSignal,
-): Promise<Omit<KubeadmCluster, 'toldBy'> | string> {
+async function askCluster(runner: CommandRunner, host: Host, signal: AbortSignal): Promise<Omit<KubeadmCluster, 'toldBy'> | string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   const onChunk = async (chunk: Uint8Array): Promise<void> => {
@@ -112,7 +105,7 @@ async function askCluster(
   };
   try {
     const { stderr } = await runner.stream(hostTarget(host), readClusterScript, { signal, onChunk });
-    return readKubeadmCluster(Buffer.concat(chunks).toString('utf8')) ?? (lastLines(scrub(stderr), 2) || 'its answer ended half-way');
+    return readKubeadmCluster(Buffer.concat(chunks).toString('utf8')) ?? (lastLines(scrub(stderr), 2) || 'its output was cut off');
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
     return error.message;

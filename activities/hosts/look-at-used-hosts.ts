@@ -2,11 +2,11 @@ import { askServingScript } from '../../domain/hosts/balancer-scripts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import { SshError } from '../ssh/errors.ts';
-import { answers } from './answers.ts';
 import { hostTarget } from './host-target.ts';
-import type { Inventory } from './inventory.ts';
+import type { HostDeps } from './inventory.ts';
 import { switchOnAgain } from './power.ts';
 import { quarantineActor } from './quarantine.ts';
+import { answers } from './run-on-host.ts';
 
 const lookTimeoutMs = 5_000;
 /** Milliseconds after a cluster claims a host in which its problems are ignored, because it may still be being set up. */
@@ -20,18 +20,7 @@ const sideBySide = 50;
  * this: a load balancer's other hosts continue, and a worker with a changed address still has a Ready Node. Switches
  * hosts of load balancers on if they are off, unless they are cordoned or have no power commands.
  */
-export async function lookAtUsedHosts({
-  inventory,
-  runner,
-  signal,
-  now = Date.now,
-}: {
-  readonly inventory: Inventory;
-  /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
-  readonly runner: CommandRunner;
-  readonly signal: AbortSignal;
-  readonly now?: () => number;
-}): Promise<void> {
+export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: AbortSignal, now = Date.now): Promise<void> {
   const used = (await inventory.list()).filter(
     ({ claim }) => claim !== undefined && (claim.machine === undefined || claim.made !== undefined),
   );

@@ -16,16 +16,14 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
-import { answers, answerTimeoutMs } from './answers.ts';
 import { cleanHost } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
-import { hostTarget } from './host-target.ts';
-import type { Inventory } from './inventory.ts';
+import type { HostDeps } from './inventory.ts';
 import { isOff } from './power.ts';
 import { quarantineActor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
-import { createRunOnHost, requireSuccess } from './run-on-host.ts';
+import { answers, answerTimeoutMs, createRunOnHost, createSendToHost } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
 
@@ -33,17 +31,12 @@ const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
 
 /** Runs Machines on hosts of the inventory, over SSH. */
-export function createHostMachines(deps: {
-  readonly inventory: Inventory;
-  /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
-  readonly runner: CommandRunner;
-  readonly software: HostSoftware;
-  readonly isDeleted: (uid: string) => Promise<boolean>;
-  readonly now: () => number;
-}): Machines & { readonly release: (entry: HostEntry, signal: AbortSignal) => Promise<void> } {
+export function createHostMachines(
+  deps: HostDeps & { readonly software: HostSoftware; readonly isDeleted: (uid: string) => Promise<boolean>; readonly now: () => number },
+): Machines & { readonly release: (entry: HostEntry, signal: AbortSignal) => Promise<void> } {
   const { inventory, runner, software, now } = deps;
 
-  const runOn = createRunOnHost(runner);
+  const [runOn, sendTo] = [createRunOnHost(runner), createSendToHost(runner)];
 
   /**
    * Cleans the host, then releases it. If cleaning fails, puts the host in quarantine first, so that no other Machine
@@ -68,7 +61,7 @@ export function createHostMachines(deps: {
       const { host, claim } = await requireHostOf(inventory, cluster, machine);
       if (claim?.made !== undefined && claim.made.uid !== machineUid) {
         throw new OwnedByAnotherError(
-          `host ${host.name} is Machine ${machine} of UID ${claim.made.uid}, not ${machineUid}. Nothing was changed there.`,
+          `host ${host.name} runs another Machine named ${machine}: its UID is ${claim.made.uid}, not ${machineUid}. Nothing was changed there.`,
         );
       }
       await switchOn({ runner, now }, host, signal);
@@ -97,15 +90,11 @@ export function createHostMachines(deps: {
         onProgress(`Kubernetes ${version} and its images`);
         const what = `installing Kubernetes ${version}`;
         if (!stdout.includes(`unpacked=${id}\n`)) {
-          requireSuccess(
-            host,
-            what,
-            await runner.send(hostTarget(host), unpackScript({ id }), { signal, input: await software.read(version, signal) }),
-          );
+          await sendTo(host, what, unpackScript({ id }), { signal, input: await software.read(version, signal) });
         }
         await runOn(host, what, installScript(), { signal, timeoutMs: installTimeoutMs });
       }
-      await runOn(host, 'getting it ready', readyScript, { signal, timeoutMs: installTimeoutMs });
+      await runOn(host, 'starting containerd and the services of a Machine', readyScript, { signal, timeoutMs: installTimeoutMs });
     },
     async stage({ cluster, machine, version, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
@@ -115,8 +104,7 @@ export function createHostMachines(deps: {
       onProgress(`Kubernetes ${version} and its images`);
       const what = `copying Kubernetes ${version}`;
       if (!stdout.includes(`staged=${id}\n`)) {
-        const input = await software.read(version, signal);
-        requireSuccess(host, what, await runner.send(hostTarget(host), receiveStagedScript({ id }), { signal, input }));
+        await sendTo(host, what, receiveStagedScript({ id }), { signal, input: await software.read(version, signal) });
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
     },

@@ -21,7 +21,8 @@ export function createPackedFiles(folder: string): PackedFiles {
   const underWay = new Map<string, Promise<string>>();
 
   const pack = async ({ subject, id, ending, pack: packTo }: PackedFile): Promise<string> => {
-    const path = join(folder, `${subject}-${id}${ending}`);
+    const name = `${subject}-${id}${ending}`;
+    const path = join(folder, name);
     if ((await stat(path).catch(() => undefined)) !== undefined) return path;
     await mkdir(folder, { recursive: true });
     const partial = `${path}.${process.pid}.part`;
@@ -32,13 +33,9 @@ export function createPackedFiles(folder: string): PackedFiles {
       await rm(partial, { force: true });
     }
     const older = (await readdir(folder)).filter(
-      (name) =>
-        name.startsWith(`${subject}-`) &&
-        name.endsWith(ending) &&
-        name.length === `${subject}-${id}${ending}`.length &&
-        join(folder, name) !== path,
+      (other) => other !== name && other.length === name.length && other.startsWith(`${subject}-`) && other.endsWith(ending),
     );
-    await Promise.all(older.map((name) => rm(join(folder, name), { force: true })));
+    await Promise.all(older.map((other) => rm(join(folder, other), { force: true })));
     return path;
   };
 

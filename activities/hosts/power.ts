@@ -8,16 +8,11 @@ import { HostPowerError } from './errors.ts';
 
 const timeoutMs = 30_000;
 
-/** Runs the host's power command. Does nothing if the host has none. @throws HostPowerError */
-export async function switchPower(host: Pick<Host, 'name' | 'power'>, to: 'on' | 'off', signal: AbortSignal): Promise<void> {
-  await runPower(host, to, signal);
-}
-
 /**
  * True only if the host's own status command says that it is off. A host that does not answer may be busy or
  * disconnected, but still running.
  */
-export async function isOff(host: Pick<Host, 'name' | 'power'>, signal: AbortSignal): Promise<boolean> {
+export async function isOff(host: Host, signal: AbortSignal): Promise<boolean> {
   return saysOff(await runPower(host, 'status', signal));
 }
 
@@ -25,11 +20,12 @@ export async function isOff(host: Pick<Host, 'name' | 'power'>, signal: AbortSig
  * Switches the host on if its status command says that it is off. Does nothing without a status command, or if a user
  * cordoned the host.
  */
-export async function switchOnAgain(host: Pick<Host, 'name' | 'power' | 'cordoned'>, signal: AbortSignal): Promise<void> {
-  if (host.power?.status !== undefined && host.cordoned === undefined && (await isOff(host, signal))) await switchPower(host, 'on', signal);
+export async function switchOnAgain(host: Host, signal: AbortSignal): Promise<void> {
+  if (host.power?.status !== undefined && host.cordoned === undefined && (await isOff(host, signal))) await runPower(host, 'on', signal);
 }
 
-async function runPower({ name, power }: Pick<Host, 'name' | 'power'>, what: keyof HostPower, signal: AbortSignal): Promise<string> {
+/** Runs one of the host's power commands and returns its output. Does nothing if the host has none. @throws HostPowerError */
+export async function runPower({ name, power }: Host, what: keyof HostPower, signal: AbortSignal): Promise<string> {
   const [program, ...args] = power?.[what] ?? [];
   if (program === undefined) return '';
   try {

@@ -1,6 +1,8 @@
 import { defined } from '../../api/defined.ts';
-import type { FormerMachine, Host, HostQuarantine } from '../../domain/hosts/host.ts';
-import type { Inventory } from './inventory.ts';
+import type { FormerMachine, Host, HostNote, HostQuarantine } from '../../domain/hosts/host.ts';
+import { cleanHost } from './clean-host.ts';
+import { HostInUseError } from './errors.ts';
+import type { HostDeps, Inventory } from './inventory.ts';
 
 /** Actor of quarantines that Slipway sets and ends itself. */
 export const quarantineActor = 'slipway';
@@ -24,4 +26,31 @@ export async function endQuarantine(
 ): Promise<void> {
   if (quarantined?.was !== undefined) await forgetNode(quarantined.was, signal);
   await setQuarantine(inventory, name);
+}
+
+/**
+ * Cleans an unused host. The host stays in quarantine until it is clean; after a failure, tendHosts tries again
+ * periodically. @throws HostNotFoundError, HostInUseError
+ */
+export async function cleanFreeHost(
+  { inventory, runner, forgetNode, now }: HostDeps & { readonly forgetNode: ForgetNode; readonly now: () => number },
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const note = (reason: string): HostNote => ({ at: now(), actor: quarantineActor, reason });
+  const refuseUse = async (): Promise<Host> => {
+    const { host, claim } = await inventory.find(name);
+    if (claim !== undefined) throw new HostInUseError(name, claim);
+    return host;
+  };
+  const { quarantined: before } = await refuseUse();
+  await setQuarantine(inventory, name, { ...before, ...note(beingCleaned) });
+  // Checks again that the host is unused, because a Machine may have claimed it before the quarantine was set.
+  const host = await refuseUse().catch(async (error: unknown) => {
+    await setQuarantine(inventory, name, before);
+    throw error;
+  });
+  const reason = await cleanHost(runner, host, signal);
+  if (reason === undefined) return endQuarantine({ inventory, forgetNode }, host, signal);
+  await setQuarantine(inventory, name, { ...host.quarantined, ...note(reason) });
 }

@@ -1,13 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { SeenHost } from '../../domain/hosts/judge-among-others.ts';
-import {
-  clusterPorts,
-  judgeReach,
-  planReach,
-  type ClusterPorts,
-  type ReachFinding,
-  type ReachSite,
-} from '../../domain/hosts/reach-between.ts';
+import { clusterPorts, judgeReach, planReach, type ReachFinding, type ReachSite } from '../../domain/hosts/reach-between.ts';
 import {
   awaitListenersScript,
   connectScript,
@@ -26,17 +19,12 @@ import { hostTarget } from './host-target.ts';
  * which end with this call, with their SSH connection or after a timeout.
  * @param hosts hosts of the inventory whose facts were just collected
  */
-export async function testReachBetween({
-  runner,
-  hosts,
-  signal,
+export async function testReachBetween(
+  runner: CommandRunner,
+  hosts: readonly SeenHost[],
+  signal: AbortSignal,
   ports = clusterPorts,
-}: {
-  readonly runner: CommandRunner;
-  readonly hosts: readonly SeenHost[];
-  readonly signal: AbortSignal;
-  readonly ports?: ClusterPorts;
-}): Promise<readonly ReachFinding[]> {
+): Promise<readonly ReachFinding[]> {
   const sites = planReach(hosts, ports);
   if (sites.length < 2) return [];
   const seconds = reachSeconds(sites);

@@ -39,7 +39,7 @@ export function readKubeadmCluster(stdout: string): Omit<KubeadmCluster, 'toldBy
     configuration: readConfiguration(part('kubeadm'), 'ClusterConfiguration'),
     kubelet: readConfiguration(part('kubelet'), 'kubelet'),
     nodes: nodeList.parse(JSON.parse(part('nodes'))).items.map(readNode),
-    members: readMembers({ members: part('members'), health: part('health'), status: part('status') }),
+    members: readMembers(part),
     workloads: part('workloads').split('\n').flatMap(readWorkload),
     hasAdministrators: part('administrators').trim() !== '',
   };
@@ -76,18 +76,10 @@ function readNode({ metadata, spec, status }: Item): KubeadmNode {
   };
 }
 
-function readMembers({
-  members,
-  health,
-  status,
-}: {
-  readonly members: string;
-  readonly health: string;
-  readonly status: string;
-}): readonly EtcdMember[] {
-  if (members.trim() === '') return [];
-  const [answering, versions] = [parseAnswering(health), parseVersions(status)];
-  return parseMembers(members).map(({ clientUrls, ...member }) => ({
+function readMembers(part: (name: string) => string): readonly EtcdMember[] {
+  if (part('members').trim() === '') return [];
+  const [answering, versions] = [parseAnswering(part('health')), parseVersions(part('status'))];
+  return parseMembers(part('members')).map(({ clientUrls, ...member }) => ({
     ...member,
     healthy: clientUrls.some((url) => answering.has(url)),
     ...defined({ version: versions.get(member.id) }),

@@ -1,5 +1,6 @@
-import { createHash, X509Certificate } from 'node:crypto';
+import { hash, X509Certificate } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
+import { readNamedValues } from '../../domain/hosts/host-facts.ts';
 import type { Flags, SeenControlPlane, SeenHost } from '../../domain/recovery/adopt-kubeadm/facts.ts';
 
 /** Finds the Node's name in the subject of a kubelet's certificate. */
@@ -13,11 +14,7 @@ export type ReadHost = {
 
 /** Parses the output of lookForKubeadmScript. Returns undefined if the script did not finish. */
 export function readKubeadmHost(stdout: string): ReadHost | undefined {
-  const lines = stdout.split('\n').flatMap((line) => {
-    const [, name, value] = /^([a-z-]+)=(.*)$/.exec(line.trim()) ?? [];
-    return name === undefined || value === undefined ? [] : [{ name, value: value.trim() }];
-  });
-  const all = (name: string): readonly string[] => lines.flatMap((line) => (line.name === name && line.value !== '' ? [line.value] : []));
+  const all = readNamedValues(stdout);
   if (!all('end').includes('yes')) return undefined;
   const certificates = all('certificate').flatMap(readCertificate);
   const authority = certificates.find(({ name }) => name === 'authority')?.certificate;
@@ -59,9 +56,7 @@ function readCertificate(text: string): readonly { readonly name: string; readon
 }
 
 function hashKey({ publicKey }: X509Certificate): string {
-  return `sha256:${createHash('sha256')
-    .update(publicKey.export({ format: 'der', type: 'spki' }))
-    .digest('hex')}`;
+  return `sha256:${hash('sha256', publicKey.export({ format: 'der', type: 'spki' }))}`;
 }
 
 /** Parses lines like "kube-apiserver secure-port=6443". */

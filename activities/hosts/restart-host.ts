@@ -3,11 +3,10 @@ import { restartScript, secondsUpScript } from '../../domain/hosts/restart-scrip
 import type { Host } from '../../domain/hosts/host.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import { SshError } from '../ssh/errors.ts';
-import { answers } from './answers.ts';
 import { HostNotBackError, HostOutOfReachError, HostPowerError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
-import { isOff, switchPower } from './power.ts';
-import { createRunOnHost } from './run-on-host.ts';
+import { isOff, runPower } from './power.ts';
+import { answers, createRunOnHost } from './run-on-host.ts';
 
 const timeoutMs = 5_000;
 /** Milliseconds that a physical machine may take to boot, including its firmware's checks. */
@@ -15,6 +14,7 @@ const bootTimeoutMs = 5 * 60_000;
 const pollMs = 1_000;
 
 type Deps = { readonly runner: Pick<CommandRunner, 'run'>; readonly inventory: Inventory; readonly now: () => number };
+type Restart = { readonly host: Host; readonly since: number; readonly signal: AbortSignal; readonly keepsPower?: true };
 
 /** Switches the host on if it does not answer and has power commands, and waits until it answers. @throws HostPowerError */
 export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: Host, signal: AbortSignal): Promise<void> {
@@ -23,9 +23,9 @@ export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: H
   // If the host has a power status command, it is switched on only while it reports "off", because some power-on commands fail when they
   // are repeated.
   const tellsPower = host.power.status !== undefined;
-  if (!tellsPower) await switchPower(host, 'on', signal);
+  if (!tellsPower) await runPower(host, 'on', signal);
   do {
-    if (tellsPower && (await isOff(host, signal))) await switchPower(host, 'on', signal);
+    if (tellsPower && (await isOff(host, signal))) await runPower(host, 'on', signal);
     if (now() > deadline) throw new HostPowerError(host.name, 'on', `it does not answer ${bootTimeoutMs / 1000} s after the command`);
     await delay(pollMs, undefined, { signal });
   } while (!(await answers(runner, host, signal)));
@@ -37,22 +37,14 @@ export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: H
  * have restarted it.
  * @throws HostOutOfReachError, HostPowerError, HostNotBackError
  */
-export async function restartHost(
-  deps: Deps,
-  {
-    host,
-    since,
-    signal,
-    keepsPower,
-  }: { readonly host: Host; readonly since: number; readonly signal: AbortSignal; readonly keepsPower?: true },
-): Promise<void> {
+export async function restartHost(deps: Deps, { host, since, signal, keepsPower }: Restart): Promise<void> {
   const { runner, inventory, now } = deps;
   const isUp = await answers(runner, host, signal);
   if (!isUp && keepsPower !== true) {
     if (host.power === undefined) throw new HostOutOfReachError(host.name);
     // Does not switch the host off again if an earlier attempt did: it may be booting, and would never finish.
     if ((host.switchedOffAt ?? 0) <= since) {
-      await switchPower(host, 'off', signal);
+      await runPower(host, 'off', signal);
       await inventory.update(host.name, (known) => ({ ...known, switchedOffAt: now() }));
     }
     return switchOn(deps, host, signal);

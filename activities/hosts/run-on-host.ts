@@ -2,6 +2,7 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult, CommandRunner, RunOptions } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
+import { HostKeyChangedError, SshAuthenticationError, SshError } from '../ssh/errors.ts';
 import { HostDiskFullError } from './errors.ts';
 import { hostTarget } from './host-target.ts';
 
@@ -16,7 +17,7 @@ export function requireSuccess(host: Host, what: string, result: Omit<CommandRes
     .split('\n')
     .find((line) => /no space left on device|enough free space in|wrote only \d+ of \d+ bytes/i.test(line));
   if (full !== undefined) throw new HostDiskFullError(host.name, what, scrub(full.trim()).replace(/\.$/, '').slice(0, 300));
-  throw new CommandFailedError({ target: hostTarget(host), what, result: { stdout: '', ...result }, next: 'It is tried again.' });
+  throw new CommandFailedError({ target: hostTarget(host), what, result: { stdout: '', ...result }, next: 'Slipway retries.' });
 }
 
 /** Runs a command on a host and throws if it fails. `what` names it in messages, "restarting". */
@@ -28,4 +29,26 @@ export function createRunOnHost(runner: Pick<CommandRunner, 'run'>): RunOnHost {
     requireSuccess(host, what, result);
     return result;
   };
+}
+
+/** Like createRunOnHost, for commands that read a stream. */
+export function createSendToHost(runner: Pick<CommandRunner, 'send'>) {
+  return async (host: Host, what: string, script: string, options: Parameters<CommandRunner['send']>[2]): Promise<void> =>
+    requireSuccess(host, what, await runner.send(hostTarget(host), script, options));
+}
+
+export const answerTimeoutMs = 5_000;
+
+/**
+ * Returns whether the host answers over SSH. A host that rejects the key or has a changed host key counts as answering;
+ * the next command on it reports that problem.
+ */
+export async function answers(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal): Promise<boolean> {
+  try {
+    await runner.run(hostTarget(host), 'true', { signal, timeoutMs: answerTimeoutMs });
+    return true;
+  } catch (error) {
+    if (!(error instanceof SshError)) throw error;
+    return error instanceof HostKeyChangedError || error instanceof SshAuthenticationError;
+  }
 }

@@ -71,7 +71,7 @@ export async function setUpCarriers(request: {
     });
     if (stdout.trim() !== '') {
       throw new LoadBalancerError(
-        `the address ${endpoint.host} is taken: ${stdout.trim()} answers ${first.host.name} there. No load balancer was started. Free it, or choose an unused one outside the DHCP range`,
+        `the address ${endpoint.host} is already in use by the device with the MAC address ${stdout.trim()}, as seen from host ${first.host.name}. No load balancer was started. Free the address, or choose an unused one outside the DHCP range`,
       );
     }
   }

@@ -46,15 +46,8 @@ export function createImageSoftware({ docker, folder }: { readonly docker: Docke
     identify,
     async read(version, signal) {
       const id = (await identify(version)).slice(version.length + 1);
-      return packed(
-        {
-          subject: version,
-          id,
-          ending: '.tgz',
-          pack: (path, limited) => packInto({ docker, image: nodeImage(version), path, signal: limited }),
-        },
-        signal,
-      );
+      const pack = (path: string, limited: AbortSignal): Promise<void> => packInto(docker, nodeImage(version), path, limited);
+      return packed({ subject: version, id, ending: '.tgz', pack }, signal);
     },
     ...createEngineImages({ docker, packed }),
   };
@@ -79,17 +72,7 @@ tar -C / -cf - ${hostPrograms.join(' ')} var/lib/slipway/host/images.tar | gzip 
  * Packs Kubernetes' software in a temporary container and copies the archive out as a file. Standard output would not work, because Docker
  * drops output that is not read within two seconds of the container's end.
  */
-async function packInto({
-  docker,
-  image,
-  path,
-  signal,
-}: {
-  readonly docker: Dockerode;
-  readonly image: string;
-  readonly path: string;
-  readonly signal: AbortSignal;
-}): Promise<void> {
+async function packInto(docker: Dockerode, image: string, path: string, signal: AbortSignal): Promise<void> {
   const what = `copy the software for hosts out of ${image}`;
   const container = await callEngine(what, signal, (options) =>
     docker.createContainer({

@@ -3,7 +3,7 @@ import { DecompressionStream, ReadableStream } from 'node:stream/web';
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { bringToolsScript, lacksToolsScript, ownTools } from '../../domain/hosts/kubeadm-look-scripts.ts';
+import { bringToolsScript, hasToolsScript, ownTools } from '../../domain/hosts/kubeadm-look-scripts.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import type { HostCheck } from '../../domain/hosts/host-finding.ts';
 import { admitClusterScript } from '../../domain/hosts/machine-scripts.ts';
@@ -13,16 +13,15 @@ import type { NodeGroup } from '../../domain/recovery/adopt-kubeadm/worker-group
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Addresses } from '../seams/addresses.ts';
-import type { CommandRunner } from '../seams/command-runner.ts';
 import { untilAllEnded } from '../until-all-ended.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { HostInUseError } from './errors.ts';
 import { hostTarget } from './host-target.ts';
-import type { Inventory } from './inventory.ts';
+import type { HostDeps, Inventory } from './inventory.ts';
 import { pickFromTar } from './pick-from-tar.ts';
-import { createRunOnHost, requireSuccess } from './run-on-host.ts';
+import { createRunOnHost, createSendToHost } from './run-on-host.ts';
 import { readKubeadmPki } from './read-kubeadm-pki.ts';
 import type { HostSoftware } from './software.ts';
 
@@ -31,10 +30,7 @@ const changeTimeoutMs = 30_000;
 const sideBySide = 8;
 const ofItsCluster: readonly HostCheck[] = ['cluster', 'ports'];
 
-export type KubeadmTakeOver = {
-  readonly inventory: Inventory;
-  /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
-  readonly runner: CommandRunner;
+export type KubeadmTakeOver = HostDeps & {
   readonly software: HostSoftware;
   readonly addresses: Pick<Addresses, 'allocate'>;
   readonly records: Pick<ClusterRecords, 'load' | 'save'>;
@@ -58,13 +54,11 @@ export async function takeOverKubeadm(
 ): Promise<void> {
   const { inventory, runner, addresses, secrets } = deps;
   const { cluster, facts, desired, owners, onProgress } = request;
-  const hosts = new Map(
-    await Promise.all(
-      facts.hosts.flatMap(({ name, seen }) =>
-        'failure' in seen || seen.node === undefined ? [] : [findHost(inventory, { name, node: seen.node })],
-      ),
-    ),
-  );
+  /** The hosts by the names of their Nodes. */
+  const hosts = new Map<string, Host>();
+  for (const { name, seen } of facts.hosts) {
+    if (!('failure' in seen) && seen.node !== undefined) hosts.set(seen.node, (await inventory.find(name)).host);
+  }
   const { machines, published } = adoptedMachines({ desired, owners, members: facts.cluster?.members ?? [], hosts });
   const [first] = machines.filter(({ role }) => role === 'control-plane');
   const firstHost = hosts.get(first?.name ?? '');
@@ -76,15 +70,21 @@ export async function takeOverKubeadm(
   await claimAll(inventory, { cluster, machines, hosts });
   const authorizedKey = await secrets.ensureSshKey(cluster);
   const readTools = createToolsReader(deps.software, signal);
+  const options = { signal, timeoutMs: changeTimeoutMs };
   const prepare = async (machine: Machine): Promise<void> => {
     const host = hosts.get(machine.name);
     if (host === undefined) return;
-    await noteMachine(inventory, { cluster, machine, host });
-    await createRunOnHost(runner)(host, "installing the cluster's SSH key", admitClusterScript({ user: host.user, authorizedKey }), {
-      signal,
-      timeoutMs: changeTimeoutMs,
-    });
-    await bringTools(runner, { host, read: () => readTools(machine.version) }, signal);
+    await noteMachine(inventory, cluster, machine, host);
+    await createRunOnHost(runner)(
+      host,
+      "installing the cluster's SSH key",
+      admitClusterScript({ user: host.user, authorizedKey }),
+      options,
+    );
+    // kubeadm does not install etcdctl and etcdutl.
+    if ((await runner.run(hostTarget(host), hasToolsScript, options)).exitCode === 0) return;
+    const input = Readable.from(await readTools(machine.version));
+    await createSendToHost(runner)(host, "installing etcd's tools", bringToolsScript, { signal, input });
   };
   for (let start = 0; start < machines.length; start += sideBySide) {
     onProgress(`hosts: ${start} of ${machines.length}`);
@@ -112,13 +112,6 @@ export async function takeOverKubeadm(
   });
 }
 
-async function findHost(
-  inventory: Inventory,
-  { name, node }: { readonly name: string; readonly node: string },
-): Promise<readonly [string, Host]> {
-  return [node, (await inventory.find(name)).host];
-}
-
 type Claims = { readonly cluster: ClusterIdentity; readonly machines: readonly Machine[]; readonly hosts: ReadonlyMap<string, Host> };
 
 /** Claims all hosts of the cluster, or none if one is in use. @throws HostInUseError */
@@ -135,10 +128,7 @@ async function claimAll(inventory: Inventory, { cluster, machines, hosts }: Clai
   }
 }
 
-async function noteMachine(
-  inventory: Inventory,
-  { cluster, machine, host }: { readonly cluster: ClusterIdentity; readonly machine: Machine; readonly host: Host },
-): Promise<void> {
+async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machine: Machine, host: Host): Promise<void> {
   const { name, uid, role, owner, version, failureDomain } = machine;
   await inventory.noteMade(host.name, { cluster, machine: name }, { uid, role, owner, version, ...defined({ failureDomain }) });
   // Removes the host check's findings that the adopted cluster caused. They kept other clusters off this host, and will no longer apply
@@ -166,21 +156,6 @@ function createToolsReader(software: HostSoftware, signal: AbortSignal): (versio
     tools.set(version, reading);
     return reading;
   };
-}
-
-/** Copies etcdctl and etcdutl to the host if they are missing, because kubeadm does not install them. */
-async function bringTools(
-  runner: CommandRunner,
-  { host, read }: { readonly host: Host; readonly read: () => Promise<readonly Uint8Array[]> },
-  signal: AbortSignal,
-): Promise<void> {
-  const target = hostTarget(host);
-  if ((await runner.run(target, lacksToolsScript, { signal, timeoutMs: changeTimeoutMs })).exitCode === 0) return;
-  requireSuccess(
-    host,
-    "bringing etcd's tools",
-    await runner.send(target, bringToolsScript, { signal, input: Readable.from(await read()) }),
-  );
 }
 
 /** Saves the adopted cluster's record, with a higher version if an earlier attempt saved a different record. */

@@ -1,15 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostEntry } from '../../domain/hosts/host.ts';
-import type { CommandRunner } from '../seams/command-runner.ts';
 import { cleanHost, cleanTimeoutMs } from './clean-host.ts';
-import type { Inventory } from './inventory.ts';
+import type { HostDeps } from './inventory.ts';
 import { lookAtUsedHosts } from './look-at-used-hosts.ts';
 import { switchOnAgain } from './power.ts';
 import { beingCleaned, endQuarantine, quarantineActor, type ForgetNode } from './quarantine.ts';
 
-type Deps = {
-  readonly inventory: Inventory;
-  readonly runner: CommandRunner;
+type Deps = HostDeps & {
   readonly forgetNode: ForgetNode;
   readonly signal: AbortSignal;
   readonly everyMs?: number;
@@ -28,7 +25,7 @@ export async function tendHosts(deps: Deps): Promise<void> {
     if (signal.aborted) return;
     try {
       const waiting = (await inventory.list()).filter(isWaiting);
-      await Promise.all([...waiting.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps)]);
+      await Promise.all([...waiting.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal)]);
     } catch (error) {
       if (!signal.aborted) warn('the periodic check of hosts failed', { reason: String(error) });
     }

@@ -1,7 +1,7 @@
 import type { PackageRepository } from '../../api/host-pool.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { balancerPaths, balancerUnits, renderBalancerUnits } from './balancer-units.ts';
-import { cleanMark } from './clean-script.ts';
+import { cleanMark, cleanScript } from './clean-script.ts';
 import { installPackagesScript } from './install-script.ts';
 
 /** Package names in Debian and Ubuntu. Installing haproxy or keepalived also starts a service of the same name. */
@@ -12,8 +12,10 @@ const allUnits = Object.values(balancerUnits).join(' ');
 /** Command that succeeds if keepalived or slipway-address runs, the two units that can hold the virtual address. */
 const isHolderActive = `systemctl is-active --quiet ${balancerUnits.keepalived} ${balancerUnits.address}`;
 const unitFolder = '/etc/systemd/system';
+const unitFiles = Object.values(balancerUnits).map((unit) => `${unitFolder}/${unit}`);
+const configFiles = Object.values(balancerPaths).filter((path) => path.startsWith('/etc/'));
 /** File that exists on a host from the time it becomes part of a load balancer until it has been cleaned. */
-export const balancerTrace = `${unitFolder}/${balancerUnits.keepalived}`;
+const balancerTrace = `${unitFolder}/${balancerUnits.keepalived}`;
 
 /** Prints the state of a host of a load balancer, for parseBalancerLook. */
 export const lookForBalancerScript = `for package in ${packages.join(' ')}; do
@@ -113,14 +115,22 @@ say_left() { echo "left: $1"; left=1; }
 for unit in ${allUnits}; do ! systemctl is-active --quiet "$unit" || say_left "$unit"; done
 [ -z "$address" ] || [ -z "$(ip -4 -o address show to "$address")" ] || say_left "the address $address"
 [ "$left" = 0 ] || exit 3
-rm -f ${Object.values(balancerPaths)
-  .filter((path) => path.startsWith('/etc/'))
-  .join(' ')}
-rm -f ${Object.values(balancerUnits)
-  .map((unit) => `${unitFolder}/${unit}`)
-  .join(' ')}
+rm -f ${configFiles.join(' ')}
+rm -f ${unitFiles.join(' ')}
 rmdir /etc/slipway 2>/dev/null
 systemctl daemon-reload
 systemctl reset-failed ${allUnits} 2>/dev/null
 echo '${cleanMark}'
 `;
+
+/**
+ * Cleans a host whose last use is unknown: removes the load balancer if there are traces of one, else what a Machine
+ * has left.
+ */
+export function cleanAfterUseScript(host: { readonly user: string }): string {
+  return `if [ -e ${balancerTrace} ]; then
+${removeBalancerScript}
+exit
+fi
+${cleanScript(host)}`;
+}

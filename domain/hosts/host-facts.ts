@@ -47,18 +47,14 @@ export type HostFacts = {
   readonly clock: number;
 };
 
-export type TakenPort = { readonly port: number; readonly process?: string };
+type TakenPort = { readonly port: number; readonly process?: string };
 
 /**
  * Parses the output of lookScript; undefined if it is incomplete.
  * @param address where SSH reaches the host
  */
 export function parseHostFacts(stdout: string, address: string): HostFacts | undefined {
-  const lines = stdout.split('\n').flatMap((line) => {
-    const [, name, value] = /^([a-z-]+)=(.*)$/.exec(line.trim()) ?? [];
-    return name === undefined || value === undefined ? [] : [{ name, value: value.trim() }];
-  });
-  const all = (name: string): readonly string[] => lines.flatMap((line) => (line.name === name && line.value !== '' ? [line.value] : []));
+  const all = readNamedValues(stdout);
   const text = (name: string): string => all(name)[0] ?? '';
   const mebibytes = (name: string): number => Math.floor(Number(text(name)) / 1024);
   const clock = Number(text('clock'));
@@ -81,7 +77,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     modules: Object.fromEntries(all('module').map((module) => splitOnce(module))),
     forwarding: { on: text('forwarding') === '1', fixed: text('forwarding-fixed') === 'yes', offIn: all('forwarding-off-in') },
     ports: findPorts(all('listener')),
-    nameServers: all('name-server').map((server) => server.trim()),
+    nameServers: all('name-server'),
     hostName: { name: text('host-name'), resolves: text('host-name-resolves') === 'yes' },
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
     ...defined({ nodeAddress: findNodeAddress(all('link'), { address, defaultRoute: text('default-route') }) }),
@@ -94,6 +90,16 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     firewall: text('firewall') === 'drops',
     clock,
   };
+}
+
+/** Parses a script's lines of the form "name=value". Returns a function that lists the values of a name, without empty ones. */
+export function readNamedValues(stdout: string): (name: string) => readonly string[] {
+  const lines = stdout.split('\n').map((line) => line.trim());
+  return (name) =>
+    lines
+      .filter((line) => line.startsWith(`${name}=`))
+      .map((line) => line.slice(name.length + 1).trim())
+      .filter((value) => value !== '');
 }
 
 /** Returns the facts that the inventory stores; undefined if no address is known at which other hosts reach this one. */

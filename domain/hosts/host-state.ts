@@ -17,15 +17,8 @@ export function stateOfHost({ host, claim }: HostEntry): { readonly state: HostS
   if (claim?.cluster.uid === removalUid) return { state: 'being removed' };
   if (claim !== undefined) return { state: 'in use', ...defined({ reason: outage?.reason }) };
   if (quarantined !== undefined) return { state: 'quarantined', reason: quarantined.reason };
-  if (isQuarantined(host)) {
-    return {
-      state: 'quarantined',
-      reason: findings
-        .filter(({ severity }) => severity === 'failure')
-        .map(({ message }) => message)
-        .join('; '),
-    };
-  }
+  const failures = findings.filter(({ severity }) => severity === 'failure');
+  if (failures.length > 0) return { state: 'quarantined', reason: failures.map(({ message }) => message).join('; ') };
   if (cordoned !== undefined) return { state: 'cordoned', reason: cordoned.reason };
   return { state: host.facts === undefined ? 'never checked' : 'free' };
 }

@@ -23,7 +23,7 @@ const fewClocks = 3;
  * Returns problems that appear only in comparison with other hosts: identifiers that must be unique, and clocks that
  * must agree. `others` does not contain the host itself.
  */
-export function judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): readonly HostFinding[] {
+export function* judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): Iterable<HostFinding> {
   const { host, facts } = looked;
   const known = others
     .map(({ host: other, facts: seen }) => ({
@@ -35,44 +35,34 @@ export function judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): r
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const twins = known.filter(({ hostKey, machineId, address }) => hostKey && machineId && address);
-  const rest = known.filter((other) => !twins.includes(other));
-  const [sameKey, sameId, sameAddress] = [
-    rest.filter(({ hostKey }) => hostKey),
-    rest.filter(({ machineId }) => machineId),
-    rest.filter(({ address }) => address),
-  ];
-  return [
-    ...twins.map(({ name }) =>
-      fail(
-        'host-key',
-        `it is host ${name} under another name: host key, machine-id and address are the same`,
-        `Keep one of the two: slipway host remove ${host.name}`,
-      ),
-    ),
-    ...(sameKey.length === 0
-      ? []
-      : [
-          fail(
-            'host-key',
-            `it has the same host key as ${nameAll(sameKey)}, as happens with copied images, so each can impersonate the other`,
-            `On the copy: sudo sh -c 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh'. Then add it again. If it is the same host, keep one name: slipway host remove ${host.name}`,
-          ),
-        ]),
-    ...(sameId.length === 0
-      ? []
-      : [fail('machine-id', `it has the machine-id of ${nameAll(sameId)}, as copied images do`, `On the copy: ${renewMachineId}`)]),
-    ...(facts.machineId === '' ? [fail('machine-id', 'it has no machine-id', `On the host: ${renewMachineId}`)] : []),
-    ...(sameAddress.length === 0
-      ? []
-      : [
-          fail(
-            'address',
-            `other hosts would reach it at ${facts.nodeAddress}, the same address as ${nameAll(sameAddress)}`,
-            'Add the host with its own address in the network that the hosts share.',
-          ),
-        ]),
-    ...judgeClock(looked, others),
-  ];
+  for (const { name } of twins) {
+    yield fail(
+      'host-key',
+      `it is host ${name} under another name: host key, machine-id and address are the same`,
+      `Keep one of the two: slipway host remove ${host.name}`,
+    );
+  }
+  const sharing = (what: 'hostKey' | 'machineId' | 'address') => known.filter((other) => other[what] && !twins.includes(other));
+  const [sameKey, sameId, sameAddress] = [sharing('hostKey'), sharing('machineId'), sharing('address')];
+  if (sameKey.length > 0) {
+    yield fail(
+      'host-key',
+      `it has the same host key as ${nameHosts(sameKey)}, as happens with copied images, so each can impersonate the other`,
+      `On the copy: sudo sh -c 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh'. Then add it again. If it is the same host, keep one name: slipway host remove ${host.name}`,
+    );
+  }
+  if (sameId.length > 0) {
+    yield fail('machine-id', `it has the machine-id of ${nameHosts(sameId)}, as copied images do`, `On the copy: ${renewMachineId}`);
+  }
+  if (facts.machineId === '') yield fail('machine-id', 'it has no machine-id', `On the host: ${renewMachineId}`);
+  if (sameAddress.length > 0) {
+    yield fail(
+      'address',
+      `other hosts would reach it at ${facts.nodeAddress}, the same address as ${nameHosts(sameAddress)}`,
+      'Add the host with its own address in the network that the hosts share.',
+    );
+  }
+  yield* judgeClock(looked, others);
 }
 
 /** Returns a key that hosts of one network share. A provisioner may give each cluster a network of its own, with the same addresses. */
@@ -82,22 +72,20 @@ export function networkOf({ ordered }: Host): string | undefined {
 
 const renewMachineId = 'sudo sh -c "rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup", then restart it.';
 
-function judgeClock(looked: Looked, others: readonly SeenHost[]): readonly HostFinding[] {
+function* judgeClock(looked: Looked, others: readonly SeenHost[]): Iterable<HostFinding> {
   const aheadOf = ({ facts, installation }: Pick<SeenHost, 'facts' | 'installation'>): readonly number[] =>
     facts === undefined || installation === undefined ? [] : [facts.clock - installation.clock];
   const own = looked.facts.clock - looked.installation.clock;
   const clocks = [own, ...others.flatMap(aheadOf)].toSorted((a, b) => a - b);
   const isAlone = clocks.length < fewClocks;
   const ahead = own - (isAlone ? 0 : median(clocks));
-  if (Math.abs(ahead) <= clockLimitMs) return [];
+  if (Math.abs(ahead) <= clockLimitMs) return;
   const of = isAlone ? "this machine's" : 'those of most hosts';
-  return [
-    fail(
-      'clock',
-      `its clock is ${Math.round(Math.abs(ahead) / 1000)} s ${ahead > 0 ? 'ahead of' : 'behind'} ${of}: certificates and etcd need the same time everywhere`,
-      'On the host: sudo timedatectl set-ntp true (package systemd-timesyncd, or chrony)',
-    ),
-  ];
+  yield fail(
+    'clock',
+    `its clock is ${Math.round(Math.abs(ahead) / 1000)} s ${ahead > 0 ? 'ahead of' : 'behind'} ${of}: certificates and etcd need the same time everywhere`,
+    'On the host: sudo timedatectl set-ntp true (package systemd-timesyncd, or chrony)',
+  );
 }
 
 function median(sorted: readonly number[]): number {
@@ -106,7 +94,7 @@ function median(sorted: readonly number[]): number {
 }
 
 /** Names hosts in a message, for example "host a" or "hosts a, b". */
-function nameAll(hosts: readonly { readonly name: string }[]): string {
+export function nameHosts(hosts: readonly { readonly name: string }[]): string {
   return `${hosts.length === 1 ? 'host' : 'hosts'} ${hosts.map(({ name }) => name).join(', ')}`;
 }
 

@@ -3,8 +3,6 @@ import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, warn, type HostFinding } from './host-finding.ts';
 import { judgeAmongOthers, type Installation, type SeenHost } from './judge-among-others.ts';
-import { judgeCluster, judgePorts } from './judge-leftovers.ts';
-import { judgeKernel } from './judge-kernel.ts';
 
 type Question = HostEntry & {
   readonly facts: HostFacts;
@@ -27,6 +25,12 @@ const controlPlane = { cpus: 2, memoryMiB: 1700 };
 const evictionPercent = 15;
 const roomyDiskMiB = 10 * gibibyte;
 
+const controllers = ['cpu', 'memory', 'pids'];
+/** Name of Slipway's sysctl file. Files that sort after it override its settings. */
+const ownSettings = '90-slipway.conf';
+/** Processes that run on a Machine or on a host of a load balancer. The kernel stores only 15 characters of a name. */
+const clusterProcesses = ['kubelet', 'kube-apiserver', 'kube-controller', 'kube-scheduler', 'etcd', 'haproxy'];
+
 /**
  * Returns all problems of a host at once, both failures that prevent a Machine and warnings. Does not report what
  * Slipway itself has installed on a host in use.
@@ -37,10 +41,9 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
     ...judgeSystem(facts, installation),
     ...judgeContainerd(facts, host),
     ...judgeSize(facts),
-    ...judgeDiskPressure(facts),
-    ...judgeKernel(facts, { isClaimed }),
-    ...judgeCluster(facts, { isClaimed, name: host.name }),
-    ...judgePorts(facts, { isClaimed }),
+    ...judgeKernel(facts, isClaimed),
+    ...(isClaimed ? [] : judgeLeftovers(facts, host)),
+    ...judgePorts(facts, isClaimed),
     ...judgeNetwork(facts),
     ...judgeAmongOthers(
       { host, facts, installation },
@@ -49,178 +52,199 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
   ];
 }
 
-function judgeSystem({ system, systemd, architecture, missingTools }: HostFacts, installation: Installation): readonly HostFinding[] {
+function* judgeSystem({ system, systemd, architecture, missingTools }: HostFacts, installation: Installation): Iterable<HostFinding> {
   const isSupported = supported[system.id]?.includes(system.version) === true;
-  const missingPackages = [...new Set(missingTools.flatMap((tool) => packages[tool] ?? []))];
-  return [
-    ...(isSupported ? [] : [fail('system', `it runs ${system.name}, which is not supported`, `Take a host with ${supportedSystems}.`)]),
-    ...(systemd
-      ? []
-      : [fail('system', 'its init system is not systemd, which Slipway needs to start the kubelet', 'Start it with systemd.')]),
-    ...(architecture === installation.architecture
-      ? []
-      : [
-          fail(
-            'architecture',
-            `the host is ${architecture}, but Slipway's programs are built for ${installation.architecture}`,
-            `Use a host that is ${installation.architecture}, or run Slipway's worker on a machine that is ${architecture}.`,
-          ),
-        ]),
-    ...(missingPackages.length === 0
-      ? []
-      : [
-          fail(
-            'tools',
-            `it lacks ${missingTools.filter((tool) => tool in packages).join(', ')}`,
-            `On the host: sudo apt-get install ${missingPackages.join(' ')}`,
-          ),
-        ]),
-    ...(isSupported && missingTools.includes('apt-get')
-      ? [
-          fail(
-            'tools',
-            'it lacks apt-get, which installs what a Machine needs',
-            `Take a host with ${supportedSystems} as they are installed.`,
-          ),
-        ]
-      : []),
-  ];
+  if (!isSupported) yield fail('system', `it runs ${system.name}, which is not supported`, `Use a host with ${supportedSystems}.`);
+  if (!systemd) yield fail('system', 'its init system is not systemd, which Slipway needs to start the kubelet', 'Start it with systemd.');
+  if (architecture !== installation.architecture) {
+    yield fail(
+      'architecture',
+      `the host is ${architecture}, but Slipway's programs are built for ${installation.architecture}`,
+      `Use a host that is ${installation.architecture}, or run Slipway's worker on a machine that is ${architecture}.`,
+    );
+  }
+  const tools = missingTools.filter((tool) => tool in packages);
+  if (tools.length > 0) {
+    const missingPackages = new Set(tools.map((tool) => packages[tool]));
+    yield fail('tools', `it lacks ${tools.join(', ')}`, `On the host: sudo apt-get install ${[...missingPackages].join(' ')}`);
+  }
+  if (isSupported && missingTools.includes('apt-get')) {
+    yield fail('tools', 'it lacks apt-get, which installs what a Machine needs', `Use a standard installation of ${supportedSystems}.`);
+  }
 }
 
-function judgeContainerd({ containerd: { installed, offered } }: HostFacts, { packageRepository }: Host): readonly HostFinding[] {
+function* judgeContainerd({ containerd: { installed, offered } }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
   // Ignores the containerd version that the host's package sources offer if its pool has a package repository, which replaces them.
   const version = installed === '' && packageRepository === undefined ? offered : installed;
-  if (!tooOldContainerd.test(version)) return [];
-  return [
-    fail(
-      'tools',
-      `${installed === '' ? 'its package sources offer' : 'it has'} containerd ${version}, and the kubelet needs 1.6 or newer`,
-      "Add the distribution's updates to its package sources (Ubuntu 22.04: jammy-updates), then on the host: sudo apt-get update && sudo apt-get install containerd",
-    ),
-  ];
+  if (!tooOldContainerd.test(version)) return;
+  yield fail(
+    'tools',
+    `${installed === '' ? 'its package sources offer' : 'it has'} containerd ${version}, and the kubelet needs 1.6 or newer`,
+    "Add the distribution's updates to its package sources (Ubuntu 22.04: jammy-updates), then on the host: sudo apt-get update && sudo apt-get install containerd",
+  );
 }
 
-/** Warns if free disk space is below the kubelet's default eviction threshold. It is no failure, because a manifest can change that. */
-function judgeDiskPressure({ diskMiB, diskSizeMiB }: HostFacts): readonly HostFinding[] {
-  const percent = Math.floor((100 * diskMiB) / diskSizeMiB);
-  return diskMiB >= needed.diskMiB && percent < evictionPercent
-    ? [
-        warn(
-          'disk',
-          `${percent} % of the disk of /var/lib are free: below ${evictionPercent} % the kubelet evicts Pods and takes no new ones`,
-          'Free some disk space, or set eviction-hard in kubeletExtraArgs.',
-        ),
-      ]
-    : [];
-}
-
-function judgeSize({ cpus, memoryMiB, diskMiB, runMiB, swapMiB, cgroups }: HostFacts): readonly HostFinding[] {
+function* judgeSize({ cpus, memoryMiB, diskMiB, diskSizeMiB, runMiB, swapMiB, cgroups }: HostFacts): Iterable<HostFinding> {
   const forWorkers = 'Use the host only for workers, or give it more.';
-  const podsSwap =
-    cgroups.version === 1
-      ? 'Pods can be swapped out, and then answer slowly'
-      : 'Pods use no swap, but the kubelet and containerd may be swapped out, so a Node that is short of memory can appear lost';
-  return [
-    ...(cpus < controlPlane.cpus
-      ? [warn('cpu', `${cpus} CPU: too few for a control plane, which needs ${controlPlane.cpus}`, forWorkers)]
-      : []),
-    ...(memoryMiB < needed.memoryMiB
-      ? [
-          fail(
-            'memory',
-            `${memoryMiB} MiB of memory: a worker needs ${needed.memoryMiB}, a control plane ${controlPlane.memoryMiB}`,
-            'Give the host more, or use another one.',
-          ),
-        ]
-      : memoryMiB < controlPlane.memoryMiB
-        ? [warn('memory', `${memoryMiB} MiB of memory: too little for a control plane, which needs ${controlPlane.memoryMiB}`, forWorkers)]
-        : []),
-    ...(diskMiB < needed.diskMiB
-      ? [
-          fail(
-            'disk',
-            `${describeSize(diskMiB)} free below /var/lib: Kubernetes and its images need ${describeSize(needed.diskMiB)}`,
-            'Free some space, or give the host a larger disk.',
-          ),
-        ]
-      : diskMiB < roomyDiskMiB
-        ? [
-            warn(
-              'disk',
-              `${describeSize(diskMiB)} free below /var/lib: container images will fill that soon`,
-              `Have ${describeSize(roomyDiskMiB)} free.`,
-            ),
-          ]
-        : []),
-    ...(runMiB < needed.runMiB
-      ? [
-          fail(
-            'disk',
-            `${runMiB} MiB free in /run, where Slipway stages a Machine's files: ${needed.runMiB} are needed`,
-            'Free some: du -xh /run',
-          ),
-        ]
-      : []),
-    ...(swapMiB > 0
-      ? [
-          warn(
-            'swap',
-            `swap is on (${describeSize(swapMiB)}): ${podsSwap}`,
-            'On the host: sudo swapoff -a, and take its line out of /etc/fstab.',
-          ),
-        ]
-      : []),
-  ];
+  if (cpus < controlPlane.cpus) yield warn('cpu', `${cpus} CPU: too few for a control plane, which needs ${controlPlane.cpus}`, forWorkers);
+  if (memoryMiB < needed.memoryMiB) {
+    yield fail(
+      'memory',
+      `${memoryMiB} MiB of memory: a worker needs ${needed.memoryMiB}, a control plane ${controlPlane.memoryMiB}`,
+      'Give the host more memory, or use another one.',
+    );
+  } else if (memoryMiB < controlPlane.memoryMiB) {
+    yield warn('memory', `${memoryMiB} MiB of memory: too little for a control plane, which needs ${controlPlane.memoryMiB}`, forWorkers);
+  }
+  const free = `${describeSize(diskMiB)} free below /var/lib`;
+  if (diskMiB < needed.diskMiB) {
+    yield fail(
+      'disk',
+      `${free}: Kubernetes and its images need ${describeSize(needed.diskMiB)}`,
+      'Free some space, or give the host a larger disk.',
+    );
+  } else if (diskMiB < roomyDiskMiB) {
+    yield warn('disk', `${free}: container images will fill that soon`, `Keep at least ${describeSize(roomyDiskMiB)} free.`);
+  }
+  if (runMiB < needed.runMiB) {
+    yield fail(
+      'disk',
+      `${runMiB} MiB free in /run, where Slipway stages a Machine's files: ${needed.runMiB} are needed`,
+      'Free some space. To see what uses it: du -xh /run',
+    );
+  }
+  if (swapMiB > 0) {
+    const risk =
+      cgroups.version === 1
+        ? 'Pods can be swapped out, and then answer slowly'
+        : 'Pods use no swap, but the kubelet and containerd may be swapped out, so a Node that is short of memory can appear lost';
+    yield warn(
+      'swap',
+      `swap is on (${describeSize(swapMiB)}): ${risk}`,
+      'On the host: sudo swapoff -a, and take its line out of /etc/fstab.',
+    );
+  }
+  // Disk pressure is only a warning, because a manifest can change the kubelet's threshold.
+  const percent = Math.floor((100 * diskMiB) / diskSizeMiB);
+  if (diskMiB >= needed.diskMiB && percent < evictionPercent) {
+    yield warn(
+      'disk',
+      `${percent} % of the disk of /var/lib are free: below ${evictionPercent} % the kubelet evicts Pods and takes no new ones`,
+      'Free some disk space, or set eviction-hard in kubeletExtraArgs.',
+    );
+  }
 }
 
-function judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, nameServers, firewall }: HostFacts): readonly HostFinding[] {
-  return [
-    ...(nodeAddress === undefined && !missingTools.includes('ip')
-      ? [
-          fail(
-            'address',
-            'it has no IPv4 address by which other hosts reach it',
-            'Give the host an IPv4 address and a default route, or add it by that address instead of a name.',
-          ),
-        ]
-      : []),
-    ...(nodeAddress !== undefined && !hasDefaultRoute
-      ? [
-          fail(
-            'network',
-            'it has no default route, without which flannel does not start and Services cannot be reached',
-            "Add one to the host's network configuration. Its gateway need not lead to the internet.",
-          ),
-        ]
-      : []),
-    ...(hostName.resolves
-      ? []
-      : [
-          warn(
-            'host-name',
-            `its own host name, ${hostName.name}, does not resolve there, so sudo and kubeadm wait for DNS timeouts`,
-            `On the host: echo '127.0.1.1 ${hostName.name}' | sudo tee -a /etc/hosts`,
-          ),
-        ]),
-    ...(nameServers.length > 0 && nameServers.every(isLoopback)
-      ? [
-          warn(
-            'dns',
-            `its only name servers are on its loopback (${nameServers.join(', ')}), so CoreDNS would forward queries to itself and crash`,
-            'Name a server in /etc/resolv.conf that Pods reach, such as that of the network.',
-          ),
-        ]
-      : []),
-    ...(firewall
-      ? [
-          warn(
-            'firewall',
-            'its firewall drops incoming traffic by default',
-            'Allow traffic from the other hosts: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380.',
-          ),
-        ]
-      : []),
-  ];
+/** Slipway loads modules and enables forwarding itself, so this checks only whether that is possible and survives a restart. */
+function* judgeKernel({ kernel, cgroups, modules, forwarding }: HostFacts, isClaimed: boolean): Iterable<HostFinding> {
+  const missing = controllers.filter((controller) => !cgroups.controllers.includes(controller));
+  if (missing.length > 0) {
+    yield fail(
+      'cgroups',
+      `its kernel has no cgroup controller for ${missing.join(', ')} (cgroup v${cgroups.version})`,
+      missing.includes('memory')
+        ? "Add cgroup_enable=memory to its kernel's command line, and restart it."
+        : 'Use a host whose kernel has these cgroup controllers.',
+    );
+  }
+  const inState = (state: string): readonly string[] => Object.keys(modules).filter((name) => modules[name] === state);
+  for (const name of inState('missing')) {
+    yield fail(
+      'kernel',
+      `its kernel, ${kernel}, has no module ${name}`,
+      `Install the kernel's other modules there (Ubuntu: linux-modules-extra-${kernel}), or the distribution's usual kernel.`,
+    );
+  }
+  for (const name of inState('unknown')) {
+    yield warn(
+      'kernel',
+      `cannot check whether its kernel, ${kernel}, has the module ${name}: the kernel's modules are not installed`,
+      'Reboot the host if its kernel was updated since it started.',
+    );
+  }
+  if (!forwarding.on && (forwarding.fixed || isClaimed)) {
+    yield fail(
+      'network',
+      `it forwards no packets (net.ipv4.ip_forward is 0${forwarding.fixed ? ', and cannot be set' : ''}): its Pods reach no other host`,
+      forwarding.fixed ? 'Enable forwarding in the system that starts this host.' : 'On the host: sudo sysctl -w net.ipv4.ip_forward=1',
+    );
+  }
+  for (const path of forwarding.offIn.filter((file) => file.slice(file.lastIndexOf('/') + 1) > ownSettings)) {
+    yield warn('network', `${path} turns net.ipv4.ip_forward off at each boot: its Pods then reach no other host`, 'Take that line out.');
+  }
+}
+
+/** Reports traces of another Kubernetes cluster, because a Machine created over them would belong to both clusters. */
+function* judgeLeftovers({ cluster: { files, networks, server } }: HostFacts, { name }: Host): Iterable<HostFinding> {
+  if (files.length > 0) {
+    const some = `${files.slice(0, 3).join(', ')}${files.length > 3 ? ` and ${files.length - 3} more` : ''}`;
+    const reset = 'Remove its Node from that cluster if it still has one, then on the host: sudo kubeadm reset';
+    yield server === undefined
+      ? fail('cluster', `it has files of a Kubernetes cluster (${some})`, reset)
+      : fail(
+          'cluster',
+          `it belongs to another cluster, ${server} (${some})`,
+          `To take that cluster over, as it is: slipway adopt kubeadm. Else: ${reset}`,
+        );
+  } else if (networks.length > 0) {
+    // `kubeadm reset` leaves these files.
+    yield fail(
+      'cluster',
+      `another cluster has left its Pod network configuration there (${networks.join(', ')})`,
+      `Remove it with the cluster's other remains: slipway host check ${name} --clean`,
+    );
+  }
+}
+
+function* judgePorts({ ports, cluster }: HostFacts, isClaimed: boolean): Iterable<HostFinding> {
+  // Ports used by Kubernetes' own processes are not reported if the host is in use, or if judgeLeftovers has reported that cluster.
+  const isKnown = isClaimed || cluster.files.length > 0;
+  const taken = ports.filter(({ process }) => !isKnown || (process !== undefined && !clusterProcesses.includes(process)));
+  if (taken.length === 0) return;
+  const names = taken.map(({ port, process }) => (process === undefined ? port : `${port} (${process})`)).join(', ');
+  yield fail(
+    'ports',
+    taken.length === 1 ? `port ${names} is taken, and Kubernetes needs it` : `ports ${names} are taken, and Kubernetes needs them`,
+    'Stop the program that listens there, or move it to other ports. To find it on the host: sudo ss -ltnp',
+  );
+}
+
+function* judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, nameServers, firewall }: HostFacts): Iterable<HostFinding> {
+  if (nodeAddress === undefined && !missingTools.includes('ip')) {
+    yield fail(
+      'address',
+      'it has no IPv4 address by which other hosts reach it',
+      'Give the host an IPv4 address and a default route, or add it by that address instead of a name.',
+    );
+  }
+  if (nodeAddress !== undefined && !hasDefaultRoute) {
+    yield fail(
+      'network',
+      'it has no default route, without which flannel does not start and Services cannot be reached',
+      "Add one to the host's network configuration. Its gateway need not lead to the internet.",
+    );
+  }
+  if (!hostName.resolves) {
+    yield warn(
+      'host-name',
+      `its own host name, ${hostName.name}, does not resolve there, so sudo and kubeadm wait for DNS timeouts`,
+      `On the host: echo '127.0.1.1 ${hostName.name}' | sudo tee -a /etc/hosts`,
+    );
+  }
+  if (nameServers.length > 0 && nameServers.every(isLoopback)) {
+    yield warn(
+      'dns',
+      `its only name servers are on its loopback (${nameServers.join(', ')}), so CoreDNS would forward queries to itself and crash`,
+      'Name a server in /etc/resolv.conf that Pods reach, such as that of the network.',
+    );
+  }
+  if (firewall) {
+    yield warn(
+      'firewall',
+      'its firewall drops incoming traffic by default',
+      'Allow traffic from the other hosts: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380.',
+    );
+  }
 }
 
 function isLoopback(address: string): boolean {

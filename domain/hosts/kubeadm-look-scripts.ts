@@ -102,6 +102,6 @@ export const ownTools = [
   'etc/systemd/system/node-problem-detector.service',
 ] as const;
 
-export const lacksToolsScript = `for file in ${ownTools.join(' ')}; do [ -e "/$file" ] || exit 1; done`;
+export const hasToolsScript = `for file in ${ownTools.join(' ')}; do [ -e "/$file" ] || exit 1; done`;
 /** Unpacks the tools from the archive on standard input. Keeps files that exist. */
 export const bringToolsScript = 'tar --extract --file=- --directory=/ --no-same-owner --skip-old-files && systemctl daemon-reload';

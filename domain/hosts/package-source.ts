@@ -15,25 +15,15 @@ export function renderPackageSource({ uri, suites, components, signingKey }: Pac
   readonly prepare: string;
   readonly options: string;
 } {
+  // In a field of several lines, each line is indented, and a dot stands for an empty one.
+  const keyLines = signingKey?.split('\n').map((line) => ` ${line === '' ? '.' : line}`);
   const stanzas = (suites ?? [undefined]).map((suite) => {
-    const fields = [
-      quote('Types: deb'),
-      quote(`URIs: ${uri}`),
-      suite === undefined ? '"Suites: $VERSION_CODENAME"' : quote(`Suites: ${suite}`),
-      ...(suite?.endsWith('/') === true
-        ? []
-        : [components === undefined ? '"Components: $components"' : quote(`Components: ${components.join(' ')}`)]),
-      ...(signingKey === undefined
-        ? []
-        : [
-            quote(
-              `Signed-By:\n${signingKey
-                .split('\n')
-                .map((line) => ` ${line === '' ? '.' : line}`)
-                .join('\n')}`,
-            ),
-          ]),
-    ];
+    const fields = [quote('Types: deb'), quote(`URIs: ${uri}`)];
+    fields.push(suite === undefined ? '"Suites: $VERSION_CODENAME"' : quote(`Suites: ${suite}`));
+    if (suite?.endsWith('/') !== true) {
+      fields.push(components === undefined ? '"Components: $components"' : quote(`Components: ${components.join(' ')}`));
+    }
+    if (keyLines !== undefined) fields.push(quote(['Signed-By:', ...keyLines].join('\n')));
     return `printf '%s\\n' ${fields.join(' ')} ''`;
   });
   return {

@@ -1,6 +1,6 @@
 import type { Host } from './host.ts';
 import { fail, warn, type HostFinding } from './host-finding.ts';
-import type { SeenHost } from './judge-among-others.ts';
+import { nameHosts, type SeenHost } from './judge-among-others.ts';
 
 /** Ports at which hosts of one cluster must reach each other. */
 export type ClusterPorts = {
@@ -60,62 +60,36 @@ export function planReach(hosts: readonly SeenHost[], { node, controlPlane, pods
 export function judgeReach(trials: readonly ReachTrial[], { node, pods }: ClusterPorts): readonly ReachFinding[] {
   const open = new Set(trials.flatMap(({ connected = [], heard }) => [...connected, ...heard]).map(keyOf));
   const needed = [...node.map(tcp), udp(pods)];
-  return trials.flatMap(({ site: { host, opened, used }, served }) => {
-    const askers = trials.flatMap(({ site, connected }) => (connected === undefined || site.host.name === host.name ? [] : [site.host]));
-    const asked = [...used, ...opened.filter((port) => served.includes(port))];
-    const closedFrom = (from: Host): readonly string[] =>
-      asked.filter((port) => !open.has(keyOf({ from: from.name, to: host.name, port })));
-    const groups = Map.groupBy(
-      askers.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-      (from) => closedFrom(from).join(', '),
-    );
-    const untried = opened.filter((port) => !served.includes(port));
-    return [
-      ...[...groups].flatMap(([ports, from]) =>
-        ports === '' ? [] : [describeClosed({ host, from, ports, isNeeded: needed.some((port) => ports.split(', ').includes(port)) })],
-      ),
-      ...(untried.length === 0
-        ? []
-        : [
-            {
-              host: host.name,
-              ...warn(
-                'reach',
-                `whether others reach its ${untried.join(', ')} could not be tried: nothing could listen there`,
-                'Check the host again. The test needs systemd-socket-activate, which comes with systemd.',
-              ),
-            },
-          ]),
-    ];
-  });
-}
+  const askers = trials
+    .flatMap(({ site, connected }) => (connected === undefined ? [] : [site.host]))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 
-/**
- * Describes closed ports. Only a warning for hosts of different pools, which may be in different networks, and for
- * ports that only a control plane needs.
- */
-function describeClosed({
-  host,
-  from,
-  ports,
-  isNeeded,
-}: {
-  readonly host: Host;
-  readonly from: readonly Host[];
-  readonly ports: string;
-  readonly isNeeded: boolean;
-}): ReachFinding {
-  const say = isNeeded && from.some(({ pool }) => pool === host.pool) ? fail : warn;
-  const names = `${from.length === 1 ? 'host' : 'hosts'} ${from.map(({ name }) => name).join(', ')}`;
-  const consequence = isNeeded ? 'they cannot be in one cluster' : 'it cannot be their control plane';
-  return {
-    host: host.name,
-    ...say(
+  function* judgeTrial({ site: { host, opened, used }, served }: ReachTrial): Iterable<HostFinding> {
+    const asked = [...used, ...opened.filter((port) => served.includes(port))];
+    const closedFrom = (from: Host): string =>
+      asked.filter((port) => !open.has(keyOf({ from: from.name, to: host.name, port }))).join(', ');
+    const others = askers.filter(({ name }) => name !== host.name);
+    for (const [ports, from] of Map.groupBy(others, closedFrom)) {
+      if (ports === '') continue;
+      const isNeeded = ports.split(', ').some((port) => needed.includes(port));
+      // Only a warning for hosts of different pools, which may be in different networks, and for ports that only a control plane needs.
+      const report = isNeeded && from.some(({ pool }) => pool === host.pool) ? fail : warn;
+      yield report(
+        'reach',
+        `${ports} cannot be reached from ${nameHosts(from)}: ${isNeeded ? 'they cannot be in one cluster' : 'it cannot be their control plane'}`,
+        "Allow these connections in the host's firewall, and in the network between the hosts.",
+      );
+    }
+    const untried = opened.filter((port) => !served.includes(port));
+    if (untried.length === 0) return;
+    yield warn(
       'reach',
-      `${ports} cannot be reached from ${names}: ${consequence}`,
-      "Allow these connections in the host's firewall, and in the network between the hosts.",
-    ),
-  };
+      `cannot check whether other hosts reach its ${untried.join(', ')}: the test's listener did not start there`,
+      'Check the host again. The test needs systemd-socket-activate, which comes with systemd.',
+    );
+  }
+
+  return trials.flatMap((trial) => Array.from(judgeTrial(trial), (finding) => ({ host: trial.site.host.name, ...finding })));
 }
 
 /** Returns the name of a TCP port in messages, for example "TCP 6443". */

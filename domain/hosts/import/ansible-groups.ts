@@ -40,17 +40,10 @@ export function arrangeGroups(statements: readonly AnsibleStatement[]): readonly
     }));
 }
 
-export function findUnknownChildren(statements: readonly AnsibleStatement[]): readonly ListProblem[] {
+export function* findUnknownChildren(statements: readonly AnsibleStatement[]): Iterable<ListProblem> {
   const known = new Set(statements.flatMap(({ kind, group }) => (kind === 'group' ? [group] : [])));
-  return statements.flatMap((each) =>
-    each.kind === 'child' && !known.has(each.child)
-      ? [
-          {
-            line: each.line,
-            message: `there is no group ${each.child}`,
-            expected: `write [${each.child}] above its hosts, or leave it out`,
-          },
-        ]
-      : [],
-  );
+  for (const { child, line } of statements.filter((each) => each.kind === 'child')) {
+    if (known.has(child)) continue;
+    yield { line, message: `there is no group ${child}`, expected: `write [${child}] above its hosts, or leave it out` };
+  }
 }

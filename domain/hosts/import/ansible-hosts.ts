@@ -65,8 +65,9 @@ function findHosts(statements: readonly AnsibleStatement[], problems: ListProble
         message: `${showValue([], pattern)} ${names.problem}`,
         expected: 'write a range as Ansible does: node[01:10]',
       });
+      continue;
     }
-    for (const whole of 'problem' in names ? [] : names) {
+    for (const whole of names) {
       const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(whole) ?? [];
       const name = bracketed ?? plain ?? whole;
       const found = hosts.get(name) ?? { line, groups: new Set(), own: {} };
@@ -91,28 +92,23 @@ const sshArguments = ['ansible_ssh_common_args', 'ansible_ssh_extra_args', 'ansi
  * Refuses the file if a host is reached through a jump host, because the worker must reach the API server on the host
  * directly. Without this check, Slipway might use the jump host itself for Machines.
  */
-function findJumpHosts(variables: Variables): readonly ListProblem[] {
-  return sshArguments.flatMap((argument) => {
-    const { text, line }: Written = variables[argument] ?? { text: '', line: 0 };
+function* findJumpHosts(variables: Variables): Iterable<ListProblem> {
+  for (const { text, line } of sshArguments.flatMap((argument) => variables[argument] ?? [])) {
     const option = /\bproxy(?:jump|command)\b(?!\s*=?\s*["']?none\b)/i.exec(text)?.[0] ?? /(?:^|\s)-J(?=[\s\w])/.exec(text)?.[0].trim();
-    return option === undefined
-      ? []
-      : [
-          {
-            line,
-            message: `the inventory uses a jump host (${option}), which Slipway does not support`,
-            expected:
-              'run Slipway where SSH reaches the hosts directly, on the jump host or in a VPN for example; then leave the option and the jump host out',
-          },
-        ];
-  });
+    if (option === undefined) continue;
+    yield {
+      line,
+      message: `the inventory uses a jump host (${option}), which Slipway does not support`,
+      expected:
+        'run Slipway where SSH reaches the hosts directly, on the jump host or in a VPN for example; then leave the option and the jump host out',
+    };
+  }
 }
 
-function findTemplates(variables: Variables): readonly ListProblem[] {
-  return Object.keys(fields).flatMap((name) => {
-    const { text, line }: Written = variables[name] ?? { text: '', line: 0 };
-    return text.includes('{{')
-      ? [{ line, message: `${name} is a template, which only Ansible can expand`, expected: 'write the value itself' }]
-      : [];
-  });
+function* findTemplates(variables: Variables): Iterable<ListProblem> {
+  for (const name of Object.keys(fields)) {
+    const value = variables[name];
+    if (value === undefined || !value.text.includes('{{')) continue;
+    yield { line: value.line, message: `${name} is a template, which only Ansible can expand`, expected: 'write the value itself' };
+  }
 }

@@ -8,27 +8,23 @@ type Section = { readonly group: string; readonly kind: 'hosts' | 'children' | '
 export function readAnsibleIni(text: string): AnsibleText {
   const problems: ListProblem[] = [];
   let section: Section | undefined = { group: 'ungrouped', kind: 'hosts' };
-  const statements = text.split('\n').flatMap((whole, index): readonly AnsibleStatement[] => {
+  const statements: AnsibleStatement[] = [];
+  for (const [index, whole] of text.split('\n').entries()) {
     const [content, line] = [whole.trim(), index + 1];
-    if (content === '' || /^[#;]/.test(content)) return [];
+    if (content === '' || /^[#;]/.test(content)) continue;
     if (content.startsWith('[') && !/^\[[^\]]*:[^\]]*\]\S/.test(content)) {
       section = readSection(content);
-      if (section === undefined) {
-        problems.push({
-          line,
-          message: `${showValue([], content)} begins no group`,
-          expected: 'write [GROUP], [GROUP:children] or [GROUP:vars]',
-        });
-      }
-      return section === undefined ? [] : [{ kind: 'group', group: section.group }];
+      const expected = 'write [GROUP], [GROUP:children] or [GROUP:vars]';
+      if (section === undefined) problems.push({ line, message: `${showValue([], content)} is not a valid section heading`, expected });
+      else statements.push({ kind: 'group', group: section.group });
+      continue;
     }
     // Lines below an invalid heading are skipped, because their meaning is unknown.
-    if (section === undefined) return [];
+    if (section === undefined) continue;
     const read = readLine(section, content, line);
-    if (!('expected' in read)) return [read];
-    problems.push({ line, ...read });
-    return [];
-  });
+    if ('expected' in read) problems.push({ line, ...read });
+    else statements.push(read);
+  }
   return { statements, problems };
 }
 

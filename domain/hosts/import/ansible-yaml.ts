@@ -39,7 +39,7 @@ export function readAnsibleYaml(text: string): AnsibleText {
   if (lookalikes.length > 0) return { statements: [], problems: lookalikes };
   const problems: ListProblem[] = document.errors.slice(0, 1).map(({ pos, message }) => ({
     line: lines.linePos(pos[0]).line,
-    message: `is no YAML: ${message}`,
+    message: `invalid YAML: ${message}`,
     expected: 'fix this line, or the one before it',
   }));
   if (problems.length > 0) return { statements: [], problems };

@@ -43,34 +43,22 @@ export function findCsvTable(text: string): Table | undefined {
 
 export function readCsvHosts({ header, rows, unclosed }: Table): HostList {
   if (unclosed !== undefined) {
-    return {
-      problems: [
-        { line: unclosed, message: 'a quote opens here and is never closed', expected: 'close the quote, or write "" for a literal quote' },
-      ],
-    };
+    const expected = 'close the quote, or write "" for a literal quote';
+    return { problems: [{ line: unclosed, message: 'a quote opens here and is never closed', expected }] };
   }
   const problems: ListProblem[] = [];
   const fields = header.cells.map(fieldOf);
   const unused = header.cells.filter((cell, index) => cell !== '' && fields[index] === undefined);
+  const refuseColumn = (cell: string, what: string, expected: string): void => {
+    problems.push({ line: header.line, message: `the column ${showValue([], cell)} ${what}`, expected });
+  };
   // Unknown columns are ignored, but a column name that looks mistyped is reported.
-  const mistyped = unused
-    .map((cell) => ({ cell, meant: findNearest(plain(cell), Object.keys(columns)) }))
-    .filter(({ meant }) => meant !== undefined);
-  problems.push(
-    ...mistyped.map(({ cell, meant }) => ({
-      line: header.line,
-      message: `the column ${showValue([], cell)} is not known`,
-      expected: `call it ${meant}, or leave it out`,
-    })),
-  );
+  for (const cell of unused) {
+    const meant = findNearest(plain(cell), Object.keys(columns));
+    if (meant !== undefined) refuseColumn(cell, 'is not known', `call it ${meant}, or leave it out`);
+  }
   const repeated = header.cells.filter((_, index) => fields[index] !== undefined && fields.indexOf(fields[index]) < index);
-  problems.push(
-    ...repeated.map((cell) => ({
-      line: header.line,
-      message: `the column ${showValue([], cell)} duplicates another column`,
-      expected: 'keep one of them',
-    })),
-  );
+  for (const cell of repeated) refuseColumn(cell, 'duplicates another column', 'keep one of them');
   const hosts = rows
     .filter(({ cells }) => !cells[0]?.startsWith('#'))
     .map(({ line, cells }) => {

@@ -28,7 +28,7 @@ function expandRange(text: string): readonly string[] | { readonly problem: stri
   }
   const [begin, end] = [Number(from), Number(to)];
   if (!/^\d*$/.test(from) || !/^\d+$/.test(to) || begin > end) {
-    return { problem: `has the range [${text}], which does not go from a smaller to a larger one` };
+    return { problem: `has the range [${text}], which is not in ascending order` };
   }
   const isPadded = from.length > 1 && from.startsWith('0');
   if (isPadded && from.length !== to.length) return { problem: `has the range [${text}], whose numbers differ in length` };

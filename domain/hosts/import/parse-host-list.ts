@@ -14,7 +14,7 @@ export function parseHostList(written: string): HostList {
   if (foreign !== undefined) return { problems: [foreign] };
   const table = findCsvTable(text);
   const list = table === undefined ? readAnsibleHosts(isYaml(text) ? readAnsibleYaml(text) : readAnsibleIni(text)) : readCsvHosts(table);
-  const problems = 'problems' in list ? list.problems : findClashes(list.hosts);
+  const problems = 'problems' in list ? list.problems : [...findClashes(list.hosts)];
   return problems.length === 0 ? list : { problems: withoutRepeated(problems) };
 }
 
@@ -36,35 +36,24 @@ function isYaml(text: string): boolean {
   return /^(---|%YAML|\{|\s*(["']?)[\w.-]+\2\s*:(\s|$))/.test(first);
 }
 
-function findClashes(hosts: readonly (ListedHost & { readonly line: number })[]): readonly ListProblem[] {
+function* findClashes(hosts: readonly (ListedHost & { readonly line: number })[]): Iterable<ListProblem> {
   if (hosts.length === 0) {
-    return [
-      {
-        line: 1,
-        message: 'the file names no host',
-        expected: 'give a CSV file with a column "address", an Ansible inventory, or an SSHHostPool',
-      },
-    ];
+    const expected = 'give a CSV file with a column "address", an Ansible inventory, or an SSHHostPool';
+    yield { line: 1, message: 'the file names no host', expected };
   }
-  if (hosts.length > LIMITS.hosts) {
-    return [
-      {
-        line: hosts[LIMITS.hosts]?.line ?? 1,
-        message: `there are ${hosts.length} hosts`,
-        expected: `import at most ${LIMITS.hosts} at a time`,
-      },
-    ];
+  const surplus = hosts[LIMITS.hosts];
+  if (surplus !== undefined) {
+    yield { line: surplus.line, message: `there are ${hosts.length} hosts`, expected: `import at most ${LIMITS.hosts} at a time` };
+    return;
   }
   const seen = new Map<string, number>();
-  return hosts.flatMap(({ name, address, port = DEFAULT_HOST.port, line }) =>
-    [`${address} port ${port}`, ...(name === undefined ? [] : [`the name ${name}`])].flatMap((what) => {
+  for (const { name, address, port = DEFAULT_HOST.port, line } of hosts) {
+    for (const what of [`${address} port ${port}`, ...(name === undefined ? [] : [`the name ${name}`])]) {
       const before = seen.get(what);
-      seen.set(what, before ?? line);
-      return before === undefined
-        ? []
-        : [{ line, message: `${what} is there already, in line ${before}`, expected: 'list each host once' }];
-    }),
-  );
+      if (before === undefined) seen.set(what, line);
+      else yield { line, message: `${what} is there already, in line ${before}`, expected: 'list each host once' };
+    }
+  }
 }
 
 /** Removes repeated problems, because a problem of a group is found again for each of its hosts. */

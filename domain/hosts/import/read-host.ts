@@ -7,14 +7,9 @@ import { checkObjectName } from '../../../api/validation/names.ts';
 import type { Check, Wrong } from '../../../api/validation/wrong.ts';
 import type { HostField, ListedHost, ListProblem, Written, WrittenHost } from './listed-host.ts';
 
-const fieldNames: Readonly<Record<HostField, string>> = {
-  address: 'address',
-  port: 'port',
-  user: 'user',
-  name: 'name',
-  pool: 'pool',
+/** Names of fields in messages, where they differ from those in the code. */
+const fieldNames: Readonly<Partial<Record<HostField, string>>> = {
   failureDomain: 'failure domain',
-  labels: 'labels',
   keyFile: 'key file',
   hostKey: 'host key',
 };
@@ -53,7 +48,7 @@ export function readHost(written: WrittenHost, line: number): { readonly host: L
 function explain(field: HostField, text: string, { message, expected }: Wrong): Omit<ListProblem, 'line'> {
   const lookalike = findLookalike(text);
   return {
-    message: `${fieldNames[field]} ${showValue([], text) ?? ''} ${message}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}`,
+    message: `${fieldNames[field] ?? field} ${showValue([], text) ?? ''} ${message}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}`,
     expected: lookalike?.expected ?? expected,
   };
 }

@@ -2,16 +2,14 @@ import { expect, test } from 'vitest';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import type { Inventory } from '../../../activities/hosts/inventory.ts';
 import type { ClusterIdentity } from '../../../domain/state/identity.ts';
-import { storedFacts as facts } from '../../unit/domain/hosts/example-facts.ts';
+import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { openInventory } from './support/open-inventory.ts';
 
 const cluster = (name: string): ClusterIdentity => ({ installation: 'test', name, uid: `uid-${name}` });
 
 async function withHosts(...names: readonly string[]): Promise<Inventory> {
   const { inventory } = await openInventory();
-  for (const name of names) {
-    await inventory.save({ name, pool: 'default', address: name, port: 22, user: 'root', hostKey: 'ssh-ed25519 AAAA', labels: {}, facts });
-  }
+  for (const name of names) await inventory.save(createHost(name));
   return inventory;
 }
 

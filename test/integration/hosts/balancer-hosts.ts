@@ -2,53 +2,38 @@ import type { CommandResult, CommandRunner } from '../../../activities/seams/com
 import { SshUnreachableError } from '../../../activities/ssh/errors.ts';
 import { lookForBalancerScript, removeBalancerScript } from '../../../domain/hosts/balancer-scripts.ts';
 import { emptySlot, haproxySlots } from '../../../domain/network/haproxy-config.ts';
+import { fakeRunner } from '../ssh/fake-runner.ts';
 
 type Slot = { address: string; port: number; admin: 'ready' | 'drain' | 'maint' };
+type BalancerHost = ReturnType<typeof createBalancerHost>;
 
-/** A simulated load balancer host. Tests change its fields to simulate faults. */
-export type BalancerHost = {
-  readonly address: string;
-  isOff: boolean;
-  isInstalled: boolean;
-  isRunning: boolean;
-  holds: boolean;
-  reaches: boolean;
-  /** What the host's check prints if another device already uses the virtual IP address; empty if the address is free. */
-  neighbour: string;
-  /** What the removal of the load balancer reports as left behind, such as "the address 10.0.0.100"; empty: nothing. */
-  left: string;
-  config: string;
-  readonly slots: Map<string, Slot>;
-  /** First word of each command that the host has received, in order. */
-  readonly log: string[];
-};
+/** Returns a simulated load balancer host. Tests change its fields to simulate faults. */
+function createBalancerHost(address: string) {
+  const log: string[] = [];
+  return {
+    address,
+    isOff: false,
+    isInstalled: false,
+    isRunning: false,
+    holds: false,
+    reaches: true,
+    /** What the host's check prints if another device already uses the virtual IP address; empty if the address is free. */
+    neighbour: '',
+    /** What the removal of the load balancer reports as left behind, such as "the address 10.0.0.100"; empty: nothing. */
+    left: '',
+    config: '',
+    slots: new Map<string, Slot>(haproxySlots.map((slot) => [slot, { ...emptySlot, admin: 'maint' }])),
+    /** First word of each command that the host has received, in order. */
+    log,
+  };
+}
 
 /**
  * Simulates the hosts of a load balancer as far as Slipway's scripts need it: HAProxy's socket, and keepalived, which
  * gives the address to the first running host.
  */
 export function createBalancerHosts(names: readonly string[]) {
-  const hosts = new Map(
-    names.map((name, index): [string, BalancerHost] => {
-      const slots = new Map(haproxySlots.map((slot) => [slot, { ...emptySlot, admin: 'maint' as const }]));
-      return [
-        name,
-        {
-          address: `10.0.0.${11 + index}`,
-          isOff: false,
-          isInstalled: false,
-          isRunning: false,
-          holds: false,
-          reaches: true,
-          neighbour: '',
-          left: '',
-          config: '',
-          slots,
-          log: [],
-        },
-      ];
-    }),
-  );
+  const hosts = new Map(names.map((name, index) => [name, createBalancerHost(`10.0.0.${11 + index}`)]));
   const get = (name: string): BalancerHost => {
     const host = hosts.get(name);
     if (host === undefined) throw new Error(`no host ${name}`);
@@ -84,22 +69,13 @@ export function createBalancerHosts(names: readonly string[]) {
     if (host.isOff) throw new SshUnreachableError(target, new Error('no route'));
     return host;
   };
-  const runner: CommandRunner = {
+  const runner = fakeRunner({
     run: async (target, script): Promise<CommandResult> => ({ exitCode: 0, stderr: '', stdout: answer(reach(target), script) }),
     writeFiles: async (target, files) => {
       reach(target).config = String(files.find(({ path }) => path.endsWith('.cfg'))?.content);
     },
-    stream: unused,
-    send: unused,
-    runDurable: unused,
-    forget: () => undefined,
-    close: async () => undefined,
-  };
+  });
   return { get, runner };
-}
-
-function unused(): Promise<never> {
-  return Promise.reject(new Error('not used here'));
 }
 
 function talk({ config, slots }: BalancerHost, commands: string): string {

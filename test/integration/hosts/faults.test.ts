@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { requireHostOf } from '../../../activities/hosts/host-of-machine.ts';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
 import { createHostMachines } from '../../../activities/hosts/machines.ts';
 import { beingCleaned, quarantineActor, setQuarantine } from '../../../activities/hosts/quarantine.ts';
 import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
-import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
@@ -21,34 +21,19 @@ const machine = {
 };
 
 async function open() {
-  const [inventory, host] = [await openInventory(), await lendHost()];
-  await inventory.run((activities) =>
-    activities.addHost({
-      address: '127.0.0.1',
-      name: 'one',
-      port: host.port,
-      user: 'admin',
-      key: sealText(inventory.box.publicKey, host.clientKey.privateKey, 'host-key'),
-      trustOnFirstUse: true,
-    }),
+  const [{ inventory, runner, box, run }, host] = [await openInventory(), await lendHost()];
+  const key = sealText(box.publicKey, host.clientKey.privateKey, 'host-key');
+  await run((activities) =>
+    activities.addHost({ address: '127.0.0.1', name: 'one', port: host.port, user: 'admin', key, trustOnFirstUse: true }),
   );
-  const runner = createSshCommandRunner({
-    keys: {
-      clientKey: (_, name) => inventory.inventory.loadKey(name),
-      hostKey: async (_, name) => (await inventory.inventory.find(name)).host.hostKey,
-    },
-  });
-  const infrastructure = createHostInfrastructure({
-    inventory: inventory.inventory,
-    host: 'local',
-    runner,
-    software: { ...noSoftware, identify: async () => 'v1.34.4-1' },
-    isDeleted: async () => false,
-  });
+  const software = { ...noSoftware, identify: async () => 'v1.34.4-1' };
+  const infrastructure = createHostInfrastructure({ inventory, host: 'local', runner, software, isDeleted: async () => false });
   const claim = () => infrastructure.addresses.claimPlaces({ cluster, names: [machine.machine] });
-  const state = async () => stateOfHost(await inventory.inventory.find('one'));
-  return { ...inventory, host, runner, infrastructure, claim, state };
+  const state = async () => stateOfHost(await inventory.find('one'));
+  return { inventory, runner, run, host, infrastructure, claim, state };
 }
+
+const quickly = { everyMs: 1, forgetNode: async () => undefined, warn: () => undefined };
 
 test('a host whose cleaning was interrupted is given to no Machine until another cleaning has succeeded', async () => {
   const { inventory, host, runner, infrastructure, claim, state } = await open();
@@ -62,19 +47,11 @@ test('a host whose cleaning was interrupted is given to no Machine until another
   await expect(claim()).rejects.toThrow('of 1 host 1 is in quarantine');
   const tending = new AbortController();
   const warned = Promise.withResolvers<string>();
-  const ended = tendHosts({
-    inventory,
-    runner,
-    signal: tending.signal,
-    everyMs: 10,
-    forgetNode: async () => undefined,
-    warn: warned.resolve,
-  });
+  const ended = tendHosts({ ...quickly, inventory, runner, signal: tending.signal, warn: warned.resolve });
   expect(await warned.promise).toBe('a host answers again, was cleaned, and is free');
   tending.abort();
   await ended;
   expect([await host.cleaned(), await state()]).toEqual([2, { state: 'free' }]);
-  await runner.close();
 });
 
 test.each([
@@ -90,16 +67,8 @@ test.each([
     if (lists > 4) tending.abort();
     return inventory.list();
   };
-  await tendHosts({
-    inventory: { ...inventory, list },
-    runner,
-    signal: tending.signal,
-    everyMs: 1,
-    forgetNode: async () => undefined,
-    warn: () => undefined,
-  });
+  await tendHosts({ ...quickly, inventory: { ...inventory, list }, runner, signal: tending.signal });
   expect(await host.cleaned()).toBe(cleans);
-  await runner.close();
 });
 
 type Fault = {
@@ -117,18 +86,17 @@ test.each<Fault>([
   { name: 'has a full disk', check: 'disk', strike: (host) => host.become({ 'disk-kib': '0' }) },
   { name: 'has a sudo that asks for a password', check: 'sudo', strike: (host) => host.lockSudo() },
 ])('the check of a free host finds that it $name, and the host is given to no Machine', async ({ check, strike }) => {
-  const { inventory, host, run, runner, claim, state } = await open();
+  const { inventory, host, run, claim, state } = await open();
   await strike(host, inventory);
   expect(await run((activities) => activities.checkHosts({ names: ['one'] }))).toMatchObject([
     { host: { findings: [{ check, severity: 'failure' }] } },
   ]);
   expect(await state()).toMatchObject({ state: 'quarantined' });
   await expect(claim()).rejects.toThrow('of 1 host 1 is in quarantine');
-  await runner.close();
 });
 
 test('a host whose key has changed since it was claimed receives no commands', async () => {
-  const { inventory, host, runner, infrastructure, claim } = await open();
+  const { inventory, host, infrastructure, claim } = await open();
   await claim();
   await inventory.update('one', (before) => ({ ...before, hostKey: createKeyPair().publicKey }));
   const { signal } = new AbortController();
@@ -138,7 +106,6 @@ test('a host whose key has changed since it was claimed receives no commands', a
   await infrastructure.machines.delete(machine, signal);
   expect(await host.cleaned()).toBe(0);
   expect((await inventory.find('one')).host.quarantined?.reason).toContain('another host key');
-  await runner.close();
 });
 
 test('a host that does not answer in time, or whose power command fails, is listed as unknown without affecting other hosts', async () => {
@@ -156,17 +123,17 @@ test('a host that does not answer in time, or whose power command fails, is list
     const timedOut = AbortSignal.abort(new DOMException('timeout', 'TimeoutError'));
     return runner.run(target, script, target.machine === 'slow' ? { ...options, signal: timedOut } : options);
   };
-  const machines = createHostMachines({
-    inventory,
-    runner: { ...runner, run },
-    software: noSoftware,
-    isDeleted: async () => false,
-    now: Date.now,
-  });
+  const deps = { inventory, runner: { ...runner, run }, software: noSoftware, isDeleted: async () => false, now: Date.now };
+  const machines = createHostMachines(deps);
   expect((await machines.list(cluster, new AbortController().signal)).map(({ state, unknown }) => [state, unknown])).toEqual([
     ['running', expect.stringContaining('host away: its power command "status" did not work')],
     ['running', undefined],
     ['running', 'host slow did not answer SSH within 5 s'],
   ]);
-  await runner.close();
+});
+
+test('the error for a Machine that has no host names the Machine', async () => {
+  await expect(requireHostOf((await openInventory()).inventory, cluster, 'demo-md-0-x')).rejects.toThrow(
+    'no host of the inventory is assigned to Machine demo-md-0-x of cluster demo.',
+  );
 });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import Docker from 'dockerode';
@@ -7,8 +7,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createEngineImages } from '../../../activities/hosts/engine-images.ts';
 import { createHostImages } from '../../../activities/hosts/images.ts';
 import { createPackedFiles } from '../../../activities/hosts/packed-files.ts';
-import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
-import { startInProcessServer } from '../ssh/in-process-server.ts';
+import { fakePrograms } from '../../fake-programs.ts';
+import { createHost } from '../../unit/domain/hosts/example-facts.ts';
+import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { openInventory } from './support/open-inventory.ts';
 
@@ -20,42 +21,26 @@ const own = (machine: string) => ({ machine, machineUid: machine });
 const saved = Buffer.alloc(5_000_000, 'layer');
 
 /** A script that replaces containerd's command: each image is a file named after it. */
-const ctr = (folder: string): string => `#!/bin/sh
-cd '${folder}' || exit 1
+const ctr = (folder: string): string => `cd '${folder}' || exit 1
 shift 3
 case $1 in
 list) ls | sed 's|_|/|g' ;;
 import) cat >new; mv new "$(cat as 2>/dev/null || echo web:1)" ;;
 export) shift 2; cat "$(echo "$1" | sed 's|/|_|g')" ;;
-esac
-`;
+esac`;
 
 /** Creates two Machines on simulated hosts, and a Docker engine with the image web:1. */
 async function open() {
-  const { inventory } = await openInventory();
-  const keys = new Map<string, string>();
-  const runner = createSshCommandRunner({ keys: { clientKey: async (_, name) => keys.get(name) ?? '', hostKey: async () => '' } });
-  onTestFinished(() => runner.close());
-  const machines = await Promise.all(
-    ['a', 'b'].map(async (name) => {
-      const [bin, images] = [await temporaryDirectory(), await temporaryDirectory()];
-      await writeFile(join(bin, 'ctr'), ctr(images), { mode: 0o755 });
-      const server = await startInProcessServer({ env: { PATH: `${bin}:${process.env['PATH'] ?? ''}` } });
-      onTestFinished(() => server.close());
-      keys.set(name, server.clientKey.privateKey);
-      await inventory.save({
-        name,
-        pool: 'default',
-        address: '127.0.0.1',
-        port: server.target.port,
-        user: 'root',
-        hostKey: server.hostKey.publicKey,
-        labels: {},
-      });
-      await inventory.claim(name, { cluster, machine: name });
-      return { images, server };
-    }),
-  );
+  const { inventory, runner } = await openInventory();
+  const start = async (name: string) => {
+    const folder = await temporaryDirectory();
+    const server = await serverOfTest({ env: fakePrograms({ ctr: ctr(folder) }) });
+    const reach = { address: '127.0.0.1', port: server.target.port, hostKey: server.hostKey.publicKey };
+    await inventory.save(createHost(name, reach), server.clientKey.privateKey);
+    await inventory.claim(name, { cluster, machine: name });
+    return { folder, server };
+  };
+  const [a, b] = [await start('a'), await start('b')];
   const asked: string[] = [];
   const engine = createServer(({ url = '' }, response) => {
     const [, , name = '', verb = ''] = url.split('/');
@@ -63,21 +48,20 @@ async function open() {
     if (decodeURIComponent(name) !== 'web:1') response.writeHead(404).end('{"message":"no such image"}');
     else response.end(verb === 'get' ? saved : JSON.stringify({ Id: `sha256:${'4'.repeat(64)}` }));
   });
-  const folder = await temporaryDirectory();
-  await mkdir(join(folder, 'packed'));
-  const socketPath = join(folder, 'docker.sock');
+  const cache = await temporaryDirectory();
+  const socketPath = join(cache, 'docker.sock');
   engine.listen(socketPath);
   await once(engine, 'listening');
   onTestFinished(() => engine.close().closeAllConnections());
-  const engineImages = createEngineImages({ docker: new Docker({ socketPath }), packed: createPackedFiles(join(folder, 'packed')) });
+  const engineImages = createEngineImages({ docker: new Docker({ socketPath }), packed: createPackedFiles(cache) });
   const software = { identify: async () => 'there', read: () => Promise.reject(new Error('not asked for here')), ...engineImages };
-  return { machines, asked, images: createHostImages({ inventory, runner, software }) };
+  return { a, b, asked, images: createHostImages({ inventory, runner, software }) };
 }
 
 test('the SSH provider copies an image from the local Docker engine to all Machines, and reads it only once', async () => {
-  const { machines, asked, images } = await open();
+  const { a, b, asked, images } = await open();
   await Promise.all(['a', 'b'].map((name) => images.load({ ...scope, ...own(name), images: ['web:1'] }, signal)));
-  for (const { images: folder } of machines) expect((await readFile(join(folder, 'web:1'))).equals(saved)).toBe(true);
+  for (const { folder } of [a, b]) expect((await readFile(join(folder, 'web:1'))).equals(saved)).toBe(true);
   expect(asked.filter((verb) => verb === 'get')).toHaveLength(1);
 });
 
@@ -98,19 +82,16 @@ test('the SSH provider refuses images that do not exist before any Machine is cr
 });
 
 test('the SSH provider copies an image once from one Machine to another that lacks it, and none to a Machine that is off', async () => {
-  const {
-    machines: [a, b],
-    images,
-  } = await open();
+  const { a, b, images } = await open();
   const proxy = 'registry.k8s.io/kube-proxy:v1.33.1';
-  await writeFile(join(a?.images ?? '', proxy.replaceAll('/', '_')), saved);
-  await writeFile(join(a?.images ?? '', 'etcd:3'), 'etcd');
-  await writeFile(join(b?.images ?? '', 'as'), proxy.replaceAll('/', '_'));
+  await writeFile(join(a.folder, proxy.replaceAll('/', '_')), saved);
+  await writeFile(join(a.folder, 'etcd:3'), 'etcd');
+  await writeFile(join(b.folder, 'as'), proxy.replaceAll('/', '_'));
   const carry = () => images.carry({ ...scope, from: own('a'), to: own('b'), repositories: ['kube-proxy'] }, signal);
   expect(await carry()).toEqual([proxy]);
-  expect((await readFile(join(b?.images ?? '', proxy.replaceAll('/', '_')))).equals(saved)).toBe(true);
+  expect((await readFile(join(b.folder, proxy.replaceAll('/', '_')))).equals(saved)).toBe(true);
   expect(await carry()).toEqual([]);
-  expect(await readdir(b?.images ?? '')).not.toContain('etcd:3');
-  await b?.server.close();
+  expect(await readdir(b.folder)).not.toContain('etcd:3');
+  await b.server.close();
   expect(await carry()).toEqual([]);
 });

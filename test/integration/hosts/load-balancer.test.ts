@@ -1,14 +1,10 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
-import { createInventory } from '../../../activities/hosts/inventory.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
-import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { Host } from '../../../domain/hosts/host.ts';
-import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { createHost, storedFacts } from '../../unit/domain/hosts/example-facts.ts';
 import { createBalancerHosts } from './balancer-hosts.ts';
 import { noSoftware } from './support/no-software.ts';
+import { openInventory } from './support/open-inventory.ts';
 
 const { signal } = new AbortController();
 const cluster = { installation: 'i', name: 'demo', uid: 'demo-uid' };
@@ -20,31 +16,11 @@ const request = { ...scope, apiServerPort: 6443 };
 const backend = (last: number) => ({ name: `cp-${last}`, address: `10.0.0.${last}`, port: 6443 });
 
 async function start({ change = {}, isDeleted = false }: { readonly change?: Partial<Host>; readonly isDeleted?: boolean } = {}) {
-  const folder = await temporaryDirectory();
-  const inventory = createInventory({ store: await openFileStore(folder), box: createSecretBox(await loadStoreKey(join(folder, 'key'))) });
+  const { inventory } = await openInventory();
   const hosts = createBalancerHosts(['lb-1', 'lb-2', 'node-1']);
   for (const name of ['lb-1', 'lb-2', 'node-1']) {
-    const facts = {
-      at: 0,
-      nodeAddress: hosts.get(name).address,
-      system: 'Debian',
-      architecture: 'x86_64',
-      cpus: 2,
-      memoryMiB: 4096,
-      diskMiB: 20_000,
-      machineId: name,
-    };
-    await inventory.save({
-      name,
-      pool: 'default',
-      address: name,
-      port: 22,
-      user: 'root',
-      hostKey: '',
-      labels: {},
-      facts,
-      ...(name === 'lb-2' ? change : {}),
-    });
+    const facts = { ...storedFacts, nodeAddress: hosts.get(name).address };
+    await inventory.save(createHost(name, { facts, ...(name === 'lb-2' && change) }));
   }
   const { endpoint, addresses, deleteCluster } = createHostInfrastructure({
     inventory,
@@ -112,7 +88,7 @@ test("a load balancer's virtual address that is in use or in another network is 
   const { endpoint, hosts } = await start();
   hosts.get('lb-1').neighbour = '02:42:ac:1c:4d:15\n';
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(
-    /^the address 10\.0\.0\.100 is taken: 02:42:ac:1c:4d:15 answers lb-1 there\./,
+    /^the address 10\.0\.0\.100 is already in use by the device with the MAC address 02:42:ac:1c:4d:15, as seen from host lb-1\./,
   );
   const elsewhere = { ...allocation, apiServerHost: '192.0.2.1', loadBalancerAddress: '192.0.2.1' };
   await expect(endpoint.ensure({ ...request, allocation: elsewhere }, signal)).rejects.toThrow(
@@ -164,7 +140,7 @@ test("after the cluster was deleted, its load balancer's hosts are free, and one
   expect([await claims(), hosts.get('lb-1').log.at(-1)]).toEqual([{}, 'remove']);
   expect((await inventory.find('lb-1')).host.quarantined).toBeUndefined();
   expect((await inventory.find('lb-2')).host.quarantined?.reason).toBe(
-    'the host could not be cleaned: there are still the address 10.0.0.100',
+    'the host could not be cleaned: it still has the address 10.0.0.100',
   );
 });
 

@@ -1,62 +1,32 @@
 import { execFileSync } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { lookAtHost } from '../../../activities/hosts/look-at-host.ts';
-import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import type { Host } from '../../../domain/hosts/host.ts';
-import { scratchOfTest } from '../../scratch.ts';
-import { createKeyPair, startInProcessServer, type InProcessServer } from '../ssh/in-process-server.ts';
+import { fakePrograms } from '../../fake-programs.ts';
+import { runnerFor, serverOfTest } from '../ssh/connect.ts';
+import { createKeyPair, startInProcessServer, type KeyPair } from '../ssh/in-process-server.ts';
 
-let folder = '';
-const servers: InProcessServer[] = [];
-beforeEach(() => void (folder = scratchOfTest()));
-afterEach(async () => {
-  await Promise.all(servers.splice(0).map((server) => server.close()));
-});
+type Fault = { readonly change?: Partial<Host>; readonly clientKey?: KeyPair; readonly signal?: AbortSignal };
 
-/** Replaces these commands with scripts, and leaves the others of this machine. */
-async function putOnPath(commands: Readonly<Record<string, string>>): Promise<NodeJS.ProcessEnv> {
-  await Promise.all(
-    Object.entries(commands).map(([name, script]) => writeFile(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })),
-  );
-  return { PATH: `${folder}:${process.env['PATH'] ?? ''}` };
-}
-
-async function look({
-  user = 'admin',
-  env = {},
-  change = {},
-  key,
-}: {
-  readonly user?: string;
-  readonly env?: NodeJS.ProcessEnv;
-  readonly change?: Partial<Host>;
-  readonly key?: string;
-} = {}) {
-  const server = await startInProcessServer({ user, env });
-  servers.push(server);
-  const runner = createSshCommandRunner({
-    keys: { clientKey: async () => key ?? server.clientKey.privateKey, hostKey: async () => server.hostKey.publicKey },
-  });
-  const host = { name: 'rack-1', address: '127.0.0.1', port: server.target.port, user, hostKey: server.hostKey.publicKey, ...change };
-  try {
-    return await lookAtHost({ runner, host, signal: AbortSignal.timeout(60_000) });
-  } finally {
-    await runner.close();
-  }
+/** Inspects this machine through an SSH server, as the user admin. `programs` replace those of the same names. */
+async function look(programs: Readonly<Record<string, string>>, { change, signal = AbortSignal.timeout(60_000), ...keys }: Fault = {}) {
+  const server = await serverOfTest({ user: 'admin', env: fakePrograms(programs) });
+  const host = { name: 'rack-1', address: '127.0.0.1', port: server.target.port, user: 'admin', hostKey: server.hostKey.publicKey };
+  return lookAtHost(runnerFor({ ...server, ...keys }), { ...host, ...change }, signal);
 }
 
 test("inspecting a host as a user with sudo returns the host's facts", async () => {
   const before = Date.now();
-  const seen = await look({ env: await putOnPath({ sudo: '[ "$1" = -n ] && shift && exec "$@"' }) });
+  const seen = await look({ sudo: '[ "$1" = -n ] && shift && exec "$@"' });
   if ('failure' in seen) throw new Error(seen.failure.message);
   const { facts, installation } = seen;
   expect(facts.kernel).toBe(execFileSync('uname', ['-r'], { encoding: 'utf8' }).trim());
   expect(facts.architecture).toBe(installation.architecture);
   expect(facts.cpus).toBe(Number(execFileSync('nproc', { encoding: 'utf8' })));
   expect(facts.hostName.name).toBe(hostname());
+  expect(facts.cgroups.controllers).toContain('memory');
+  expect(Object.keys(facts.modules)).toEqual(['overlay', 'br_netfilter']);
   expect(facts.memoryMiB).toBeGreaterThan(100);
   expect(facts.diskMiB).toBeGreaterThan(0);
   expect(facts.system.name).not.toBe('');
@@ -82,13 +52,13 @@ test.each([
     /^sudo does not let admin .*not allowed/,
   ],
 ])('inspecting a host reports a sudo that %s', async (_, commands, message) => {
-  expect(await look({ env: await putOnPath(commands) })).toEqual({
+  expect(await look(commands)).toEqual({
     failure: { check: 'sudo', severity: 'failure', message: expect.stringMatching(message), next: expect.stringContaining('NOPASSWD') },
   });
 });
 
 test('inspecting a host distinguishes a missing sudo from one that refuses the user', async () => {
-  expect(await look({ env: await putOnPath({ sudo: 'echo "sh: 1: exec: sudo: not found" >&2; exit 127' }) })).toMatchObject({
+  expect(await look({ sudo: 'echo "sh: 1: exec: sudo: not found" >&2; exit 127' })).toMatchObject({
     failure: { check: 'sudo', message: 'it has no sudo' },
   });
 });
@@ -111,34 +81,26 @@ test.each([
     'a cloud image that wants another user',
     { sudo: 'echo \'Please login as the user "ubuntu" rather than the user "admin".\'; exit 142' },
     'ssh',
-    'it lets ubuntu in, not admin',
+    'its image requires logging in as ubuntu, not as admin',
   ],
 ])('the check of a host reports %s', async (_, commands, check, message) => {
-  const env = await putOnPath({ sudo: 'shift; exec "$@"', ...commands });
-  expect(await look({ env })).toMatchObject({ failure: { check, severity: 'failure', message } });
+  expect(await look({ sudo: 'shift; exec "$@"', ...commands })).toMatchObject({ failure: { check, severity: 'failure', message } });
 });
 
 test('the check of a host says why SSH does not work', async () => {
-  expect(await look({ key: createKeyPair().privateKey })).toMatchObject({
+  expect(await look({}, { clientKey: createKeyPair() })).toMatchObject({
     failure: { check: 'ssh', message: expect.stringMatching(/^admin cannot log in at 127\.0\.0\.1:\d+ with the key that was given/) },
   });
-  expect(await look({ change: { hostKey: createKeyPair().publicKey } })).toMatchObject({
+  expect(await look({}, { change: { hostKey: createKeyPair().publicKey } })).toMatchObject({
     failure: { check: 'host-key', message: expect.stringMatching(/host key differs .*expected SHA256:\S+, got SHA256:\S+\)/) },
   });
   const gone = await startInProcessServer();
   await gone.close();
-  expect(await look({ change: { port: gone.target.port } })).toMatchObject({
+  expect(await look({}, { change: { port: gone.target.port } })).toMatchObject({
     failure: { check: 'ssh', message: `127.0.0.1:${gone.target.port} cannot be reached: nothing listens there` },
   });
 });
 
 test('a cancelled host check ends with the reason of its abort signal', async () => {
-  const server = await startInProcessServer();
-  servers.push(server);
-  const runner = createSshCommandRunner({
-    keys: { clientKey: async () => server.clientKey.privateKey, hostKey: async () => server.hostKey.publicKey },
-  });
-  const host = { name: 'rack-1', address: '127.0.0.1', port: server.target.port, user: 'root', hostKey: server.hostKey.publicKey };
-  await expect(lookAtHost({ runner, host, signal: AbortSignal.abort(new Error('enough')) })).rejects.toThrow('enough');
-  await runner.close();
+  await expect(look({}, { signal: AbortSignal.abort(new Error('enough')) })).rejects.toThrow('enough');
 });

@@ -2,9 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
-import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
-import { storedFacts as facts } from '../../unit/domain/hosts/example-facts.ts';
+import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { openInventory, type OpenInventory } from './support/open-inventory.ts';
@@ -16,10 +15,7 @@ async function openWithSwitch(position: 'on' | 'off') {
   await writeFile(path, position);
   const keys = createKeyPair();
   const power = { on: ['sh', '-c', `printf on >${path}`], status: ['cat', path] };
-  await open.inventory.save(
-    { name: 'rack-1', pool: 'default', address: '127.0.0.1', port: 1, user: 'root', hostKey: keys.publicKey, labels: {}, facts, power },
-    keys.privateKey,
-  );
+  await open.inventory.save(createHost('rack-1', { address: '127.0.0.1', port: 1, hostKey: keys.publicKey, power }), keys.privateKey);
   return { ...open, readSwitch: () => readFile(path, 'utf8') };
 }
 
@@ -65,23 +61,9 @@ test('a host that was off when its Machine was removed is switched on to be clea
     ...host,
     quarantined: { at: 0, actor: 'slipway', reason: 'it could not be cleaned' },
   }));
-  const runner = createSshCommandRunner({
-    keys: {
-      clientKey: (_, name) => open.inventory.loadKey(name),
-      hostKey: async (_, name) => (await open.inventory.find(name)).host.hostKey,
-    },
-  });
   const tending = new AbortController();
-  const ended = tendHosts({
-    inventory: open.inventory,
-    runner,
-    signal: tending.signal,
-    everyMs: 10,
-    forgetNode: async () => undefined,
-    warn: () => undefined,
-  });
+  const ended = tendHosts({ ...open, signal: tending.signal, everyMs: 10, forgetNode: async () => undefined, warn: () => undefined });
   await expect.poll(open.readSwitch).toBe('on');
   tending.abort();
   await ended;
-  await runner.close();
 });

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { pickFromTar } from '../../../activities/hosts/pick-from-tar.ts';
 import { scratchOfFile } from '../../scratch.ts';
@@ -17,14 +18,9 @@ async function* inPieces(size: number, seen: { bytes: number }): AsyncGenerator<
   }
 }
 
-async function pick(
-  names: readonly string[],
-  size: number,
-): Promise<{ readonly listed: string; readonly picked: Buffer; readonly read: number }> {
+async function pick(names: readonly string[], size: number) {
   const seen = { bytes: 0 };
-  const pieces: Uint8Array[] = [];
-  for await (const piece of pickFromTar(inPieces(size, seen), names)) pieces.push(piece);
-  const picked = Buffer.concat(pieces);
+  const picked = await buffer(pickFromTar(inPieces(size, seen), names));
   return { listed: execFileSync('tar', ['-tf', '-'], { input: picked, encoding: 'utf8' }), picked, read: seen.bytes };
 }
 

@@ -8,7 +8,7 @@ import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';
 import { takeOverKubeadm } from '../../../activities/hosts/take-over-kubeadm.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
-import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
+import type { CommandResult } from '../../../activities/seams/command-runner.ts';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { SecretNotFoundError } from '../../../activities/store/errors.ts';
@@ -20,7 +20,10 @@ import { decideAdoption } from '../../../domain/recovery/adopt-kubeadm/decide-ad
 import { adoptedState } from '../../../domain/recovery/adopt.ts';
 import { planSteps } from '../../../domain/plan/plan-steps.ts';
 import { scratchOfFile } from '../../scratch.ts';
+import { createHost, storedFacts } from '../../unit/domain/hosts/example-facts.ts';
 import { now, sampleCluster, sampleFacts } from '../../unit/domain/recovery/adopt-kubeadm/sample-cluster.ts';
+import { fakeRunner } from '../ssh/fake-runner.ts';
+import { noSoftware } from './support/no-software.ts';
 
 const folder = scratchOfFile();
 
@@ -60,19 +63,8 @@ async function createWorld(name: string) {
       { check: 'cluster', severity: 'failure', message: 'it belongs to another cluster', next: '' },
       { check: 'swap', severity: 'warning', message: 'swap is on', next: '' },
     ] as const;
-    await inventory.save(
-      {
-        name: host,
-        pool: 'default',
-        address: `10.0.0.${host.slice(-1)}`,
-        port: 22,
-        user: 'ubuntu',
-        hostKey: 'ssh-ed25519 AAAA',
-        labels: {},
-        findings,
-      },
-      'key',
-    );
+    const address = `10.0.0.${host.slice(-1)}`;
+    await inventory.save(createHost(host, { address, user: 'ubuntu', facts: { ...storedFacts, nodeAddress: address }, findings }));
   }
   const records = createClusterRecords(store);
   const secrets = createClusterSecrets({ store, box, now: () => now });
@@ -82,33 +74,17 @@ async function createWorld(name: string) {
     if (calls === failing) throw new Error('the connection is lost');
     return { exitCode: script.startsWith('for file in') ? 1 : 0, stdout: script === readAuthoritiesScript ? authorities : '', stderr: '' };
   };
-  const runner: CommandRunner = {
+  const runner = fakeRunner({
     run: (_target, script) => answer(script),
     send: async (_target, script, { input }) => {
       await buffer(input);
       return answer(script);
     },
-    stream: () => Promise.reject(new Error('nothing is read')),
-    runDurable: () => Promise.reject(new Error('nothing is begun')),
-    writeFiles: () => Promise.reject(new Error('nothing is written')),
-    forget: () => undefined,
-    close: async () => undefined,
-  };
+  });
   const cluster = { installation: store.id, name: 'lab', uid: await records.reserveUid('lab') };
-  const software = {
-    identify: async () => 'v1.34.4-0',
-    read: async () => Readable.from([archive]),
-    save: async () => Readable.from([]),
-    checkImages: async () => undefined,
-  };
-  const deps = {
-    inventory,
-    runner,
-    software,
-    records,
-    secrets,
-    addresses: createHostAddresses({ inventory, host: 'local', isDeleted: async () => false }),
-  };
+  const software = { ...noSoftware, read: async () => Readable.from([archive]) };
+  const addresses = createHostAddresses({ inventory, host: 'local', isDeleted: async () => false });
+  const deps = { inventory, runner, software, records, secrets, addresses };
   return {
     ...deps,
     cluster,

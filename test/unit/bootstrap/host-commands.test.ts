@@ -1,12 +1,10 @@
 import { expect, test } from 'vitest';
 import { createKubeadmBootstrapper } from '../../../activities/kubeadm/bootstrapper.ts';
 import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
+import { fakeRunner } from '../../integration/ssh/fake-runner.ts';
 
 const target = { clusterUid: 'uid', machine: 'w-1', machineUid: 'uid-w-1', host: '192.0.2.1', port: 22, user: 'root' };
 const options = { signal: new AbortController().signal, onOutput: () => undefined };
-const unused = (): never => {
-  throw new Error('the test does not expect this call');
-};
 
 /** Returns a bootstrapper whose commands all end with this result, and the names of its durable commands. */
 function answering(result: Partial<CommandResult>) {
@@ -16,8 +14,7 @@ function answering(result: Partial<CommandResult>) {
     operations.push(operation);
     return run();
   };
-  const runner = { run, runDurable, stream: unused, send: unused, writeFiles: unused, forget: unused, close: unused };
-  return { bootstrapper: createKubeadmBootstrapper(runner), operations };
+  return { bootstrapper: createKubeadmBootstrapper(fakeRunner({ run, runDurable })), operations };
 }
 
 test("a new step restarts a host's services again, but a retry of the same step does not", async () => {

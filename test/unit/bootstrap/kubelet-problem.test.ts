@@ -1,9 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { kubeletProblemScript, readKubeletProblem } from '../../../activities/kubeadm/kubelet-problem.ts';
-import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
+import { fakePrograms } from '../../fake-programs.ts';
 
 const webhook =
   'failed calling webhook "everything.policy.example": failed to call webhook: Post "https://policy.policy.svc:443/validate?timeout=10s": service "policy" not found';
@@ -36,14 +34,13 @@ test.each([
   expect(readKubeletProblem(line)).toBe(problem);
 });
 
-test("the kubelet's problem is the newest error in its journal that is not the consequence of another one", async () => {
-  const folder = await temporaryDirectory();
+test("the kubelet's problem is the newest error in its journal that is not the consequence of another one", () => {
   const said = [
     `E1220 16:43:04.1 235 certificate_manager.go:596] "Failed while requesting a signed certificate from the control plane" err="cannot create certificate signing request: Internal error occurred: ${quoted}"`,
     String.raw`E1220 16:43:08.0 235 kubelet_node_status.go:113] "Unable to register node with API server, error getting existing node" err="nodes \"w-1\" is forbidden: User \"system:anonymous\" cannot get resource \"nodes\""`,
     'E1220 16:43:11.1 235 controller.go:145] "Failed to ensure lease exists, will retry" err="leases is forbidden"',
   ];
-  writeFileSync(join(folder, 'journalctl'), `#!/bin/sh\ncat <<'END'\n${said.join('\n')}\nEND\n`, { mode: 0o755 });
-  const { stdout } = spawnSync('sh', ['-c', kubeletProblemScript], { env: { PATH: `${folder}:${process.env['PATH']}` }, encoding: 'utf8' });
+  const env = fakePrograms({ journalctl: `cat <<'END'\n${said.join('\n')}\nEND` });
+  const { stdout } = spawnSync('sh', ['-c', kubeletProblemScript], { env, encoding: 'utf8' });
   expect(readKubeletProblem(stdout)).toBe(webhook);
 });

@@ -1,9 +1,10 @@
-import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { onTestFinished } from 'vitest';
-import { cleanMark } from '../../../../domain/hosts/clean-script.ts';
-import { startInProcessServer, type InProcessServer, type KeyPair } from '../../ssh/in-process-server.ts';
+import { defined } from '../../../../api/defined.ts';
+import { fakePrograms } from '../../../fake-programs.ts';
+import { serverOfTest } from '../../ssh/connect.ts';
+import type { InProcessServer, KeyPair } from '../../ssh/in-process-server.ts';
 import { temporaryDirectory } from '../../store/temporary-directory.ts';
 
 export type LentHost = Pick<InProcessServer, 'hostKey' | 'clientKey'> & {
@@ -54,13 +55,12 @@ export async function lendHost({ hostKey }: { readonly hostKey?: KeyPair } = {})
     'default-route': `198.51.100.1 via 192.0.2.254 dev eth0 src 192.0.2.${made}`,
   };
   const folder = await temporaryDirectory();
-  const [facts, cleans, busy, sudo] = [join(folder, 'facts'), join(folder, 'cleans'), join(folder, 'busy'), join(folder, 'sudo')];
+  const [facts, cleans, busy] = [join(folder, 'facts'), join(folder, 'cleans'), join(folder, 'busy')];
   await writeFile(cleans, '');
-  await writeFile(
-    sudo,
-    `#!/bin/sh\ncase $(cat) in\n*'${cleanMark}'*) echo done >>'${cleans}'; while [ -e '${busy}' ]; do sleep 0.1; done; echo '${cleanMark}' ;;\n*) cat '${facts}'; echo "clock=$(date +%s%3N)" ;;\nesac\n`,
-  );
-  await chmod(sudo, 0o755);
+  const sudo = `case $(cat) in
+*'${cleanMark}'*) echo done >>'${cleans}'; while [ -e '${busy}' ]; do sleep 0.1; done; echo '${cleanMark}' ;;
+*) cat '${facts}'; echo "clock=$(date +%s%3N)" ;;
+esac`;
   const become = (change: Readonly<Record<string, string>>): Promise<void> =>
     writeFile(
       facts,
@@ -69,12 +69,7 @@ export async function lendHost({ hostKey }: { readonly hostKey?: KeyPair } = {})
         .join(''),
     );
   await become({});
-  const server = await startInProcessServer({
-    user: 'admin',
-    env: { PATH: `${folder}:${process.env['PATH'] ?? ''}` },
-    ...(hostKey === undefined ? {} : { hostKey }),
-  });
-  onTestFinished(() => server.close());
+  const server = await serverOfTest({ user: 'admin', env: fakePrograms({ sudo }, folder), ...defined({ hostKey }) });
   const cleaned = async (): Promise<number> => (await readFile(cleans, 'utf8')).split('\n').length - 1;
   const cutClean = async (clean: () => Promise<void>): Promise<void> => {
     await writeFile(busy, '');
@@ -85,7 +80,7 @@ export async function lendHost({ hostKey }: { readonly hostKey?: KeyPair } = {})
     await ended;
     await rm(busy);
   };
-  const lockSudo = (): Promise<void> => writeFile(sudo, '#!/bin/sh\necho "sudo: a password is required" >&2\nexit 1\n');
+  const lockSudo = async (): Promise<void> => void fakePrograms({ sudo: 'echo "sudo: a password is required" >&2; exit 1' }, folder);
   const leave = (): Promise<void> => server.close();
   return { lockSudo, leave, hostKey: server.hostKey, clientKey: server.clientKey, port: server.target.port, become, cutClean, cleaned };
 }

@@ -2,6 +2,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { onTestFinished } from 'vitest';
 import { createInventory, type Inventory } from '../../../../activities/hosts/inventory.ts';
 import { createInventoryActivities } from '../../../../activities/inventory-activities.ts';
+import type { CommandRunner } from '../../../../activities/seams/command-runner.ts';
 import { createSshCommandRunner } from '../../../../activities/ssh/command-runner.ts';
 import { openFileStore } from '../../../../activities/store/file-store.ts';
 import { createSecretBox, type SecretBox } from '../../../../activities/store/secret-box.ts';
@@ -13,6 +14,8 @@ type Activities = ReturnType<typeof createInventoryActivities>;
 
 export type OpenInventory = {
   readonly inventory: Inventory;
+  /** Logs in with the inventory's SSH keys. */
+  readonly runner: CommandRunner;
   readonly box: SecretBox;
   /** Runs activities as a worker does. */
   readonly run: <T>(work: (activities: Activities) => Promise<T>) => Promise<T>;
@@ -45,6 +48,7 @@ export async function openInventory(reach: readonly ReachFinding[] = []): Promis
   });
   return {
     inventory,
+    runner,
     box,
     forgotten,
     folder: `${folder}/store`,

@@ -2,11 +2,9 @@ import { array, assert, property, subarray } from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseHosts, type HostRequest } from '../../../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../../../domain/hosts/host.ts';
-import { storedFacts as facts } from './example-facts.ts';
+import { createHost } from './example-facts.ts';
 
-const host = (name: string, more: Partial<Host> = {}): HostEntry => ({
-  host: { name, pool: 'default', address: name, port: 22, user: 'root', hostKey: '', labels: {}, facts, ...more },
-});
+const host = (name: string, more?: Partial<Host>): HostEntry => ({ host: createHost(name, more) });
 const withoutFacts = ({ facts: _looked, ...rest }: Host): Host => rest;
 const request = (machine: string, more: Partial<HostRequest> = {}): HostRequest => ({ machine, requirements: {}, ...more });
 const cluster = { installation: 'i', name: 'other', uid: 'u' };

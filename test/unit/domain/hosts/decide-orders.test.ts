@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { decidePool, decideSupply, type PoolFacts } from '../../../../domain/hosts/decide-orders.ts';
-import type { Host, HostEntry } from '../../../../domain/hosts/host.ts';
+import type { HostEntry } from '../../../../domain/hosts/host.ts';
 import { findSpec, type Order, type PoolState } from '../../../../domain/hosts/order.ts';
-import { storedFacts as facts } from './example-facts.ts';
+import { createHost } from './example-facts.ts';
 
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-1' };
 const empty: PoolState = {
@@ -19,7 +19,7 @@ const request = { machine: 'w-1', requirements: { pool: 'cloud' } };
 const spec = findSpec(request, cluster, [empty])?.spec ?? expect.unreachable();
 const order: Order = { id: 'm-1', pool: 'cloud', slot: 0, cluster, spec, phase: 'ready', orderedAt: 0 };
 const ordered = { spec: spec.hash, cluster: 'demo', machineId: 'i-1', since: 0, nodeLabels: {} };
-const host: Host = { name: 'm-1', pool: 'cloud', address: 'm-1', port: 22, user: 'root', hostKey: '', labels: {}, facts, ordered };
+const host = createHost('m-1', { pool: 'cloud', ordered });
 const pool = { ...empty, orders: [order] };
 const larger = { ...request, requirements: { pool: 'cloud', parameters: { flavor: 'large' } } };
 

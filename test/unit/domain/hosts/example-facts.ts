@@ -1,4 +1,5 @@
 import type { HostFacts } from '../../../../domain/hosts/host-facts.ts';
+import type { Host } from '../../../../domain/hosts/host.ts';
 
 /** Facts of a host that just meets the minimum requirements. */
 export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
@@ -42,3 +43,8 @@ export const storedFacts = {
   diskMiB: 20_000,
   machineId: 'x',
 };
+
+/** Returns a host of the inventory that was checked, and whose address is its name. */
+export function createHost(name: string, change: Partial<Host> = {}): Host {
+  return { name, pool: 'default', address: name, port: 22, user: 'root', hostKey: '', labels: {}, facts: storedFacts, ...change };
+}

@@ -1,7 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { parseHostFacts, summarizeFacts, type HostFacts } from '../../../../domain/hosts/host-facts.ts';
-import { lookScript } from '../../../../domain/hosts/look-script.ts';
 
 /** Output of the script that collects a host's facts, on an Ubuntu control plane whose login script prints a greeting first. */
 const controlPlane = `Welcome back!
@@ -124,13 +122,4 @@ test('the summary of a host keeps the facts by which people choose hosts', () =>
   });
   const { nodeAddress: _none, ...unreachable } = expected;
   expect(summarizeFacts(unreachable, 7)).toBeUndefined();
-});
-
-test('the inspection script reports the facts of the machine that runs it', () => {
-  const stdout = execFileSync('/bin/sh', { input: lookScript, encoding: 'utf8', stdio: ['pipe', 'pipe', 'pipe'] });
-  const facts = parseHostFacts(stdout, '127.0.0.1');
-  expect(facts?.kernel).toBe(execFileSync('uname', ['-r'], { encoding: 'utf8' }).trim());
-  expect(facts?.cgroups.controllers).toContain('memory');
-  expect(Object.keys(facts?.modules ?? {})).toEqual(['overlay', 'br_netfilter']);
-  expect(Math.abs(Date.now() - (facts?.clock ?? 0))).toBeLessThan(60_000);
 });

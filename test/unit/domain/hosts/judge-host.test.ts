@@ -70,7 +70,10 @@ describe('the check of a host with one fault reports it', () => {
     ['warning disk: 9.9 GiB free below /var/lib: container images will fill that soon', { diskMiB: 10 * 1024 - 1 }],
     ['failure disk: 300 MiB free below /var/lib: Kubernetes and its images need 3 GiB', { diskMiB: 300 }],
     ["failure disk: 15 MiB free in /run, where Slipway stages a Machine's files: 16 are needed", { runMiB: 15 }],
-    ['failure cgroups: its kernel counts no memory for containers (cgroup v2)', { cgroups: { version: 2, controllers: ['cpu', 'pids'] } }],
+    [
+      'failure cgroups: its kernel has no cgroup controller for memory (cgroup v2)',
+      { cgroups: { version: 2, controllers: ['cpu', 'pids'] } },
+    ],
     ['failure kernel: its kernel, 6.12.0-amd64, has no module br_netfilter', { modules: { overlay: 'loaded', br_netfilter: 'missing' } }],
     [
       "warning kernel: cannot check whether its kernel, 6.12.0-amd64, has the module overlay: the kernel's modules are not installed",
@@ -81,7 +84,7 @@ describe('the check of a host with one fault reports it', () => {
       { forwarding: { on: false, fixed: true, offIn: [] } },
     ],
     [
-      'warning network: /etc/sysctl.d/99-hardening.conf turns net.ipv4.ip_forward off each time it starts: its Pods then reach no other host',
+      'warning network: /etc/sysctl.d/99-hardening.conf turns net.ipv4.ip_forward off at each boot: its Pods then reach no other host',
       { forwarding: { on: true, fixed: false, offIn: ['/etc/sysctl.d/10-a.conf', '/etc/sysctl.d/99-hardening.conf'] } },
     ],
     [

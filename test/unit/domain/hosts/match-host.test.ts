@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Host, HostEntry } from '../../../../domain/hosts/host.ts';
 import { matchHost, type DescribedHost } from '../../../../domain/hosts/match-host.ts';
+import { createHost } from './example-facts.ts';
 
 const [old, current] = [{ uri: 'http://old.lab.example/' }, { uri: 'http://mirror.lab.example/' }];
-const entry = (name: string, more: Partial<Host> = {}): HostEntry => ({
-  host: { name, pool: 'lab', address: name, port: 22, user: 'root', hostKey: 'k', labels: {}, ...more },
-});
+const entry = (name: string, more?: Partial<Host>): HostEntry => ({ host: createHost(name, { pool: 'lab', ...more }) });
 const match = (described: Partial<DescribedHost>, entries: readonly HostEntry[]) => {
   const matched = matchHost({ address: 'a', user: 'root', ...described }, entries);
   return 'refused' in matched ? matched : matched.host.packageRepository;

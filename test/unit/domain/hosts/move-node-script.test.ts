@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { moveNodeScript } from '../../../../domain/hosts/move-node-script.ts';
+import { fakePrograms } from '../../../fake-programs.ts';
 import { scratchOfTest } from '../../../scratch.ts';
 
 const withAddress = (address: string): string => `KUBELET_KUBEADM_ARGS="--node-ip=${address} --node-labels=a=b"\n`;
@@ -10,11 +11,10 @@ const withAddress = (address: string): string => `KUBELET_KUBEADM_ARGS="--node-i
 test("the script for a host with a new address changes the kubelet's node address and restarts it once, unless the kubelet has none", () => {
   const folder = scratchOfTest();
   const [flags, log] = [join(folder, 'flags.env'), join(folder, 'log')];
-  writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho "$@" >>${log}\n`, { mode: 0o755 });
+  const env = fakePrograms({ systemctl: `echo "$@" >>${log}` });
   writeFileSync(log, '');
   const move = (written: string): string => {
     writeFileSync(flags, written);
-    const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}` };
     execFileSync('/bin/sh', ['-c', moveNodeScript('192.0.2.1', flags)], { env });
     return readFileSync(flags, 'utf8');
   };

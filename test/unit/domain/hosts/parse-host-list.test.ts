@@ -252,14 +252,10 @@ slipway_failure_domain=north
 
   test.each<readonly [string, string, readonly string[]]>([
     ['a wrong group variable once, at its line', '[web]\n192.0.2.[1:9]\n[web:vars]\nansible_port=ssh\n', ['4: port "ssh" is not a port']],
-    [
-      'a range that goes backwards',
-      'node[9:1]\n',
-      ['1: "node[9:1]" has the range [9:1], which does not go from a smaller to a larger one'],
-    ],
+    ['a range that goes backwards', 'node[9:1]\n', ['1: "node[9:1]" has the range [9:1], which is not in ascending order']],
     ['a range without an end', 'node[1:99999999]\n', ['1: "node[1:99999999]" stands for more than 10000 hosts']],
     ['stray words after a host', 'web1 ansible_port = 22\n', ['1: "ansible_port" follows a host, but is not a variable']],
-    ['an invalid section heading', '[web:hots]\nweb1\n', ['1: "[web:hots]" begins no group']],
+    ['an invalid section heading', '[web:hots]\nweb1\n', ['1: "[web:hots]" is not a valid section heading']],
     ['an unknown group', '[web:children]\nwbe\n[web]\nweb1\n', ['2: there is no group wbe']],
     ['a connection type other than SSH', 'localhost ansible_connection=local\n', ['1: localhost is reached by "local", not by SSH']],
     [
@@ -270,7 +266,7 @@ slipway_failure_domain=north
     [
       'invalid YAML',
       'all:\n  hosts:\n    web1: {\n',
-      ['4: is no YAML: Flow map in block collection must be sufficiently indented and end with a }'],
+      ['4: invalid YAML: Flow map in block collection must be sufficiently indented and end with a }'],
     ],
     ['an unknown key of a group', 'all:\n  host:\n    web1:\n', ['2: "host" is not a valid key of a group']],
     [

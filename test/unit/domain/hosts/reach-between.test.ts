@@ -4,14 +4,13 @@ import type { HostFacts } from '../../../../domain/hosts/host-facts.ts';
 import type { SeenHost } from '../../../../domain/hosts/judge-among-others.ts';
 import { clusterPorts, judgeReach, planReach, type ReachTrial } from '../../../../domain/hosts/reach-between.ts';
 import { parseConnected } from '../../../../domain/hosts/reach-scripts.ts';
-import { createFacts } from './example-facts.ts';
+import { createFacts, createHost } from './example-facts.ts';
 
 const all = ['TCP 10250', 'TCP 6443', 'TCP 2379', 'TCP 2380', 'UDP 8472'];
 const claim: HostClaim = { cluster: { installation: 'i', name: 'demo', uid: 'u' }, machine: 'demo-w-1', at: 1 };
 
 function see(name: string, facts: Partial<HostFacts> = {}, more: Partial<Host> = {}): SeenHost {
-  const host = { name, pool: 'default', address: name, port: 22, user: 'root', hostKey: '', labels: {}, ...more };
-  return { host, facts: createFacts({ nodeAddress: `10.0.0.${name.charCodeAt(0)}`, ...facts }) };
+  return { host: createHost(name, more), facts: createFacts({ nodeAddress: `10.0.0.${name.charCodeAt(0)}`, ...facts }) };
 }
 
 test('the connectivity check opens no test ports on a host in use, and tries the ports that it already serves', () => {
@@ -59,7 +58,7 @@ test('a blocked port between hosts is a failure or a warning, depending on which
 
 test('a port that could not be tested causes a warning, and is not reported as closed', () => {
   expect(judge([see('a'), see('b')], [], { served: all.slice(1) })).toEqual([
-    'warning a: whether others reach its TCP 10250 could not be tried: nothing could listen there',
+    "warning a: cannot check whether other hosts reach its TCP 10250: the test's listener did not start there",
   ]);
 });
 

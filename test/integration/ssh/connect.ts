@@ -1,0 +1,25 @@
+import { onTestFinished } from 'vitest';
+import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
+import { createSshCommandRunner, type SshCommandRunnerOptions } from '../../../activities/ssh/command-runner.ts';
+import { startInProcessServer, type InProcessServer } from './in-process-server.ts';
+
+/** Starts an SSH server that is closed after this test. Works in `beforeEach` too. */
+export async function serverOfTest(options?: Parameters<typeof startInProcessServer>[0]): Promise<InProcessServer> {
+  const server = await startInProcessServer(options);
+  onTestFinished(() => server.close());
+  return server;
+}
+
+/** Returns a runner that logs in with `clientKey` and expects `hostKey`. It is closed after this test. */
+export function runnerFor(
+  { clientKey, hostKey }: Pick<InProcessServer, 'clientKey' | 'hostKey'>,
+  options: Omit<SshCommandRunnerOptions, 'keys'> = {},
+): CommandRunner {
+  const keys = { clientKey: async () => clientKey.privateKey, hostKey: async () => hostKey.publicKey };
+  const runner = createSshCommandRunner({ keys, ...options });
+  onTestFinished(() => runner.close());
+  return runner;
+}
+
+/** Options for tests of timeouts. Other tests must not use them, because a busy machine may be silent for longer. */
+export const impatient = { limits: { silenceMs: 1500 } };
