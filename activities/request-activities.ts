@@ -2,6 +2,7 @@ import { isDelivered, mapSecretsAsync } from '../api/secrets/map-secrets.ts';
 import type { DesiredCluster, SecretValue } from '../api/desired-cluster.ts';
 import { seal } from '../api/secrets/sealed-box.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';
+import { quote } from '../domain/kubeadm/quote.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import { sshAddress, type SshReach } from '../domain/network/reach.ts';
 import type { ClusterIdentity, ClusterPlacement } from '../domain/state/identity.ts';
@@ -13,7 +14,6 @@ import { cancellationSignal } from './progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
 import type { Infrastructure } from './seams/provider.ts';
 import type { Services } from './services.ts';
-import { quoteShell } from './ssh/quote-shell.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
@@ -93,7 +93,7 @@ export function createRequestActivities(
 
     async readMachineLogs(request: MachineRequest & { unit: string; lines: number }): Promise<{ sealed: string }> {
       const target = sshTarget({ cluster: request.cluster.identity, machine: request.machine });
-      const script = `journalctl --no-pager --unit=${quoteShell(request.unit)} --lines=${Math.trunc(request.lines)}`;
+      const script = `journalctl --no-pager --unit=${quote(request.unit)} --lines=${Math.trunc(request.lines)}`;
       const result = await runner.run(target, script, { signal: cancellationSignal(), timeoutMs: 15_000 });
       return { sealed: seal(request.recipient, scrub(result.stdout), 'logs') };
     },

@@ -1,11 +1,11 @@
 import { defined } from '../../api/defined.ts';
+import { quote } from '../../domain/kubeadm/quote.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { etcdctl as etcdctlOfMachine } from './etcdctl.ts';
 import { parseAlarms, parseAnswering, parseLeader, parseMembers, parseVersions, type ListedMember } from './etcdctl-output.ts';
-import { quoteShell } from '../ssh/quote-shell.ts';
 
 const etcdctl = `${etcdctlOfMachine} --command-timeout=5s`;
 /**
@@ -65,7 +65,7 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       const [url] = parseMembers(await run(via, 'member list -w json', signal)).find(({ id }) => id === leader)?.clientUrls ?? [];
       if (url === undefined) throw new EtcdctlError(`etcd on Machine ${via.machine} names no leader: nothing was moved`);
       // Only etcd's leader accepts `move-leader`, so a second --endpoints flag overrides the default one with the leader's URL.
-      await run(via, `move-leader ${memberId} --endpoints=${quoteShell(url)}`, signal);
+      await run(via, `move-leader ${memberId} --endpoints=${quote(url)}`, signal);
     },
 
     async remove(via, memberId, signal) {

@@ -1,4 +1,4 @@
-import { quoteShell } from '../ssh/quote-shell.ts';
+import { quote } from '../../domain/kubeadm/quote.ts';
 import { OPERATIONS_DIRECTORY } from '../ssh/durable-script.ts';
 import { etcdctl } from './etcdctl.ts';
 
@@ -32,7 +32,7 @@ if [ ! -e facts ]; then
   ${etcdctl} snapshot save etcd-snapshot.new >&2
   mv etcd-snapshot.new etcd-snapshot.db
   echo "packing the control plane's files"
-  for path in ${request.files.map(quoteShell).join(' ')}; do
+  for path in ${request.files.map(quote).join(' ')}; do
     if [ -e "$path" ]; then printf '%s\\0' ".$path"; fi
   done >paths
   # 1: a file changed while it was read, as a kubeconfig that is being renewed does.

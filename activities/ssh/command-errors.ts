@@ -1,7 +1,7 @@
 import type { CommandResult, SshTarget } from '../seams/command-runner.ts';
 import { lastLines } from './last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { SshError } from './errors.ts';
+import { SshError, type RemoteOutcome } from './errors.ts';
 
 /** The script or its input arrived incomplete, so the Machine did not run it. */
 export class SshInputIncompleteError extends SshError {
@@ -13,7 +13,6 @@ export class SshInputIncompleteError extends SshError {
       what: `the script or its input arrived incomplete: ${lastLines(stderr, 3)}.`,
       outcome: 'unchanged',
       next: 'Check that /run has free space there.',
-      retryable: true,
     });
   }
 }
@@ -21,22 +20,9 @@ export class SshInputIncompleteError extends SshError {
 /** A command ended with an exit code that is not 0. Activities throw this; `run` itself resolves with any exit code. */
 export class CommandFailedError extends SshError {
   override readonly name = 'CommandFailedError';
-  readonly exitCode: number;
 
-  constructor({
-    target,
-    what,
-    result,
-    next,
-    retryable = true,
-  }: {
-    target: SshTarget;
-    /** Name of the failed command for the message, "kubeadm init". */
-    what: string;
-    result: CommandResult;
-    next: string;
-    retryable?: boolean;
-  }) {
+  /** `what` names the failed command in the message, "kubeadm init". */
+  constructor({ target, what, result, next }: { target: SshTarget; what: string; result: CommandResult; next: string }) {
     const output = lastLines(scrub(result.stderr), 8) || lastLines(scrub(result.stdout), 8);
     // Lists and progress lines show only the first line of a message, so that line includes the program's last line of output.
     const last = lastLines(output, 1).trim().replace(/[.:]$/, '');
@@ -46,9 +32,7 @@ export class CommandFailedError extends SshError {
       what: `${what} failed with exit code ${result.exitCode}${last === '' ? '' : `: ${last}`}.${more}`,
       outcome: 'failed',
       next,
-      retryable,
     });
-    this.exitCode = result.exitCode;
   }
 }
 
@@ -65,7 +49,6 @@ export class WriteFilesError extends SshError {
       what: `cannot write ${path}: ${reason}. ${written} of the files were written, this one was not.`,
       outcome: 'failed',
       next: 'Check free space and permissions there; writing the same files again is safe.',
-      retryable: true,
     });
     this.path = path;
   }
@@ -74,19 +57,17 @@ export class WriteFilesError extends SshError {
 /** A later attempt of this operation has run on the Machine, so this attempt must stop. */
 export class FencedAttemptError extends SshError {
   override readonly name = 'FencedAttemptError';
-  readonly operation: string;
   readonly generation: number;
   readonly recorded: number;
 
   constructor({ target, operation, generation, recorded }: { target: SshTarget; operation: string; generation: number; recorded: number }) {
     super({
       target,
-      what: `refused generation ${generation} of operation ${operation}: generation ${recorded} was there already.`,
+      what: `attempt ${generation} of the command ${operation} was refused, because the later attempt ${recorded} has taken over.`,
       outcome: 'unchanged',
-      next: 'A later attempt has taken over, so this one stops.',
+      next: 'The earlier attempt stops.',
       retryable: false,
     });
-    this.operation = operation;
     this.generation = generation;
     this.recorded = recorded;
   }
@@ -96,23 +77,12 @@ export class FencedAttemptError extends SshError {
 export class DurableCommandRefusedError extends SshError {
   override readonly name = 'DurableCommandRefusedError';
 
-  constructor({
-    target,
-    operation,
-    reason,
-    outcome,
-  }: {
-    target: SshTarget;
-    operation: string;
-    reason: string;
-    outcome: 'unchanged' | 'unknown';
-  }) {
+  constructor({ target, operation, reason, outcome }: { target: SshTarget; operation: string; reason: string; outcome: RemoteOutcome }) {
     super({
       target,
-      what: `operation ${operation} was not started: ${reason}.`,
+      what: `the command ${operation} was not started: ${reason}.`,
       outcome,
       next: 'The next attempt first checks the state of the Machine.',
-      retryable: true,
     });
   }
 }
@@ -124,10 +94,9 @@ export class DurableCommandVanishedError extends SshError {
   constructor(target: SshTarget, operation: string) {
     super({
       target,
-      what: `operation ${operation} disappeared without an exit status.`,
+      what: `the command ${operation} disappeared without an exit status.`,
       outcome: 'unknown',
       next: 'The next attempt cleans up and starts it again.',
-      retryable: true,
     });
   }
 }

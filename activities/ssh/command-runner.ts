@@ -1,8 +1,9 @@
 import { defined } from '../../api/defined.ts';
-import type { CommandResult, CommandRunner, RemoteFile, RunOptions, SshTarget } from '../seams/command-runner.ts';
+import type { CommandResult, CommandRunner, RemoteFile, SshTarget } from '../seams/command-runner.ts';
 import { SshInputIncompleteError, WriteFilesError } from './command-errors.ts';
 import { createConnectionPool, type PoolLimits, type SshKeys, type SshLog } from './connection-pool.ts';
-import { exec } from './exec.ts';
+import type { SshConnection } from './connection.ts';
+import { exec, type ExecRequest } from './exec.ts';
 import { INCOMPLETE, frameScript } from './framed-script.ts';
 import { createOutputTail } from './output-tail.ts';
 import { runDurable } from './run-durable.ts';
@@ -46,96 +47,41 @@ export type SshCommandRunnerOptions = {
  */
 export function createSshCommandRunner(options: SshCommandRunnerOptions): CommandRunner {
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
-  const pool = createConnectionPool({
-    keys: options.keys,
-    limits,
-    ...defined({ log: options.log }),
-  });
+  const pool = createConnectionPool({ ...options, limits });
 
-  const run = (target: SshTarget, script: string, { signal, timeoutMs, input }: RunOptions): Promise<CommandResult> => {
+  const run: CommandRunner['run'] = async (target, script, { signal, timeoutMs, input }) => {
     const calledAt = performance.now();
-    const framed = frameScript({
-      user: target.user,
-      script,
-      ...defined({ input }),
-      // The Machine kills the script 2 s after the worker's own timeout, so that the error always comes from the worker's timeout.
-      limitSeconds: timeoutMs / SECOND + 2,
+    // The Machine kills the script 2 s after the worker's own timeout, so that the error always comes from the worker's timeout.
+    const framed = frameScript({ user: target.user, script, ...defined({ input }), limitSeconds: timeoutMs / SECOND + 2 });
+    const result = await pool.use(target, { signal, timeoutMs }, (connection) => {
+      const leftMs = Math.max(1, timeoutMs - (performance.now() - calledAt));
+      return collect(connection, { target, ...framed, signal, timeoutMs: leftMs, timeoutFrom: 'start' });
     });
-    return pool.use(target, { signal, timeoutMs }, async (connection) => {
-      const [stdout, stderr] = [createOutputTail(), createOutputTail()];
-      const exitCode = await exec(connection, {
-        target,
-        ...framed,
-        signal,
-        timeoutMs: Math.max(1, timeoutMs - (performance.now() - calledAt)),
-        timeoutFrom: 'start',
-        onStdout: stdout.append,
-        onStderr: stderr.append,
-      });
-      const result = { exitCode, stdout: stdout.text(), stderr: stderr.text() };
-      if (exitCode === INCOMPLETE.exitCode && result.stderr.includes(INCOMPLETE.prefix)) {
-        throw new SshInputIncompleteError(target, result.stderr);
-      }
-      return result;
-    });
+    if (result.exitCode === INCOMPLETE.exitCode && result.stderr.includes(INCOMPLETE.prefix)) {
+      throw new SshInputIncompleteError(target, result.stderr);
+    }
+    return result;
   };
 
+  /** Runs a script that may take any time, as long as data flows. */
+  const transfer = (target: SshTarget, script: string, request: Pick<Collected, 'signal' | 'stdinRest' | 'onStdout'>) =>
+    pool.use(target, { signal: request.signal, timeoutMs: limits.connectTimeoutMs }, (connection) => {
+      // The script is sent without input of its own, so that it reads `stdinRest`, which follows it on standard input.
+      const framed = frameScript({ user: target.user, script });
+      return collect(connection, { target, ...framed, ...request, timeoutMs: limits.silenceMs, timeoutFrom: 'last-output' });
+    });
+
   return {
-    run: async (target, script, runOptions) => {
-      runOptions.signal.throwIfAborted();
-      return run(target, script, runOptions);
-    },
+    run,
     stream: async (target, script, { signal, onChunk }) => {
-      signal.throwIfAborted();
-      const { connectTimeoutMs, silenceMs } = limits;
-      return pool.use(target, { signal, timeoutMs: connectTimeoutMs }, async (connection) => {
-        const stderr = createOutputTail();
-        const exitCode = await exec(connection, {
-          target,
-          ...frameScript({ user: target.user, script }),
-          signal,
-          timeoutMs: silenceMs,
-          timeoutFrom: 'last-output',
-          onStdout: onChunk,
-          onStderr: stderr.append,
-        });
-        return { exitCode, stderr: stderr.text() };
-      });
+      const { exitCode, stderr } = await transfer(target, script, { signal, onStdout: onChunk });
+      return { exitCode, stderr };
     },
-    send: async (target, script, { signal, input }) => {
-      signal.throwIfAborted();
-      const { connectTimeoutMs, silenceMs } = limits;
-      return pool.use(target, { signal, timeoutMs: connectTimeoutMs }, async (connection) => {
-        const [stdout, stderr] = [createOutputTail(), createOutputTail()];
-        const exitCode = await exec(connection, {
-          target,
-          // Sends the script without input of its own, so that it reads the streamed data that follows it on standard input.
-          ...frameScript({ user: target.user, script }),
-          stdinRest: input,
-          signal,
-          timeoutMs: silenceMs,
-          timeoutFrom: 'last-output',
-          onStdout: stdout.append,
-          onStderr: stderr.append,
-        });
-        return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
-      });
-    },
-    runDurable: async (target, command, { signal, onOutput }) => {
-      signal.throwIfAborted();
-      const { connectTimeoutMs: timeoutMs, silenceMs } = limits;
-      const { operationsDirectory } = options;
-      return pool.use(target, { signal, timeoutMs }, (connection) =>
-        runDurable(connection, {
-          target,
-          command,
-          signal,
-          onOutput,
-          silenceMs,
-          ...defined({ operationsDirectory }),
-        }),
-      );
-    },
+    send: (target, script, { signal, input }) => transfer(target, script, { signal, stdinRest: input }),
+    runDurable: (target, command, { signal, onOutput }) =>
+      pool.use(target, { signal, timeoutMs: limits.connectTimeoutMs }, (connection) =>
+        runDurable(connection, { target, command, signal, onOutput, silenceMs: limits.silenceMs, directory: options.operationsDirectory }),
+      ),
     writeFiles: async (target, files, runOptions) => {
       runOptions.signal.throwIfAborted();
       if (files.length === 0) {
@@ -147,6 +93,15 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
     forget: pool.forget,
     close: pool.close,
   };
+}
+
+type Collected = Omit<ExecRequest, 'onStdout' | 'onStderr'> & Partial<Pick<ExecRequest, 'onStdout'>>;
+
+/** Runs a command and collects the end of its output, except what `onStdout` takes. */
+async function collect(connection: SshConnection, request: Collected): Promise<CommandResult> {
+  const [stdout, stderr] = [createOutputTail(), createOutputTail()];
+  const exitCode = await exec(connection, { onStdout: stdout.append, onStderr: stderr.append, ...request });
+  return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
 }
 
 /** Checks the result of the script that writes files. @throws WriteFilesError with the name of the failed file */

@@ -113,6 +113,7 @@ export function createConnectionPool({ keys, limits, log }: PoolOptions): Connec
 
   return {
     use: async (target, { signal, timeoutMs }, work) => {
+      signal.throwIfAborted();
       const entry = entryOf(target);
       entry.users += 1;
       clearTimeout(entry.idleTimer);

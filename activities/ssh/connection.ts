@@ -14,13 +14,12 @@ export type ConnectionLimits = {
   readonly keepaliveCountMax: number;
 };
 
-/** Why an established SSH connection ended. */
-export type ConnectionEnd = { readonly kind: 'lost' | 'silent' | 'dropped-here'; readonly reason: string };
+/** Why an established SSH connection ended. `isSilent`: the Machine no longer answered keep-alives. */
+export type ConnectionEnd = { readonly isSilent: boolean; readonly reason: string };
 
 export type SshConnection = {
   readonly client: Client;
   readonly limits: ConnectionLimits;
-  readonly isOpen: () => boolean;
   /**
    * Calls `listener` once when the connection ends, or immediately if it has ended. Returns a function that removes the
    * listener.
@@ -74,7 +73,6 @@ export function openConnection({ target, privateKey, pinned, limits }: ConnectRe
   const connection: SshConnection = {
     client,
     limits,
-    isOpen: () => ready && end === undefined,
     onEnd: (listener) => {
       if (end === undefined) {
         endListeners.add(listener);
@@ -99,8 +97,8 @@ export function openConnection({ target, privateKey, pinned, limits }: ConnectRe
   });
   client.on('close', () => {
     reject(explainRefusal());
-    const kind = droppedHere === undefined ? (firstError?.level === 'client-timeout' ? 'silent' : 'lost') : 'dropped-here';
-    end ??= { kind, reason: droppedHere ?? firstError?.message ?? 'closed by the Machine' };
+    const isSilent = droppedHere === undefined && firstError?.level === 'client-timeout';
+    end ??= { isSilent, reason: droppedHere ?? firstError?.message ?? 'closed by the Machine' };
     for (const listener of endListeners) {
       listener(end);
     }

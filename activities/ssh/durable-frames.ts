@@ -6,23 +6,19 @@ export type DurableFrame = {
    * Type of the frame. d: the state in which the script found an earlier run of the command; o, e: bytes of standard output and standard
    * error; h: heartbeat; r: exit status; x: refused. durable-script.ts writes them.
    */
-  readonly type: 'd' | 'o' | 'e' | 'h' | 'r' | 'x';
+  readonly type: (typeof TYPES)[number];
   readonly body: Buffer;
 };
 
 /** Marks the start of the first frame. Anything before it is output of the Machine's login scripts. */
 export const FRAMES_BEGIN = 'slipway-frames-1\n';
 
-const TYPES: ReadonlySet<string> = new Set(['d', 'o', 'e', 'h', 'r', 'x']);
+const TYPES = ['d', 'o', 'e', 'h', 'r', 'x'] as const;
 const HEADER = /^([a-z]) ([0-9]{1,9})$/;
 const LONGEST_HEADER = 16;
 /** Maximum length of a frame's body. durable-script.ts never sends more and skips output that would exceed it. */
 const LONGEST_BODY = 16 * OUTPUT_LIMIT;
 const LONGEST_PREAMBLE = 64 * 1024;
-
-function isFrameType(type: string | undefined): type is DurableFrame['type'] {
-  return type !== undefined && TYPES.has(type);
-}
 
 /** The Machine's output is not in the frame format of Slipway's script for durable commands, so another program answered. */
 export class FrameError extends Error {
@@ -43,8 +39,9 @@ export function createFrameReader(): (chunk: Buffer) => readonly DurableFrame[] 
       return undefined;
     }
     const header = HEADER.exec(pending.toString('latin1', 0, lineEnd === -1 ? LONGEST_HEADER : lineEnd));
-    const [, type, length] = header ?? [];
-    if (!isFrameType(type)) {
+    const [, letter, length] = header ?? [];
+    const type = TYPES.find((known) => known === letter);
+    if (type === undefined) {
       throw new FrameError("the Machine's answer has an unexpected format");
     }
     if (Number(length) > LONGEST_BODY) {
@@ -65,7 +62,7 @@ export function createFrameReader(): (chunk: Buffer) => readonly DurableFrame[] 
       const start = pending.indexOf(FRAMES_BEGIN);
       if (start === -1) {
         if (pending.length > LONGEST_PREAMBLE) {
-          throw new FrameError('its answer never began');
+          throw new FrameError("the Machine sent more than 64 KiB of other text instead of the command's output");
         }
         return [];
       }

@@ -1,7 +1,7 @@
+import { quote } from '../../domain/kubeadm/quote.ts';
 import type { DurableCommand } from '../seams/command-runner.ts';
 import { FRAMES_BEGIN } from './durable-frames.ts';
 import { OUTPUT_LIMIT } from './output-tail.ts';
-import { quoteShell } from './quote-shell.ts';
 
 /** Folder on each Machine with the state of durable commands. It survives a reboot. */
 export const OPERATIONS_DIRECTORY = '/var/lib/slipway/operations';
@@ -34,9 +34,9 @@ export function renderDurableScript(command: DurableCommand, directory = OPERATI
     `operation=${operation}`,
     `generation=${generation}`,
     `timeout_seconds=${Math.ceil(timeoutSeconds)}`,
-    `state=${quoteShell(directory)}`,
-    `script_text=${quoteShell(script)}`,
-    `undoes=${quoteShell(undoes.join(' '))}`,
+    `state=${quote(directory)}`,
+    `script_text=${quote(script)}`,
+    `undoes=${quote(undoes.join(' '))}`,
     DURABLE_PROGRAM.trim(),
     '',
   ].join('\n');

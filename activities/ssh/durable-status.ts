@@ -17,17 +17,11 @@ const EXIT_TIMED_OUT = 124;
 
 /** Parses the status file that a durable command leaves on a Machine. Returns undefined if the text is not one. */
 export function parseDurableStatus(text: string): DurableStatus | undefined {
-  const [verdict, ...rest] = text.trim().split('\n');
+  const [verdict] = text.trim().split('\n');
   if (verdict !== 'succeeded' && verdict !== 'failed' && verdict !== 'vanished') {
     return undefined;
   }
-  const fields = new Map(
-    rest.map((line): [string, string] => {
-      const equals = line.indexOf('=');
-      return [line.slice(0, equals), line.slice(equals + 1)];
-    }),
-  );
-  const field = (name: string): string => fields.get(name) ?? '';
+  const field = (name: string): string => new RegExp(`^${name}=(.*)$`, 'm').exec(text)?.[1] ?? '';
   return { verdict, result: field('result'), code: field('code'), status: field('status') };
 }
 

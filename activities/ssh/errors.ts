@@ -11,10 +11,12 @@ type SshFailure = {
   readonly what: string;
   readonly outcome: RemoteOutcome;
   readonly next: string;
-  /** False if a retry of the command would fail too. */
-  readonly retryable: boolean;
+  /** False if a retry of the command would fail too. Defaults to true. */
+  readonly retryable?: boolean;
   readonly cause?: unknown;
 };
+
+type Interruption = Pick<SshFailure, 'target' | 'outcome' | 'cause'>;
 
 const OUTCOME: Readonly<Record<RemoteOutcome, string>> = {
   unchanged: 'Nothing was run there: the Machine is unchanged.',
@@ -31,7 +33,7 @@ export class SshError extends Error {
   readonly outcome: RemoteOutcome;
   readonly retryable: boolean;
 
-  constructor({ target, what, outcome, next, retryable, cause }: SshFailure) {
+  constructor({ target, what, outcome, next, retryable = true, cause }: SshFailure) {
     const endpoint = `${target.host}:${target.port}`;
     super(scrub(`Machine ${target.machine} (SSH ${endpoint}): ${what} ${OUTCOME[outcome]} ${next}`), { cause });
     this.machine = target.machine;
@@ -51,7 +53,6 @@ export class SshUnreachableError extends SshError {
       what: `cannot be reached: ${cause.message}.`,
       outcome: 'unchanged',
       next: 'Check that the Machine runs and that its sshd listens.',
-      retryable: true,
       cause,
     });
   }
@@ -77,7 +78,7 @@ export class HostKeyChangedError extends SshError {
   }
 }
 
-/** The Machine does not accept the cluster's SSH key for root. */
+/** The Machine does not accept the SSH key for the user who logs in. */
 export class SshAuthenticationError extends SshError {
   override readonly name = 'SshAuthenticationError';
   readonly reason: string;
@@ -85,9 +86,9 @@ export class SshAuthenticationError extends SshError {
   constructor(target: SshTarget, reason: string) {
     super({
       target,
-      what: `refused the cluster's SSH key for root (${reason}).`,
+      what: `refused the SSH key for ${target.user} (${reason}).`,
       outcome: 'unchanged',
-      next: "Check that /root/.ssh/authorized_keys there holds the cluster's public key, and sshd's PermitRootLogin.",
+      next: `Check that ~${target.user}/.ssh/authorized_keys there holds its public key, and that sshd allows this user.`,
       retryable: false,
     });
     this.reason = reason;
@@ -98,25 +99,12 @@ export class SshAuthenticationError extends SshError {
 export class SshTimeoutError extends SshError {
   override readonly name = 'SshTimeoutError';
 
-  constructor({
-    target,
-    waitedFor,
-    timeoutMs,
-    outcome,
-    cause,
-  }: {
-    target: SshTarget;
-    waitedFor: string;
-    timeoutMs: number;
-    outcome: RemoteOutcome;
-    cause?: unknown;
-  }) {
+  constructor({ target, waitedFor, timeoutMs, outcome, cause }: Interruption & { waitedFor: string; timeoutMs: number }) {
     super({
       target,
       what: `no answer within ${Math.round(timeoutMs / 100) / 10} s while waiting for ${waitedFor}.`,
       outcome,
       next: 'The Machine may be overloaded, frozen or cut off.',
-      retryable: true,
       cause,
     });
   }
@@ -126,15 +114,8 @@ export class SshTimeoutError extends SshError {
 export class SshConnectionLostError extends SshError {
   override readonly name = 'SshConnectionLostError';
 
-  constructor({ target, reason, outcome, cause }: { target: SshTarget; reason: string; outcome: RemoteOutcome; cause?: unknown }) {
-    super({
-      target,
-      what: `the connection was lost (${reason}).`,
-      outcome,
-      next: 'The next attempt connects again.',
-      retryable: true,
-      cause,
-    });
+  constructor({ target, reason, outcome }: Interruption & { reason: string }) {
+    super({ target, what: `the connection was lost (${reason}).`, outcome, next: 'The next attempt connects again.' });
   }
 }
 
@@ -148,7 +129,6 @@ export class SshSessionRefusedError extends SshError {
       what: `sshd refused a session: ${cause.message}.`,
       outcome: 'unchanged',
       next: "Too many commands at a time may be running there: see sshd's MaxSessions.",
-      retryable: true,
       cause,
     });
   }

@@ -63,15 +63,13 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
     finish();
   };
   const outcome = (): 'unchanged' | 'unknown' => (channel === undefined ? 'unchanged' : 'unknown');
-  const lost = (reason: string): void => {
-    settle(() => reject(new SshConnectionLostError({ target, reason, outcome: outcome() })));
-  };
-  const timedOut = (waitedFor: string, afterMs: number): void => {
-    settle(() => reject(new SshTimeoutError({ target, waitedFor, timeoutMs: afterMs, outcome: outcome() })));
-  };
-  const onAbort = (): void => settle(() => reject(asError(signal.reason)));
+  const fail = (error: unknown): void => settle(() => reject(asError(error)));
+  const lost = (reason: string): void => fail(new SshConnectionLostError({ target, reason, outcome: outcome() }));
+  const timedOut = (waitedFor: string, afterMs: number): void =>
+    fail(new SshTimeoutError({ target, waitedFor, timeoutMs: afterMs, outcome: outcome() }));
+  const onAbort = (): void => fail(signal.reason);
   const onConnectionEnd = (end: ConnectionEnd): void => {
-    if (end.kind === 'silent') {
+    if (end.isSilent) {
       const { keepaliveIntervalMs, keepaliveCountMax } = connection.limits;
       timedOut('answers to keep-alives', keepaliveIntervalMs * (keepaliveCountMax + 1));
     } else {
@@ -96,7 +94,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
       if (!settled) timer.refresh();
       output.resume();
     };
-    dealt.then(goOn, (error: unknown) => settle(() => reject(asError(error))));
+    dealt.then(goOn, fail);
   };
 
   const onData = (deliver: (chunk: Buffer) => void | Promise<void>) => (chunk: Buffer) => {
@@ -110,7 +108,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
       const dealt = deliver(chunk);
       if (dealt instanceof Promise && channel !== undefined) holdBack(channel, dealt);
     } catch (error) {
-      settle(() => reject(asError(error)));
+      fail(error);
     }
   };
 
@@ -127,12 +125,12 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
           yield piece;
         }
       } catch (error) {
-        settle(() => reject(asError(error)));
+        fail(error);
         throw error;
       }
     };
     pipeline(Readable.from(input()), opened, (error) => {
-      if (error !== null && error !== undefined) settle(() => reject(error));
+      if (error !== null && error !== undefined) fail(error);
     });
   };
 
@@ -174,7 +172,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
       } else if (error === undefined) {
         onOpened(opened);
       } else {
-        settle(() => reject(new SshSessionRefusedError(target, error)));
+        fail(new SshSessionRefusedError(target, error));
       }
     });
   } catch (error) {

@@ -1,4 +1,4 @@
-import { quoteShell } from './quote-shell.ts';
+import { quote } from '../../domain/kubeadm/quote.ts';
 
 /** Last line of each script sent over SSH. A script without it arrived incomplete and must not run. */
 const END_MARK = '#slipway:end';
@@ -62,7 +62,7 @@ export function frameScript({ user = 'root', script, input, limitSeconds }: Fram
   // -n makes sudo fail instead of asking for a password, which nothing could enter.
   const asRoot = user === 'root' ? '' : 'sudo -n ';
   return {
-    command: `exec ${asRoot}${limit}sh -c ${quoteShell(BOOTSTRAP)} slipway ${text.length} ${data.length}`,
+    command: `exec ${asRoot}${limit}sh -c ${quote(BOOTSTRAP)} slipway ${text.length} ${data.length}`,
     stdin: Buffer.concat([text, data]),
   };
 }

@@ -1,11 +1,10 @@
+const maxLineLength = 400;
+
 /**
  * Returns the last `count` lines of a command's output that are not blank, without trailing white space, each cut after
  * `maxLineLength` characters. Does not remove secrets; the classes of errors do that.
  */
-export function lastLines(text: string, count: number, maxLineLength = 400): string {
-  if (count < 1) {
-    return '';
-  }
+export function lastLines(text: string, count: number): string {
   return text
     .split('\n')
     .map((line) => line.trimEnd())

@@ -21,7 +21,8 @@ type RunDurableRequest = {
    * few seconds.
    */
   readonly silenceMs: number;
-  readonly operationsDirectory?: string;
+  /** Folder in which the Machine keeps the command's state; undefined: the usual one. */
+  readonly directory: string | undefined;
 };
 
 /**
@@ -37,7 +38,7 @@ export async function runDurable(connection: SshConnection, request: RunDurableR
   let status: DurableStatus | undefined;
   let refusal: string | undefined;
 
-  const framed = frameScript({ user: request.target.user, script: renderDurableScript(command, request.operationsDirectory) });
+  const framed = frameScript({ user: request.target.user, script: renderDurableScript(command, request.directory) });
   // Error output of the Machine's shell itself. The standard error of the durable command arrives in frames.
   const complaints = createOutputTail();
   await exec(connection, {
@@ -69,7 +70,7 @@ export async function runDurable(connection: SshConnection, request: RunDurableR
     throw explainRefusal(target, command, refusal);
   }
   if (status === undefined) {
-    const reason = `the Machine's shell ended without a result: ${complaints.text().trim() || 'it said nothing'}`;
+    const reason = `the Machine's shell ended without a result: ${complaints.text().trim() || 'it printed no error'}`;
     throw new SshConnectionLostError({ target, reason, outcome: 'unknown' });
   }
   const [stdout, stderr] = [streams.o.end(), streams.e.end()];

@@ -1,5 +1,5 @@
+import { quote } from '../../domain/kubeadm/quote.ts';
 import type { RemoteFile } from '../seams/command-runner.ts';
-import { quoteShell } from './quote-shell.ts';
 
 /**
  * Shell functions that write files atomically. All files are prepared next to their final places before the first one
@@ -62,22 +62,16 @@ function renderPrepare(file: RemoteFile): string {
   }
   const how = file.append === true ? 'append' : 'replace';
   const size = Buffer.byteLength(file.content);
-  return `prepare ${file.mode} ${owner} ${size} ${how} ${quoteShell(file.path)} || give_up "$@"; set -- "$@" "$new"`;
+  return `prepare ${file.mode} ${owner} ${size} ${how} ${quote(file.path)} || give_up "$@"; set -- "$@" "$new"`;
 }
 
 /** Splits the files to write into batches in which no path occurs twice, because an append must see the earlier write to its file. */
 function splitIntoRounds(files: readonly RemoteFile[]): readonly (readonly RemoteFile[])[] {
   const rounds: RemoteFile[][] = [];
-  let paths = new Set<string>();
   for (const file of files) {
     const round = rounds.at(-1);
-    if (round === undefined || paths.has(file.path)) {
-      rounds.push([file]);
-      paths = new Set();
-    } else {
-      round.push(file);
-    }
-    paths.add(file.path);
+    if (round === undefined || round.some(({ path }) => path === file.path)) rounds.push([file]);
+    else round.push(file);
   }
   return rounds;
 }
@@ -87,7 +81,7 @@ export function renderWriteFiles(files: readonly RemoteFile[]): WriteFilesScript
   const rounds = splitIntoRounds(files).flatMap((round) => [
     ...round.map(renderPrepare),
     'sync -- "$@" && echo placing || give_up "$@"',
-    ...round.map((file) => `place "$1" ${quoteShell(file.path)} || give_up "$@"; shift`),
+    ...round.map((file) => `place "$1" ${quote(file.path)} || give_up "$@"; shift`),
   ]);
   return {
     script: [FUNCTIONS.trim(), ...rounds, ''].join('\n'),

@@ -4,9 +4,9 @@ import { getEventListeners } from 'node:events';
 import { access, readFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, test, vi } from 'vitest';
 import type { CommandRunner, RunOptions } from '../../../activities/seams/command-runner.ts';
-import { createSshCommandRunner, type SshLimits } from '../../../activities/ssh/command-runner.ts';
+import type { SshLimits } from '../../../activities/ssh/command-runner.ts';
 import {
   HostKeyChangedError,
   SshAuthenticationError,
@@ -17,22 +17,16 @@ import {
 } from '../../../activities/ssh/errors.ts';
 import { listen } from '../../listen.ts';
 import { scratchOfTest } from '../../scratch.ts';
-import { createKeyPair, type InProcessServer, startInProcessServer } from './in-process-server.ts';
+import { runnerFor, serverOfTest } from './connect.ts';
+import { createKeyPair, type InProcessServer, type KeyPair } from './in-process-server.ts';
 
 let server: InProcessServer;
 let runner: CommandRunner;
 let folder: string;
 const warn = vi.fn<(fields: object, message: string) => void>();
 
-function makeRunner(overrides: { hostKey?: string; clientKey?: string; limits?: Partial<SshLimits> } = {}): CommandRunner {
-  return createSshCommandRunner({
-    keys: {
-      clientKey: async () => overrides.clientKey ?? server.clientKey.privateKey,
-      hostKey: async () => overrides.hostKey ?? server.hostKey.publicKey,
-    },
-    log: { warn },
-    limits: { connectTimeoutMs: 2000, ...overrides.limits },
-  });
+function makeRunner({ limits, ...keys }: { hostKey?: KeyPair; clientKey?: KeyPair; limits?: Partial<SshLimits> } = {}): CommandRunner {
+  return runnerFor({ ...server, ...keys }, { log: { warn }, limits: { connectTimeoutMs: 2000, ...limits } });
 }
 
 const options = (more: Partial<RunOptions> = {}): RunOptions => ({
@@ -46,14 +40,9 @@ const eventually = <T>(work: () => T | Promise<T>): Promise<T> => vi.waitFor(wor
 
 beforeEach(async () => {
   folder = scratchOfTest();
-  server = await startInProcessServer();
+  server = await serverOfTest();
   runner = makeRunner();
   warn.mockClear();
-});
-
-afterEach(async () => {
-  await runner.close();
-  await server.close();
 });
 
 describe('running a command over SSH', () => {
@@ -151,8 +140,7 @@ describe('the SSH connection', () => {
   });
 
   it('is refused if the host key has changed', async () => {
-    const other = createKeyPair();
-    runner = makeRunner({ hostKey: other.publicKey });
+    runner = makeRunner({ hostKey: createKeyPair() });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(HostKeyChangedError);
     expect(failure).toMatchObject({ name: 'HostKeyChangedError', retryable: false, outcome: 'unchanged', machine: 'demo-cp-x2f9' });
@@ -162,22 +150,21 @@ describe('the SSH connection', () => {
   });
 
   it('refuses a host key of another type', async () => {
-    await server.close();
-    server = await startInProcessServer({ hostKey: createKeyPair('ecdsa') });
-    runner = makeRunner({ hostKey: createKeyPair().publicKey });
+    server = await serverOfTest({ hostKey: createKeyPair('ecdsa') });
+    runner = makeRunner({ hostKey: createKeyPair() });
     await expect(runner.run(server.target, 'true', options())).rejects.toThrow(HostKeyChangedError);
   });
 
   it('the error says that the client key was refused', async () => {
-    const { privateKey } = createKeyPair();
-    runner = makeRunner({ clientKey: privateKey });
+    const clientKey = createKeyPair();
+    runner = makeRunner({ clientKey });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(SshAuthenticationError);
-    expect(String(failure)).not.toContain(privateKey.slice(50, 80));
+    expect(String(failure)).not.toContain(clientKey.privateKey.slice(50, 80));
   });
 
   it('the error for an invalid client key does not show it', async () => {
-    runner = makeRunner({ clientKey: 'canary-key' });
+    runner = makeRunner({ clientKey: { privateKey: 'canary-key', publicKey: '' } });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(SshAuthenticationError);
     expect(JSON.stringify(failure, Object.getOwnPropertyNames(failure))).not.toContain('canary-key');
@@ -188,26 +175,25 @@ describe('the SSH connection', () => {
     const running = runner.run(server.target, 'true', options());
     await expect(running).rejects.toThrow(SshUnreachableError);
     await expect(running).rejects.toThrow(`127.0.0.1:${server.target.port}`);
-    server = await startInProcessServer();
   });
 
   it('fails if the other side closes it at once, as a proxy without a machine does', async () => {
-    await using peer = await startTcpServer((socket) => socket.destroy());
-    const running = runner.run({ ...server.target, port: peer.port }, 'true', options());
+    const port = await startTcpServer((socket) => socket.destroy());
+    const running = runner.run({ ...server.target, port }, 'true', options());
     await expect(running).rejects.toThrow(SshUnreachableError);
   });
 
   it('times out if the other side accepts it and never answers', async () => {
-    await using peer = await startTcpServer(() => undefined);
+    const port = await startTcpServer(() => undefined);
     runner = makeRunner({ limits: { connectTimeoutMs: 200 } });
-    const running = runner.run({ ...server.target, port: peer.port }, 'true', options());
+    const running = runner.run({ ...server.target, port }, 'true', options());
     await expect(running).rejects.toThrow(SshTimeoutError);
     await expect(running).rejects.toMatchObject({ outcome: 'unchanged' });
   });
 
   it("respects the caller's timeout and abort signal while it connects", async () => {
-    await using peer = await startTcpServer(() => undefined);
-    const target = { ...server.target, port: peer.port };
+    const port = await startTcpServer(() => undefined);
+    const target = { ...server.target, port };
     await expect(runner.run(target, 'true', options({ timeoutMs: 100 }))).rejects.toThrow(SshTimeoutError);
     const controller = new AbortController();
     const running = runner.run(target, 'true', options({ signal: controller.signal }));
@@ -217,7 +203,7 @@ describe('the SSH connection', () => {
   });
 
   it('notices if the other side stops answering during a command', async () => {
-    await using proxy = await startProxy(server.target.port);
+    const proxy = await startProxy(server.target.port);
     runner = makeRunner({ limits: { keepaliveIntervalMs: 100, keepaliveCountMax: 2 } });
     const target = { ...server.target, port: proxy.port };
     const running = runner.run(target, `touch ${folder}/started; sleep 30`, options());
@@ -268,42 +254,30 @@ describe('the SSH connection', () => {
   });
 });
 
-async function startTcpServer(onConnection: (socket: Socket) => void): Promise<{ port: number } & AsyncDisposable> {
+/** Starts a TCP server that is closed after this test, and returns its port. */
+function startTcpServer(onConnection: (socket: Socket) => void): Promise<number> {
   const sockets = new Set<Socket>();
   const tcp = createServer((socket) => {
     sockets.add(socket);
     socket.on('error', () => undefined);
     onConnection(socket);
   });
-  return {
-    port: await listen(tcp),
-    [Symbol.asyncDispose]: async () => {
-      sockets.forEach((socket) => socket.destroy());
-      await new Promise((resolve) => tcp.close(resolve));
-    },
-  };
+  onTestFinished(() => {
+    sockets.forEach((socket) => socket.destroy());
+    tcp.close();
+  });
+  return listen(tcp);
 }
 
 /** A TCP proxy that forwards bytes until it is frozen. Then connections stay open, but nothing is forwarded. */
-async function startProxy(port: number): Promise<{ port: number; freeze: () => void } & AsyncDisposable> {
+async function startProxy(to: number): Promise<{ port: number; freeze: () => void }> {
   const upstreams: Socket[] = [];
-  const tcp = await startTcpServer((socket) => {
-    const upstream = connect(port, '127.0.0.1');
+  const port = await startTcpServer((socket) => {
+    const upstream = connect(to, '127.0.0.1');
     upstreams.push(upstream);
     upstream.on('error', () => undefined);
+    socket.on('close', () => upstream.destroy());
     socket.pipe(upstream).pipe(socket);
   });
-  return {
-    ...tcp,
-    freeze: () => {
-      for (const upstream of upstreams) {
-        upstream.unpipe();
-        upstream.pause();
-      }
-    },
-    [Symbol.asyncDispose]: async () => {
-      upstreams.forEach((socket) => socket.destroy());
-      await tcp[Symbol.asyncDispose]();
-    },
-  };
+  return { port, freeze: () => upstreams.forEach((upstream) => upstream.unpipe().pause()) };
 }

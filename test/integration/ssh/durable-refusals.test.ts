@@ -1,46 +1,25 @@
-import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { CommandResult } from '../../../activities/seams/command-runner.ts';
 import { DurableCommandRefusedError, FencedAttemptError } from '../../../activities/ssh/command-errors.ts';
-import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { SshConnectionLostError, SshTimeoutError } from '../../../activities/ssh/errors.ts';
+import { fakePrograms } from '../../fake-programs.ts';
 import { scratchOfTest } from '../../scratch.ts';
-import { startInProcessServer, type InProcessServer } from './in-process-server.ts';
+import { impatient, runnerFor, serverOfTest } from './connect.ts';
+import type { InProcessServer } from './in-process-server.ts';
 
 /** Tests Machines whose systemd, disk or shell is broken. Other tests use a real Machine that works. */
 let folder: string;
 let server: InProcessServer;
-let runner: CommandRunner;
-/**
- * A runner that times out after 1.5 s of silence. Only tests of timeouts use it, because a busy machine may be silent
- * for longer.
- */
-let impatient: CommandRunner;
 
 beforeEach(async () => {
   folder = scratchOfTest();
-  await mkdir(join(folder, 'bin'));
-  server = await startInProcessServer({ env: { PATH: `${folder}/bin:${process.env['PATH'] ?? ''}` } });
-  const options = {
-    keys: { clientKey: async () => server.clientKey.privateKey, hostKey: async () => server.hostKey.publicKey },
-    operationsDirectory: join(folder, 'operations'),
-  };
-  [runner, impatient] = [createSshCommandRunner(options), createSshCommandRunner({ ...options, limits: { silenceMs: 1500 } })];
-});
-afterEach(async () => {
-  await Promise.all([runner.close(), impatient.close()]);
-  await server.close();
+  server = await serverOfTest({ env: fakePrograms({}, folder) });
 });
 
-async function fakeProgram(name: string, script: string): Promise<void> {
-  const path = join(folder, 'bin', name);
-  await writeFile(path, `#!/bin/sh\n${script}\n`);
-  await chmod(path, 0o755);
-}
-
-const attempt = (generation: number, by = runner): Promise<CommandResult> =>
-  by.runDurable(
+const attempt = (generation: number, options = {}): Promise<CommandResult> =>
+  runnerFor(server, { operationsDirectory: join(folder, 'operations'), ...options }).runDurable(
     server.target,
     { operation: 'kubeadm-init', generation, script: 'true', timeoutSeconds: 60 },
     { signal: new AbortController().signal, onOutput: () => undefined },
@@ -49,8 +28,7 @@ const state = (path: string): string => join(folder, 'operations/kubeadm-init', 
 
 describe('a durable (reconnectable) command on a broken Machine', () => {
   it('reports why systemd has not started the unit, and tries to start it at the next attempt', async () => {
-    await fakeProgram('systemctl', 'echo inactive');
-    await fakeProgram('systemd-run', 'echo "Failed to connect to bus: no such file" >&2; exit 1');
+    fakePrograms({ systemctl: 'echo inactive', 'systemd-run': 'echo "Failed to connect to bus: no such file" >&2; exit 1' }, folder);
     const first = attempt(1001);
     await expect(first).rejects.toThrow(DurableCommandRefusedError);
     await expect(first).rejects.toThrow('Failed to connect to bus');
@@ -61,8 +39,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
   });
 
   it('does not consider a unit gone because systemd does not answer', async () => {
-    await fakeProgram('systemctl', 'echo "Connection timed out" >&2; exit 1');
-    await fakeProgram('systemd-run', `echo started >>${folder}/starts`);
+    fakePrograms({ systemctl: 'echo "Connection timed out" >&2; exit 1', 'systemd-run': `echo started >>${folder}/starts` }, folder);
     const first = attempt(1001, impatient);
     // The fake systemd-run succeeds, but the command never reports progress, so the attempt times out.
     await expect(first).rejects.toThrow(SshTimeoutError);
@@ -74,8 +51,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
   });
 
   it('does not treat an unreadable record of the command as missing', async () => {
-    await fakeProgram('systemctl', 'echo inactive');
-    await fakeProgram('systemd-run', `echo started >>${folder}/starts`);
+    fakePrograms({ systemctl: 'echo inactive', 'systemd-run': `echo started >>${folder}/starts` }, folder);
     await mkdir(state(''), { recursive: true });
     await writeFile(state('generation'), '');
     await expect(attempt(1001)).rejects.toThrow('cannot read');
@@ -90,7 +66,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
   });
 
   it("reports that the Machine's shell does not work", async () => {
-    await fakeProgram('flock', 'kill -KILL $PPID');
+    fakePrograms({ flock: 'kill -KILL $PPID' }, folder);
     const failing = attempt(1001);
     await expect(failing).rejects.toThrow(SshConnectionLostError);
     await expect(failing).rejects.toThrow("the Machine's shell ended without a result");

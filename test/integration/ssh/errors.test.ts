@@ -35,8 +35,13 @@ describe('SSH errors', () => {
   );
 
   it('the list of errors under test covers every class of SSH errors', () => {
-    const classes = Object.values({ ...errors, ...commandErrors }).filter((value) => value !== errors.SshError);
-    expect(all.map(([error]) => error.constructor).toSorted(byName)).toEqual(classes.toSorted(byName));
+    const classes = Object.keys({ ...errors, ...commandErrors }).filter((name) => name !== 'SshError');
+    expect(all.map(([error]) => error.constructor.name).toSorted()).toEqual(classes.toSorted());
+  });
+
+  it('a refused key names the user who logs in', () => {
+    const { message } = new errors.SshAuthenticationError({ ...target, user: 'admin' }, 'no method is left');
+    expect(message).toMatch(/refused the SSH key for admin .* ~admin\/\.ssh\/authorized_keys/);
   });
 
   it('show the end of the output without secrets', () => {
@@ -46,7 +51,3 @@ describe('SSH errors', () => {
     );
   });
 });
-
-function byName(a: { readonly name: string }, b: { readonly name: string }): number {
-  return a.name.localeCompare(b.name);
-}

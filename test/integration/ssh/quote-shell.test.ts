@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteShell } from '../../../activities/ssh/quote-shell.ts';
+import { quote } from '../../../domain/kubeadm/quote.ts';
 import { anyCharacter } from '../../any-character.ts';
 
 describe('quoting a text for the shell', () => {
@@ -12,16 +12,12 @@ describe('quoting a text for the shell', () => {
         300,
       )
       .map((text) => text.replaceAll('\0', ''));
-    const script = `for word in ${texts.map(quoteShell).join(' ')}; do printf '%s\\0' "$word"; done`;
+    const script = `for word in ${texts.map(quote).join(' ')}; do printf '%s\\0' "$word"; done`;
     const words = execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\0').slice(0, -1);
     expect(words).toEqual(texts);
   });
 
   it('returns quotes for an empty text', () => {
-    expect(quoteShell('')).toBe("''");
-  });
-
-  it('refuses a NUL character', () => {
-    expect(() => quoteShell('a\0b')).toThrow(RangeError);
+    expect(quote('')).toBe("''");
   });
 });

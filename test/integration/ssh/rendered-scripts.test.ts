@@ -52,6 +52,6 @@ describe('invalid parameters are refused before anything is sent to a Machine', 
     ['an owner with a command in it', { ...file, owner: 'root;reboot' }],
     ['an owner that is an option', { ...file, owner: '--reference=/etc/shadow' }],
   ])('%s', (_, bad) => {
-    expect(() => renderWriteFiles([bad])).toThrow(RangeError);
+    expect(() => frameScript(renderWriteFiles([bad]))).toThrow(RangeError);
   });
 });

@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { CommandRunner, RemoteFile } from '../../../activities/seams/command-runner.ts';
 import { WriteFilesError } from '../../../activities/ssh/command-errors.ts';
-import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { scratchOfTest } from '../../scratch.ts';
-import { startInProcessServer, type InProcessServer } from './in-process-server.ts';
+import { runnerFor, serverOfTest } from './connect.ts';
+import type { InProcessServer } from './in-process-server.ts';
 
 const owner = `${userInfo().uid}:${userInfo().gid}`;
 let server: InProcessServer;
@@ -16,25 +16,15 @@ let folder: string;
 
 beforeEach(async () => {
   folder = scratchOfTest();
-  server = await startInProcessServer();
-  runner = createSshCommandRunner({
-    keys: { clientKey: async () => server.clientKey.privateKey, hostKey: async () => server.hostKey.publicKey },
-  });
-});
-afterEach(async () => {
-  await runner.close();
-  await server.close();
+  server = await serverOfTest();
+  runner = runnerFor(server);
 });
 
-const write = (...files: readonly RemoteFile[]): Promise<void> =>
-  runner.writeFiles(
-    server.target,
-    files.map((file) => ({ owner, ...file })),
-    {
-      signal: new AbortController().signal,
-      timeoutMs: 10_000,
-    },
-  );
+function write(...files: readonly RemoteFile[]): Promise<void> {
+  const owned = files.map((file) => ({ owner, ...file }));
+  return runner.writeFiles(server.target, owned, { signal: new AbortController().signal, timeoutMs: 10_000 });
+}
+
 const modeOf = async (path: string): Promise<string> => ((await stat(path)).mode & 0o7777).toString(8);
 
 describe('writing files to a Machine over SSH', () => {
