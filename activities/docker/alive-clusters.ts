@@ -3,9 +3,26 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { releaseClaims } from './claims.ts';
+import type { EngineLimits } from './container-spec.ts';
 import { removeOwned } from './delete.ts';
 
-export type AliveClusters = {
+export type DockerDeps = {
+  readonly docker: Dockerode;
+  /** Store in which subnets and ports are claimed. */
+  readonly store: Store;
+  /** Name of the provider host on which this engine runs. */
+  readonly host: string;
+  /** True if the cluster with this UID has been deleted. Nothing may be created for it then. */
+  readonly isDeleted: (uid: string) => Promise<boolean>;
+};
+
+/** What the parts of the Docker provider share. */
+export type DockerContext = DockerDeps & {
+  readonly alive: AliveClusters;
+  readonly limitsOf: (cluster: ClusterIdentity, signal: AbortSignal) => Promise<EngineLimits>;
+};
+
+type AliveClusters = {
   /**
    * Calls `make`, which creates something for the cluster, and removes everything of the cluster if it was deleted
    * meanwhile, also if `make` failed. So a worker that continues late leaves nothing behind.
@@ -15,13 +32,7 @@ export type AliveClusters = {
   readonly removeAll: (cluster: ClusterIdentity, signal: AbortSignal) => Promise<readonly string[]>;
 };
 
-export function createAliveClusters(deps: {
-  readonly docker: Dockerode;
-  readonly store: Store;
-  readonly host: string;
-  /** True if the cluster with this UID has been deleted. Nothing may be created for it then. */
-  readonly isDeleted: (uid: string) => Promise<boolean>;
-}): AliveClusters {
+export function createAliveClusters(deps: DockerDeps): AliveClusters {
   const { docker, store, host } = deps;
 
   async function refuseDeleted(cluster: ClusterIdentity): Promise<void> {

@@ -1,4 +1,3 @@
-import { Buffer } from 'node:buffer';
 import { z } from 'zod';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
@@ -11,9 +10,8 @@ export type ClaimScope = { readonly store: Store; readonly kind: 'subnets' | 'po
  * A claimed subnet or port and its owner. `name` distinguishes a cluster's claims of the same kind: a Machine's name,
  * or "apiServer".
  */
-export type Claim = { readonly value: string; readonly clusterUid: string; readonly cluster: string; readonly name: string };
-
 const claimSchema = z.object({ value: z.string(), clusterUid: z.string(), cluster: z.string(), name: z.string() });
+type Claim = z.infer<typeof claimSchema>;
 
 /** Lists the claims of all clusters, of one kind and on one provider host. */
 export async function listClaims(scope: ClaimScope): Promise<readonly Claim[]> {

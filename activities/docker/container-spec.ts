@@ -4,6 +4,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { MachineRequest } from '../seams/machines.ts';
 import { clusterLabels, label, machineLabels } from './labels.ts';
 import { loadBalancerName, machineImage, networkName } from './names.ts';
+import type { ArchiveEntry } from './tar-archive.ts';
 
 /** The privileges and mounts that the Docker host can give a Machine's container, as probed by engine-limits.ts. */
 export type EngineLimits = {
@@ -76,10 +77,34 @@ export function buildMachineContainer(request: MachineRequest, limits: EngineLim
         })),
       ],
       Tmpfs: { '/run': '', '/tmp': '' },
-      ...networkSettings({ scope: request, containerPort: 22, hostPort: request.sshPort }),
+      ...networkSettings(request, { inside: 22, onHost: request.sshPort }),
     },
     ...staticAddress(request, request.address),
   };
+}
+
+/**
+ * SSH keys and settings of a Machine. sshd ignores keys that other users can read or change, and folders that they can
+ * write to.
+ */
+export function machineFiles(request: MachineRequest): readonly ArchiveEntry[] {
+  const services = request.serviceSubnets ?? [];
+  return [
+    { path: '/root/.ssh', mode: 0o700 },
+    { path: '/root/.ssh/authorized_keys', mode: 0o600, content: withNewline(request.sshAuthorizedKey) },
+    { path: '/etc/ssh/ssh_host_ed25519_key', mode: 0o600, content: withNewline(request.sshHostKey) },
+    ...(services.length === 0
+      ? []
+      : [
+          { path: '/etc/slipway', mode: 0o755 },
+          { path: '/etc/slipway/service-subnets', mode: 0o644, content: services.map((subnet) => `${subnet}\n`).join('') },
+        ]),
+  ];
+}
+
+/** OpenSSH rejects a key file without a newline at its end. */
+function withNewline(text: string): string {
+  return text.endsWith('\n') ? text : `${text}\n`;
 }
 
 /**
@@ -109,7 +134,7 @@ export function buildLoadBalancerContainer(
     HostConfig: {
       CapDrop: ['ALL'],
       SecurityOpt: ['no-new-privileges'],
-      ...networkSettings({ scope: request, containerPort: apiServerPort, hostPort: allocation.apiServerHostPort }),
+      ...networkSettings(request, { inside: apiServerPort, onHost: allocation.apiServerHostPort }),
     },
     ...staticAddress(request, allocation.loadBalancerAddress),
   };
@@ -124,14 +149,10 @@ function volume(target: string, labels: Record<string, string>): Dockerode.Mount
   };
 }
 
-function networkSettings(request: {
-  readonly scope: ClusterScope;
-  readonly containerPort: number;
-  readonly hostPort: number;
-}): Dockerode.HostConfig {
+function networkSettings({ cluster }: ClusterScope, ports: { readonly inside: number; readonly onHost: number }): Dockerode.HostConfig {
   return {
-    NetworkMode: networkName(request.scope.cluster),
-    PortBindings: { [`${request.containerPort}/tcp`]: [{ HostIp: '127.0.0.1', HostPort: String(request.hostPort) }] },
+    NetworkMode: networkName(cluster),
+    PortBindings: { [`${ports.inside}/tcp`]: [{ HostIp: '127.0.0.1', HostPort: String(ports.onHost) }] },
     // Docker restarts the container with the engine or the host, except after `docker stop`.
     RestartPolicy: { Name: 'unless-stopped' },
   };

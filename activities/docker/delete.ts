@@ -1,8 +1,7 @@
 import type Dockerode from 'dockerode';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { listContainers } from './containers.ts';
-import { callEngine, hasStatus, repeatUntil } from './engine.ts';
-import { removeContainer } from './ensure-container.ts';
+import { callEngine, repeatUntil, unlessStatus } from './engine.ts';
+import { listContainers, removeContainer } from './ensure-container.ts';
 import { ownedBy } from './labels.ts';
 
 /** Timeout for removing all Docker objects of a cluster or Machine. Removing 100 Machines takes about a minute on two cores. */
@@ -37,50 +36,27 @@ export async function removeOwned(removal: Removal): Promise<readonly string[]> 
 /** Asks Docker to remove the containers of the cluster or Machine, and returns their names. The caller checks that they are gone. */
 async function removeContainers({ docker, cluster, machineUid, signal }: Removal): Promise<readonly string[]> {
   const containers = await listContainers(docker, ownedBy(cluster, machineUid), signal);
-  await Promise.all(
-    containers.map((container) => removeContainer({ container: docker.getContainer(container.Id), name: nameOf(container), signal })),
-  );
+  await Promise.all(containers.map((container) => removeContainer(docker.getContainer(container.Id), nameOf(container), signal)));
   return containers.map((container) => `container ${nameOf(container)}`);
 }
 
 async function removeVolumes({ docker, cluster, machineUid, signal }: Removal): Promise<readonly string[]> {
   const filters = ownedBy(cluster, machineUid);
-  const { Volumes } = await callEngine('list volumes', signal, (options) =>
-    docker.listVolumes({ filters: { label: filters.label }, ...options }),
-  );
+  const { Volumes } = await callEngine('list volumes', signal, (options) => docker.listVolumes({ filters, ...options }));
   // Docker answers null instead of an empty list if there are no volumes.
   const volumes = Volumes ?? [];
-  await Promise.all(
-    volumes.map(async ({ Name }) =>
-      ignoreStatus([404, 409], () =>
-        callEngine(`remove volume ${Name}`, signal, (options) => docker.getVolume(Name).remove({ ...options })),
-      ),
-    ),
-  );
+  const remove = (name: string) => callEngine(`remove volume ${name}`, signal, (options) => docker.getVolume(name).remove({ ...options }));
+  await Promise.all(volumes.map(({ Name }) => unlessStatus([404, 409], remove(Name))));
   return volumes.map(({ Name }) => `volume ${Name}`);
 }
 
 async function removeNetworks({ docker, cluster, signal }: Removal): Promise<readonly string[]> {
-  const networks = await callEngine('list networks', signal, (options) =>
-    docker.listNetworks({ filters: { label: ownedBy(cluster).label }, ...options }),
-  );
-  await Promise.all(
-    networks.map(async ({ Id, Name }) =>
-      // HTTP 403 means that a container is still attached to the network. The caller's next pass removes that container first.
-      ignoreStatus([403, 404, 409], () =>
-        callEngine(`remove network ${Name}`, signal, (options) => docker.getNetwork(Id).remove({ ...options })),
-      ),
-    ),
-  );
+  const networks = await callEngine('list networks', signal, (options) => docker.listNetworks({ filters: ownedBy(cluster), ...options }));
+  const remove = ({ Id, Name }: Dockerode.NetworkInspectInfo) =>
+    callEngine(`remove network ${Name}`, signal, (options) => docker.getNetwork(Id).remove({ ...options }));
+  // HTTP 403 means that a container is still attached to the network. The caller's next pass removes that container first.
+  await Promise.all(networks.map((network) => unlessStatus([403, 404, 409], remove(network))));
   return networks.map(({ Name }) => `network ${Name}`);
-}
-
-async function ignoreStatus(statusCodes: readonly number[], request: () => Promise<unknown>): Promise<void> {
-  try {
-    await request();
-  } catch (error) {
-    if (!hasStatus(error, ...statusCodes)) throw error;
-  }
 }
 
 function nameOf(container: Dockerode.ContainerInfo): string {

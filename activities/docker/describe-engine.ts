@@ -1,7 +1,7 @@
 import type Dockerode from 'dockerode';
 import { z } from 'zod';
 import { callEngine } from './engine.ts';
-import { DockerPermissionError, DockerUnreachableError } from './errors.ts';
+import { isEngineUnusable } from './errors.ts';
 import { listNodeVersions } from './check-images.ts';
 
 /** Timeout for asking the Docker engine for its version and images. Must be shorter than the CLI's wait for the answer. */
@@ -27,7 +27,7 @@ export async function identifyEngine(docker: Dockerode): Promise<string | undefi
       .parse(await callEngine('ask Docker for its ID', undefined, () => docker.info()));
     return `${Name}/${ID}`;
   } catch (error) {
-    if (error instanceof DockerUnreachableError || error instanceof DockerPermissionError) return undefined;
+    if (isEngineUnusable(error)) return undefined;
     throw error;
   }
 }
@@ -43,9 +43,7 @@ export async function describeEngine(docker: Dockerode, timeoutMs = patienceMs):
     return { dockerVersion: Version, kubernetesVersions: await listNodeVersions(docker, deadline) };
   } catch (error) {
     if (deadline.aborted) return { dockerProblem: `the Docker engine has not answered for ${timeoutMs / 1000} s`, kubernetesVersions: [] };
-    if (error instanceof DockerUnreachableError || error instanceof DockerPermissionError) {
-      return { dockerProblem: error.message, kubernetesVersions: [] };
-    }
+    if (isEngineUnusable(error)) return { dockerProblem: error.message, kubernetesVersions: [] };
     throw error;
   }
 }

@@ -71,7 +71,7 @@ async function learn(
  * shrink, so no container of this engine can have a capability that the shim lacks.
  */
 async function readMissingCapabilities(docker: Dockerode, request: LimitsRequest): Promise<readonly string[]> {
-  const { output } = await runThrowaway({
+  const output = await runThrowaway({
     docker,
     ...request,
     command: ['/bin/sh', '-c', 'cat "/proc/$PPID/status" && echo ---- && cat /proc/sys/kernel/cap_last_cap'],

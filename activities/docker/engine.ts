@@ -42,10 +42,15 @@ export async function findInEngine<T>(
   signal: AbortSignal | undefined,
   request: (options: RequestOptions) => Promise<T>,
 ): Promise<T | undefined> {
+  return unlessStatus([404], callEngine(what, signal, request));
+}
+
+/** Returns the result of a request, or undefined if the engine has answered with one of these HTTP statuses. */
+export async function unlessStatus<T>(statusCodes: readonly number[], request: Promise<T>): Promise<T | undefined> {
   try {
-    return await callEngine(what, signal, request);
+    return await request;
   } catch (error) {
-    if (hasStatus(error, 404)) return undefined;
+    if (hasStatus(error, ...statusCodes)) return undefined;
     throw error;
   }
 }
@@ -65,14 +70,14 @@ export async function repeatUntil(
   const end = performance.now() + request.timeoutMs;
   while (!(await attempt())) {
     if (performance.now() > end) {
-      throw new DockerRequestError(`${request.what}: not done after ${request.timeoutMs / 1000} s; the step can be retried`, {});
+      throw new DockerRequestError(`${request.what}: not done after ${request.timeoutMs / 1000} s; the step can be retried`);
     }
     await delay(100, undefined, { signal: request.signal });
   }
 }
 
-/** Turns an error of the Docker client into one that says what the user can do. Exported for its test. */
-export function translateEngineError(what: string, error: unknown): Error {
+/** Turns an error of the Docker client into one that says what the user can do. */
+function translateEngineError(what: string, error: unknown): Error {
   const code = property(error, 'code');
   const message = error instanceof Error ? error.message.trim() : String(error);
   if (code === 'ECONNREFUSED' || code === 'ENOENT' || code === 'ENOTFOUND' || code === 'EHOSTUNREACH') {

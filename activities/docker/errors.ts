@@ -8,13 +8,18 @@ export class DockerPermissionError extends Error {
   override readonly name = 'DockerPermissionError';
 }
 
+/** True if there is no engine that this user can use. */
+export function isEngineUnusable(error: unknown): error is DockerUnreachableError | DockerPermissionError {
+  return error instanceof DockerUnreachableError || error instanceof DockerPermissionError;
+}
+
 /** The Docker engine answered with an error that has no class of its own. */
 export class DockerRequestError extends Error {
   override readonly name = 'DockerRequestError';
   /** HTTP status of the engine's answer. Undefined if the connection broke. */
   readonly statusCode: number | undefined;
 
-  constructor(message: string, options: { readonly statusCode?: number | undefined; readonly cause?: unknown }) {
+  constructor(message: string, options: { readonly statusCode?: number | undefined; readonly cause?: unknown } = {}) {
     super(message, { cause: options.cause });
     this.statusCode = options.statusCode;
   }

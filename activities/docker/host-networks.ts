@@ -33,8 +33,7 @@ async function readRoutes(request: Parameters<typeof listNetworksInUse>[0]): Pro
   // The engine runs on this host if both have the same name, since a container or virtual machine has its own name. The
   // route table can then be read directly.
   if (info.Name === hostname()) return parseRouteTable(await readFile(routeTable, 'utf8'));
-  const { output } = await runThrowaway({ ...request, command: ['/bin/cat', routeTable], hostConfig: { NetworkMode: 'host' } });
-  return parseRouteTable(output);
+  return parseRouteTable(await runThrowaway({ ...request, command: ['/bin/cat', routeTable], hostConfig: { NetworkMode: 'host' } }));
 }
 
 /** Parses /proc/net/route, whose addresses are hexadecimal with the last octet first. Leaves out the default route. */
@@ -52,6 +51,5 @@ export function parseRouteTable(text: string): readonly string[] {
 }
 
 function readHexAddress(text: string): number {
-  const octets = text.match(/../g) ?? [];
-  return octets.reduceRight((address, octet) => address * 256 + Number.parseInt(octet, 16), 0);
+  return Buffer.from(text, 'hex').readUInt32LE();
 }

@@ -2,9 +2,9 @@ import { createServer } from 'node:net';
 import type Dockerode from 'dockerode';
 import { hostPortRange, listPortCandidates } from '../../domain/network/allocation.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { Store } from '../seams/store.ts';
+import type { DockerDeps } from './alive-clusters.ts';
 import { claimValue, listClaims, type ClaimScope } from './claims.ts';
-import { listContainers } from './containers.ts';
+import { listContainers } from './ensure-container.ts';
 import { AllocationError } from './errors.ts';
 import { label } from './labels.ts';
 
@@ -12,15 +12,12 @@ import { label } from './labels.ts';
  * Claims a port of 127.0.0.1 for each name. A name that has a port keeps it.
  * @throws AllocationError if too few ports are free
  */
-export async function claimHostPorts(request: {
-  readonly docker: Dockerode;
-  readonly store: Store;
-  readonly host: string;
-  readonly cluster: ClusterIdentity;
-  readonly names: readonly string[];
-  readonly signal?: AbortSignal;
-}): Promise<Readonly<Record<string, number>>> {
-  const { docker, store, host, cluster, names, signal } = request;
+export async function claimHostPorts(
+  { docker, store, host }: DockerDeps,
+  cluster: ClusterIdentity,
+  names: readonly string[],
+  signal?: AbortSignal,
+): Promise<Readonly<Record<string, number>>> {
   const scope: ClaimScope = { store, kind: 'ports', host };
   const claims = await listClaims(scope);
   const ports = new Map(claims.filter((claim) => claim.clusterUid === cluster.uid).map((claim) => [claim.name, Number(claim.value)]));
@@ -30,18 +27,12 @@ export async function claimHostPorts(request: {
     const candidates = listPortCandidates(cluster.uid)
       .filter((port) => !taken.has(port))
       .values();
-    for (const name of missing) ports.set(name, await claimNext({ scope, cluster, name, candidates }));
+    for (const name of missing) ports.set(name, await claimNext(scope, cluster, name, candidates));
   }
   return Object.fromEntries(names.map((name) => [name, ports.get(name) ?? 0]));
 }
 
-async function claimNext(request: {
-  readonly scope: ClaimScope;
-  readonly cluster: ClusterIdentity;
-  readonly name: string;
-  readonly candidates: Iterable<number>;
-}): Promise<number> {
-  const { scope, cluster, name, candidates } = request;
+async function claimNext(scope: ClaimScope, cluster: ClusterIdentity, name: string, candidates: Iterable<number>): Promise<number> {
   for (const port of candidates) {
     if ((await isBindable(port)) && (await claimValue(scope, { cluster, name, value: String(port) }))) return port;
   }

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { MachineRequest, ObservedMachine } from '../seams/machines.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
+import type { MachineReference, MachineRequest, ObservedMachine } from '../seams/machines.ts';
 import { OwnedByAnotherError } from './errors.ts';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -84,4 +85,9 @@ export function assertOwned(found: { readonly what: string; readonly labels: Lab
   throw new OwnedByAnotherError(
     `${found.what} exists already and has another owner (${description}); wanted ${keys.map((key) => `${key}=${found.expected[key]}`).join(', ')}. It was not touched, and nothing was created. Choose another cluster name, or remove it if it is unused.`,
   );
+}
+
+/** @throws OwnedByAnotherError if the container with these labels belongs to another Machine or cluster */
+export function assertOwnedByMachine(labels: Labels, { cluster, machine, machineUid }: ClusterScope & MachineReference): void {
+  assertOwned({ what: `container ${machine}`, labels, expected: { ...clusterLabels(cluster), [label.machineUid]: machineUid } });
 }

@@ -1,116 +1,96 @@
 import type Dockerode from 'dockerode';
 import { dirname } from 'node:path/posix';
 import { haproxyPaths, renderHaproxyConfig, renderHaproxyServerState, type SlotAssignment } from '../../domain/network/haproxy-config.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { haproxyImage } from '../../node-image/versions.mjs';
 import { backendStates, changeBackends, type RunningHaproxy } from '../haproxy/backends.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
-import { readAnswer, talkScript, talkVariables, type HaproxyObservation } from '../haproxy/talk.ts';
-import type { ClusterScope } from '../seams/cluster-scope.ts';
-import type { Backend, BackendState } from '../seams/endpoint.ts';
+import { readAnswer, talkScript, talkVariables } from '../haproxy/talk.ts';
+import type { Endpoint } from '../seams/endpoint.ts';
+import type { DockerContext } from './alive-clusters.ts';
 import { buildLoadBalancerContainer } from './container-spec.ts';
-import { callEngine, findInEngine, repeatUntil } from './engine.ts';
-import { ensureContainer } from './ensure-container.ts';
+import { callEngine, repeatUntil } from './engine.ts';
+import { ensureContainer, inspectContainer } from './ensure-container.ts';
 import { DockerRequestError } from './errors.ts';
 import { execInContainer } from './exec.ts';
 import { assertOwned, clusterLabels, label } from './labels.ts';
 import { loadBalancerName } from './names.ts';
+import { ensureClusterNetwork } from './network.ts';
 import { buildTarArchive, type ArchiveEntry } from './tar-archive.ts';
-
-type Haproxy = { readonly docker: Dockerode; readonly container: Dockerode.Container; readonly name: string };
 
 /** Timeout for HAProxy's start. Its socket usually opens after some ten milliseconds. */
 const startTimeoutMs = 20_000;
 
-/**
- * Makes sure that the cluster's load balancer runs. A new one has no backends yet.
- * @throws OwnedByAnotherError | AllocationError | LoadBalancerError
- */
-export async function ensureLoadBalancerContainer(request: {
-  readonly docker: Dockerode;
-  readonly scope: ClusterScope;
-  readonly apiServerPort: number;
-  readonly image: string;
-  readonly signal: AbortSignal;
-}): Promise<void> {
-  const { docker, scope, apiServerPort, image, signal } = request;
-  await ensureContainer({
-    docker,
-    spec: buildLoadBalancerContainer({ ...scope, apiServerPort, image }),
-    labels: clusterLabels(scope.cluster),
-    files: [socketFolder, ...haproxyFiles(apiServerPort, new Map())],
-    signal,
-  });
-  const name = loadBalancerName(scope.cluster);
-  let last: unknown;
-  const answers = (): Promise<boolean> =>
-    findHaproxy(docker, scope, signal)
-      .then(({ talk }) => talk([]))
-      .then(
-        () => true,
-        (error: unknown) => {
-          if (!(error instanceof DockerRequestError)) throw error;
-          last = error;
-          return false;
-        },
-      );
-  await repeatUntil({ what: `start HAProxy in ${name}`, timeoutMs: startTimeoutMs, signal }, answers).catch((error: unknown) => {
-    throw error instanceof DockerRequestError ? new LoadBalancerError(`${error.message}: ${String(last)}`, { cause: error }) : error;
-  });
-}
+/** Runs each cluster's load balancer as a HAProxy container in the cluster's network, with a port on the host's 127.0.0.1. */
+export function createDockerEndpoint({ docker, alive }: DockerContext): Endpoint {
+  /** @throws OwnedByAnotherError */
+  const haproxyIn = (found: Dockerode.ContainerInspectInfo, cluster: ClusterIdentity, signal: AbortSignal): RunningHaproxy => {
+    const name = loadBalancerName(cluster);
+    assertOwned({ what: `container ${name}`, labels: found.Config.Labels, expected: clusterLabels(cluster) });
+    const container = docker.getContainer(found.Id);
+    return {
+      name,
+      async talk(commands) {
+        const [command, variables] = [['/bin/sh', '-c', talkScript], talkVariables(haproxyPaths, commands)];
+        const output = await execInContainer({
+          docker,
+          container,
+          what: `send commands to HAProxy in ${name}`,
+          command,
+          variables,
+          signal,
+        });
+        return readAnswer(output, { name, log: `docker logs ${name}` });
+      },
+      async write(slots) {
+        const files = await buildTarArchive(haproxyFiles(Number(found.Config.Labels[label.frontendPort]), slots));
+        await callEngine(`write the configuration of ${name}`, signal, (options) => container.putArchive(files, { path: '/', ...options }));
+      },
+    };
+  };
 
-/** Replaces the list of API servers to which a cluster's load balancer sends requests. */
-export async function setLoadBalancerBackends(request: {
-  readonly docker: Dockerode;
-  readonly scope: ClusterScope;
-  readonly backends: readonly Backend[];
-  readonly signal: AbortSignal;
-}): Promise<void> {
-  const { docker, scope, backends, signal } = request;
-  await changeBackends(await findHaproxy(docker, scope, signal), backends, signal);
-}
+  const findHaproxy = async (cluster: ClusterIdentity, signal: AbortSignal): Promise<RunningHaproxy> => {
+    const found = await inspectContainer(docker, loadBalancerName(cluster), signal);
+    if (found !== undefined) return haproxyIn(found, cluster, signal);
+    throw new LoadBalancerError(`${loadBalancerName(cluster)}: the load balancer's container does not exist. Nothing was changed.`);
+  };
 
-/** Lists HAProxy's backends and their health. Empty if the container was stopped or removed. */
-export async function listLoadBalancerBackends(
-  docker: Dockerode,
-  scope: ClusterScope,
-  signal: AbortSignal,
-): Promise<readonly BackendState[]> {
-  const found = await inspectContainer(docker, scope, signal);
-  if (found === undefined || found.State.Status === 'exited') return [];
-  return backendStates(await haproxyIn(found, { docker, scope, signal }).talk([]));
-}
+  const untilAnswering = async (cluster: ClusterIdentity, signal: AbortSignal): Promise<void> => {
+    let last: unknown;
+    const answers = async (): Promise<boolean> => {
+      try {
+        await (await findHaproxy(cluster, signal)).talk([]);
+        return true;
+      } catch (error) {
+        if (!(error instanceof DockerRequestError)) throw error;
+        last = error;
+        return false;
+      }
+    };
+    const what = `start HAProxy in ${loadBalancerName(cluster)}`;
+    await repeatUntil({ what, timeoutMs: startTimeoutMs, signal }, answers).catch((error: unknown) => {
+      throw error instanceof DockerRequestError ? new LoadBalancerError(`${error.message}: ${String(last)}`, { cause: error }) : error;
+    });
+  };
 
-async function findHaproxy(docker: Dockerode, scope: ClusterScope, signal: AbortSignal): Promise<RunningHaproxy> {
-  const found = await inspectContainer(docker, scope, signal);
-  if (found === undefined) {
-    throw new LoadBalancerError(`${loadBalancerName(scope.cluster)}: the load balancer's container does not exist. Nothing was changed.`);
-  }
-  return haproxyIn(found, { docker, scope, signal });
-}
-
-function inspectContainer(
-  docker: Dockerode,
-  { cluster }: ClusterScope,
-  signal: AbortSignal,
-): Promise<Dockerode.ContainerInspectInfo | undefined> {
-  const name = loadBalancerName(cluster);
-  return findInEngine(`look at container ${name}`, signal, (options) => docker.getContainer(name).inspect(options));
-}
-
-/** @throws OwnedByAnotherError */
-function haproxyIn(
-  found: Dockerode.ContainerInspectInfo,
-  { docker, scope, signal }: { readonly docker: Dockerode; readonly scope: ClusterScope; readonly signal: AbortSignal },
-): RunningHaproxy {
-  const name = loadBalancerName(scope.cluster);
-  assertOwned({ what: `container ${name}`, labels: found.Config.Labels, expected: clusterLabels(scope.cluster) });
-  const container = docker.getContainer(found.Id);
-  const frontendPort = Number(found.Config.Labels[label.frontendPort]);
   return {
-    name,
-    talk: (commands) => talkToHaproxy({ docker, container, name }, commands, signal),
-    write: async (slots) => {
-      const files = await buildTarArchive(haproxyFiles(frontendPort, slots));
-      await callEngine(`write the configuration of ${name}`, signal, (options) => container.putArchive(files, { path: '/', ...options }));
+    async ensure(request, signal) {
+      const { cluster, apiServerPort } = request;
+      await alive.whileAlive(cluster, async () => {
+        await ensureClusterNetwork(docker, request, signal);
+        const spec = buildLoadBalancerContainer({ ...request, image: haproxyImage });
+        const files = [socketFolder, ...haproxyFiles(apiServerPort, new Map())];
+        await ensureContainer({ docker, spec, labels: clusterLabels(cluster), files, signal });
+        await untilAnswering(cluster, signal);
+      });
+    },
+    async setBackends({ cluster }, backends, signal) {
+      await changeBackends(await findHaproxy(cluster, signal), backends, signal);
+    },
+    async listBackends({ cluster }, signal) {
+      const found = await inspectContainer(docker, loadBalancerName(cluster), signal);
+      if (found === undefined || found.State.Status === 'exited') return [];
+      return backendStates(await haproxyIn(found, cluster, signal).talk([]));
     },
   };
 }
@@ -128,19 +108,4 @@ function haproxyFiles(frontendPort: number, slots: SlotAssignment): readonly Arc
     { path: haproxyPaths.config, mode: 0o644, content: renderHaproxyConfig({ frontendPort, slots }) },
     { path: haproxyPaths.serverState, mode: 0o644, content: renderHaproxyServerState(slots) },
   ];
-}
-
-/**
- * Sends commands to HAProxy's runtime API and returns its state. @throws LoadBalancerError if the answer does not come
- * from a HAProxy with Slipway's configuration
- */
-async function talkToHaproxy(haproxy: Haproxy, commands: readonly string[], signal: AbortSignal): Promise<HaproxyObservation> {
-  const output = await execInContainer({
-    ...haproxy,
-    what: `speak to HAProxy in ${haproxy.name}`,
-    command: ['/bin/sh', '-c', talkScript],
-    variables: talkVariables(haproxyPaths, commands),
-    signal,
-  });
-  return readAnswer(output, { name: haproxy.name, log: `docker logs ${haproxy.name}` });
 }

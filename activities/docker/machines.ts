@@ -1,43 +1,51 @@
 import type Dockerode from 'dockerode';
 import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
-import type { Store } from '../seams/store.ts';
-import type { AliveClusters } from './alive-clusters.ts';
+import type { DockerContext } from './alive-clusters.ts';
 import { releaseClaims } from './claims.ts';
-import type { EngineLimits } from './container-spec.ts';
-import { listMachineContainers } from './containers.ts';
+import { buildMachineContainer, machineFiles } from './container-spec.ts';
 import { removeOwned } from './delete.ts';
-import { label } from './labels.ts';
-import { ensureMachineContainer } from './machine-container.ts';
+import { callEngine } from './engine.ts';
+import { ensureContainer, inspectContainer, listContainers, startContainer } from './ensure-container.ts';
+import { assertOwnedByMachine, label, machineLabels, ownedBy, readMachineLabels } from './labels.ts';
 import { ensureClusterNetwork } from './network.ts';
-import { restartContainer } from './restart-container.ts';
 
 type EndedIn = Pick<ClusterIdentity, 'name' | 'uid'>;
+
+/** Seconds between asking a container's processes to stop and killing them. */
+const graceSeconds = 5;
 
 const event = z.object({ Actor: z.object({ Attributes: z.record(z.string(), z.string()) }) });
 
 /** Runs Machines as containers of one Docker engine. */
-export function createDockerMachines(deps: {
-  readonly docker: Dockerode;
-  readonly store: Store;
-  readonly host: string;
-  readonly alive: AliveClusters;
-  readonly limitsOf: (cluster: ClusterIdentity, signal: AbortSignal) => Promise<EngineLimits>;
-}): Machines {
-  const { docker, store, host, alive, limitsOf } = deps;
+export function createDockerMachines({ docker, store, host, alive, limitsOf }: DockerContext): Machines {
   return {
     async ensure(request, signal) {
-      return alive.whileAlive(request.cluster, async () => {
+      return alive.whileAlive(request.cluster, async (): Promise<ObservedMachine> => {
         const [limits] = await Promise.all([limitsOf(request.cluster, signal), ensureClusterNetwork(docker, request, signal)]);
-        await ensureMachineContainer({ docker, machine: request, limits, signal });
+        const spec = buildMachineContainer(request, limits);
+        await ensureContainer({ docker, spec, labels: machineLabels(request), files: machineFiles(request), signal });
         const { machine, machineUid, role, owner, version, address, sshPort, failureDomain } = request;
-        const domain = failureDomain === undefined ? {} : { failureDomain };
-        return { machine, machineUid, role, owner, version, address, sshPort, ...domain, state: 'running' } satisfies ObservedMachine;
+        return { machine, machineUid, role, owner, version, address, sshPort, ...defined({ failureDomain }), state: 'running' };
       });
     },
-    async restart({ cluster, machine, machineUid, since }, signal) {
-      await restartContainer({ docker, cluster, machine, machineUid, since, signal });
+    async restart(request, signal) {
+      const { machine: name, since } = request;
+      const found = await inspectContainer(docker, name, signal);
+      if (found === undefined) return;
+      assertOwnedByMachine(found.Config.Labels, request);
+      const container = docker.getContainer(name);
+      const { Running: isRunning, Paused: isPaused, StartedAt: startedAt } = found.State;
+      if (!isRunning) {
+        await startContainer(container, name, signal);
+        return;
+      }
+      if (new Date(startedAt).getTime() > since && !isPaused) return;
+      // The engine cannot stop a paused container.
+      if (isPaused) await callEngine(`unpause container ${name}`, signal, (options) => container.unpause(options));
+      await callEngine(`restart container ${name}`, signal, (options) => container.restart({ t: graceSeconds, ...options }));
     },
     async delete({ cluster, machine, machineUid, madeAgain }, signal) {
       await removeOwned({ docker, cluster, machineUid, signal });
@@ -45,7 +53,13 @@ export function createDockerMachines(deps: {
       if (madeAgain !== true) await releaseClaims({ store, kind: 'ports', host }, cluster.uid, (claim) => claim.name === machine);
     },
     async list(cluster, signal) {
-      return listMachineContainers(docker, cluster, signal);
+      const containers = await listContainers(docker, ownedBy(cluster), signal);
+      const machines = containers.flatMap(({ Labels, State }): readonly ObservedMachine[] => {
+        const machine = readMachineLabels(Labels);
+        // Created, exited, paused and restarting containers count as stopped.
+        return machine === undefined ? [] : [{ ...machine, state: State === 'running' ? 'running' : 'stopped' }];
+      });
+      return machines.sort((a, b) => a.machine.localeCompare(b.machine, 'en'));
     },
     ends: (signal) => endedContainers(docker, signal),
   };

@@ -33,13 +33,13 @@ export function takeOutput({ what, onProblem }: { readonly what: string; readonl
         [kind, left] = [header.readUInt8(0), header.readUInt32BE(4)];
         header = Buffer.alloc(0);
         if (![output, problems, engineProblems].some((known) => known === kind)) {
-          return done(new DockerRequestError(`${what}: the engine sent output of the unknown kind ${kind}`, {}));
+          return done(new DockerRequestError(`${what}: the engine sent output of the unknown kind ${kind}`));
         }
       }
       done();
     },
     flush(done) {
-      done(left === 0 && header.length === 0 ? null : new DockerRequestError(`${what}: the output was cut off`, {}));
+      done(left === 0 && header.length === 0 ? null : new DockerRequestError(`${what}: the output was cut off`));
     },
   });
 }

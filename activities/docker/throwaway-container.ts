@@ -17,10 +17,10 @@ export type ThrowawayRun = {
 
 /**
  * Runs a command in a temporary container on the engine's host and always removes the container.
- * @returns exit status and output, with standard output and standard error mixed
+ * @returns its output, with standard output and standard error mixed
  * @throws DockerRequestError if the engine cannot create or start the container
  */
-export async function runThrowaway(run: ThrowawayRun): Promise<{ readonly exitCode: number; readonly output: string }> {
+export async function runThrowaway(run: ThrowawayRun): Promise<string> {
   const { docker, signal } = run;
   const container = await callEngine(`create a container of ${run.image}`, signal, (options) =>
     docker.createContainer({
@@ -43,11 +43,11 @@ export async function runThrowaway(run: ThrowawayRun): Promise<{ readonly exitCo
   );
   try {
     await callEngine(`start a container of ${run.image}`, signal, (options) => container.start(options));
-    const result = await callEngine(`wait for a container of ${run.image}`, signal, (options) => container.wait(options));
+    await callEngine(`wait for a container of ${run.image}`, signal, (options) => container.wait(options));
     const log = await callEngine(`read the log of a container of ${run.image}`, signal, (options) =>
       container.logs({ stdout: true, stderr: true, follow: false, ...options }),
     );
-    return { exitCode: Number(result.StatusCode), output: log.toString('utf8').replaceAll('\r', '') };
+    return log.toString('utf8').replaceAll('\r', '');
   } finally {
     await callEngine('remove a temporary container', undefined, () => container.remove({ force: true, v: true }));
   }

@@ -11,19 +11,19 @@ export class NoServingMachineError extends Error {
   override readonly name = 'NoServingMachineError';
 }
 
+type Question = {
+  readonly cluster: ClusterIdentity;
+  readonly machines: readonly Machine[];
+  /** Name of a Machine that is not asked. */
+  readonly except?: string;
+  readonly signal: AbortSignal;
+};
+
 /**
  * Asks the joined control-plane Machines one after the other until one answers. If one of three is down, the other two
  * still know the members.
  */
-export async function askServing<T>(
-  request: {
-    readonly cluster: ClusterIdentity;
-    readonly machines: readonly Machine[];
-    readonly except?: string;
-    readonly signal: AbortSignal;
-  },
-  ask: (via: SshTarget) => Promise<T>,
-): Promise<T> {
+export async function askServing<T>(request: Question, ask: (via: SshTarget) => Promise<T>): Promise<T> {
   const { cluster, except, signal } = request;
   const serving = servingMachines(request);
   const refusals: string[] = [];
@@ -33,7 +33,7 @@ export async function askServing<T>(
     } catch (error) {
       signal.throwIfAborted();
       refusals.push(describe(machine, error));
-      reportProgress({ phase: 'etcd members', waitingFor: `another control-plane Machine than ${machine.name} to answer` });
+      reportProgress({ phase: 'etcd members', waitingFor: `a control-plane Machine other than ${machine.name} to answer` });
     }
   }
   throw noneServes(refusals, except);
@@ -43,10 +43,7 @@ export async function askServing<T>(
  * Like askServing, for callers with only a few seconds. If a Machine has not answered after momentMs, also asks the
  * next one, because a Machine that hangs would use up all the time.
  */
-export async function askFirstServing<T>(
-  request: { readonly cluster: ClusterIdentity; readonly machines: readonly Machine[]; readonly signal: AbortSignal },
-  ask: (via: SshTarget) => Promise<T>,
-): Promise<T> {
+export async function askFirstServing<T>(request: Question, ask: (via: SshTarget) => Promise<T>): Promise<T> {
   const answered = new AbortController();
   const refusals: string[] = [];
   let before: Promise<unknown> = Promise.resolve();
@@ -64,7 +61,7 @@ export async function askFirstServing<T>(
     return await Promise.any(attempts);
   } catch {
     request.signal.throwIfAborted();
-    throw noneServes(refusals, undefined);
+    throw noneServes(refusals, request.except);
   } finally {
     answered.abort();
   }
@@ -73,7 +70,7 @@ export async function askFirstServing<T>(
 /** Milliseconds to wait for one etcd member before also asking the next. An answer usually takes some tenths of a second. */
 const momentMs = 2000;
 
-function servingMachines({ machines, except }: { readonly machines: readonly Machine[]; readonly except?: string }): readonly Machine[] {
+function servingMachines({ machines, except }: Question): readonly Machine[] {
   return machines.filter((machine) => machine.role === 'control-plane' && machine.name !== except && hasJoined(machine));
 }
 
@@ -82,10 +79,10 @@ function describe({ name }: Machine, error: unknown): string {
 }
 
 function noneServes(refusals: readonly string[], except: string | undefined): NoServingMachineError {
-  const beside = except === undefined ? '' : ` beside ${except}`;
+  const others = except === undefined ? '' : ` other than ${except}`;
   return new NoServingMachineError(
     refusals.length === 0
-      ? `no control-plane Machine serves${beside}`
-      : `no control-plane Machine${beside} answers for etcd. ${refusals.map((refusal) => refusal.replace(/\.$/, '')).join('. ')}`,
+      ? `no control-plane Machine${others} has joined, so etcd cannot be asked`
+      : `no control-plane Machine${others} answers for etcd. ${refusals.map((refusal) => refusal.replace(/\.$/, '')).join('. ')}`,
   );
 }

@@ -1,6 +1,6 @@
 import { deliveredSnapshotPath, restoreFolder } from '../../domain/kubeadm/restore-data.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import type { CommandRunner } from '../seams/command-runner.ts';
+import type { CommandResult, CommandRunner } from '../seams/command-runner.ts';
 import type { EtcdSnapshots } from '../seams/etcd-snapshots.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { SnapshotFailedError } from './errors.ts';
@@ -45,31 +45,23 @@ export function createEtcdctlSnapshots(runner: CommandRunner): EtcdSnapshots {
     },
     async read(via, { id, part }, options) {
       const result = await runner.stream(via, `cat ${snapshotFolder(id)}/${part}`, options);
-      if (result.exitCode !== 0) {
-        throw new SnapshotFailedError(
-          `${part} cannot be read on Machine ${via.machine}: ${lastLines(scrub(result.stderr), 3)} Earlier backups are unharmed.`,
-        );
-      }
+      requireSuccess(result, `${part} cannot be read on Machine ${via.machine}`, ' Earlier backups are unharmed.');
     },
     async deliver(to, { id, bytes, sha256, content }, signal) {
       const there = await runner.run(to, isDeliveredScript({ id, sha256 }), { signal, timeoutMs: checkTimeoutMs });
       if (there.exitCode === 0) return;
       const result = await runner.send(to, receiveSnapshotScript({ id, bytes, sha256 }), { signal, input: content() });
-      if (result.exitCode !== 0) {
-        throw new SnapshotFailedError(
-          `the snapshot of backup ${id} did not arrive on Machine ${to.machine}: ${lastLines(scrub(result.stderr), 3)} The backup is unharmed.`,
-        );
-      }
+      requireSuccess(result, `the snapshot of backup ${id} did not arrive on Machine ${to.machine}`, ' The backup is unharmed.');
     },
     async discard(via, { id }, signal) {
       const result = await runner.run(via, discardSnapshotScript(id), { signal, timeoutMs: discardTimeoutMs });
-      if (result.exitCode !== 0) {
-        throw new SnapshotFailedError(
-          `the backup's temporary files on Machine ${via.machine} cannot be removed: ${lastLines(scrub(result.stderr), 3)}`,
-        );
-      }
+      requireSuccess(result, `the backup's temporary files on Machine ${via.machine} cannot be removed`);
     },
   };
+}
+
+function requireSuccess({ exitCode, stderr }: Omit<CommandResult, 'stdout'>, failure: string, consequence = ''): void {
+  if (exitCode !== 0) throw new SnapshotFailedError(`${failure}: ${lastLines(scrub(stderr), 3)}${consequence}`);
 }
 
 /** Returns a script that succeeds if the complete snapshot is on the Machine. */

@@ -3,8 +3,8 @@ import { pipeline } from 'node:stream/promises';
 import type Dockerode from 'dockerode';
 import { checkPreLoaded } from '../docker/check-images.ts';
 import { callEngine } from '../docker/engine.ts';
-import { DockerPermissionError, DockerUnreachableError, VersionNotAvailableError } from '../docker/errors.ts';
-import { saveImage } from '../docker/load-images.ts';
+import { isEngineUnusable, VersionNotAvailableError } from '../docker/errors.ts';
+import { saveImage } from '../docker/images.ts';
 import type { PackedFiles } from './packed-files.ts';
 
 /** Reads images from the Docker engine on the worker's host, to load them into containerd on hosts. */
@@ -21,7 +21,7 @@ export function createEngineImages({ docker, packed }: { readonly docker: Docker
       try {
         await checkPreLoaded(docker, images);
       } catch (error) {
-        if (!(error instanceof DockerUnreachableError || error instanceof DockerPermissionError)) throw error;
+        if (!isEngineUnusable(error)) throw error;
         throw new VersionNotAvailableError(
           `preLoadImages ${images.join(', ')}: the images come from the Docker engine of the worker's host, which does not answer: ${error.message} Nothing was started. Without preLoadImages no engine is needed: hosts pull the images that they lack.`,
         );

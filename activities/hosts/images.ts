@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import type { Host } from '../../domain/hosts/host.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { imagesToCarry } from '../../domain/node/images-to-carry.ts';
-import { imagesCommand } from '../docker/import-images.ts';
+import { imagesCommand } from '../docker/images.ts';
 import type { Images } from '../seams/images.ts';
 import { requireHostOf } from './host-of-machine.ts';
 import { hostTarget } from './host-target.ts';

@@ -93,7 +93,7 @@ async function packInto(docker: Dockerode, image: string, path: string, signal: 
     const { ExitCode } = (await callEngine(what, signal, (options) => container.inspect(options))).State;
     if (ExitCode !== 0) {
       const log = await callEngine(what, signal, (options) => container.logs({ stdout: true, stderr: true, follow: false, ...options }));
-      throw new DockerRequestError(`${what}: it ended with status ${ExitCode}: ${log.toString('utf8').trim().slice(-2000)}`, {});
+      throw new DockerRequestError(`${what}: it ended with status ${ExitCode}: ${log.toString('utf8').trim().slice(-2000)}`);
     }
     const archive = await callEngine(what, signal, () => container.getArchive({ path: packedPath }));
     const unpacked = extract();

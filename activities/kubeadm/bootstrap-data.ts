@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { joinRegistrationOf } from '../../domain/kubeadm/node-registration.ts';
 import { discoveryPath, encryptionConfigPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../domain/kubeadm/render-config.ts';
 import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
@@ -69,9 +70,10 @@ async function safeguardFiles(
   const { cluster, machine, desired, role } = task;
   const { controlPlane } = desired;
   const owner = findOwner(desired, machine) ?? controlPlane;
-  const joining = 'nodeRegistration' in owner ? owner.nodeRegistration : owner.joinNodeRegistration;
   const size = dependsOnSize(owner) ? await bootstrapper.readSize(sshTarget(task), cancellationSignal()) : undefined;
-  const files = [...renderDropIn(owner, { registration: role === 'init' ? controlPlane.initNodeRegistration : joining, size })];
+  const files = [
+    ...renderDropIn(owner, { registration: role === 'init' ? controlPlane.initNodeRegistration : joinRegistrationOf(owner), size }),
+  ];
   if (role !== 'join-worker') files.push(...guardApiServer(controlPlane).files);
   if (role !== 'join-worker' && controlPlane.secretsKey !== undefined) {
     const keys = await secrets.ensureSecretsKeys(cluster.uid, controlPlane.secretsKey);

@@ -32,19 +32,21 @@ export async function userFiles(request: {
   const files = await Promise.all(spec.files.map((file) => writtenFile(file, resolve)));
   const revealAll = (values: readonly SecretValue[]): Promise<readonly string[]> =>
     Promise.all(values.map((value) => reveal(value, resolve)));
-  const [pre, post, boot] = await Promise.all([spec.preKubeadmCommands, spec.postKubeadmCommands, spec.bootCommands ?? []].map(revealAll));
+  const [pre = [], post = [], boot = []] = await Promise.all(
+    [spec.preKubeadmCommands, spec.postKubeadmCommands, spec.bootCommands ?? []].map(revealAll),
+  );
   const passwords = await Promise.all(spec.users.map(async ({ passwd }) => (passwd === undefined ? undefined : reveal(passwd, resolve))));
   const setUp = [
-    ...(boot === undefined || boot.length === 0 ? [] : [startBootCommands]),
+    ...(boot.length === 0 ? [] : [startBootCommands]),
     ...(spec.mounts === undefined ? [] : [renderMounts(spec.mounts)]),
     ...(spec.users.length === 0 ? [] : [renderUsers(spec.users, passwords)]),
   ];
   return [
-    ...script(bootCommandsPath, boot ?? []),
-    ...(boot === undefined || boot.length === 0 ? [] : [{ path: bootUnitPath, content: bootUnit, mode: '0644' }]),
+    ...script(bootCommandsPath, boot),
+    ...(boot.length === 0 ? [] : [{ path: bootUnitPath, content: bootUnit, mode: '0644' }]),
     ...script(usersPath, setUp),
-    ...commandScript(preKubeadmPath, pre ?? [], preKubeadmState),
-    ...commandScript(postKubeadmPath, post ?? [], postKubeadmState),
+    ...commandScript(preKubeadmPath, pre, preKubeadmState),
+    ...commandScript(postKubeadmPath, post, postKubeadmState),
     ...files,
   ];
 }

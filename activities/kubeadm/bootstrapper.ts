@@ -3,11 +3,10 @@ import { findUpdatesScript, installUpdatesScript, noSourcesExitCode, readUpdates
 import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
 import { bootstrapFolder, encryptionConfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
-import { stopApiServerScript } from '../../domain/kubeadm/stop-api-server.ts';
-import { stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
+import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
 import { upgradeScript } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
-import type { CommandRunner, RemoteFile } from '../seams/command-runner.ts';
+import type { CommandRunner, RemoteFile, SshTarget } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { lastStartScript } from '../ssh/durable-script.ts';
 import { configureDetector } from './configure-detector.ts';
@@ -43,21 +42,19 @@ const operations: Readonly<Record<KubeadmStage, string>> = {
 
 /** Runs the Machine's own kubeadm over SSH. */
 export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
+  const read = (target: SshTarget, script: string, signal: AbortSignal) => runner.run(target, script, { signal, timeoutMs: readTimeoutMs });
   return {
     async writeBootstrapData(target, { files }, signal) {
       const options = { signal, timeoutMs: filesTimeoutMs };
-      const { stdout } = await runner.run(
-        target,
-        `install -d -m 0700 ${bootstrapFolder}; cat ${writtenFilesPath} 2>/dev/null || true`,
-        options,
-      );
+      const script = `install -d -m 0700 ${bootstrapFolder}; cat ${writtenFilesPath} 2>/dev/null || true`;
+      const { stdout } = await runner.run(target, script, options);
       await runner.writeFiles(target, stillToWrite(files, stdout.trim()), options);
     },
     async writeFile(target, file, signal) {
       await runner.writeFiles(target, [file], { signal, timeoutMs: filesTimeoutMs });
     },
     async readSize(target, signal) {
-      const result = await runner.run(target, sizeScript, { signal, timeoutMs: readTimeoutMs });
+      const result = await read(target, sizeScript, signal);
       const [cores = 0, kibibytes = 0] = result.stdout.split('\n').map(Number);
       if (cores > 0 && kibibytes > 0) return { cpu: cores * 1000, memory: kibibytes * 1024 };
       throw new CommandFailedError({ target, what: 'reading its cores and memory', result, next: 'kubeadm was not started.' });
@@ -71,12 +68,8 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       const next = "All Secrets stay readable. Look at the API server's log, then retry.";
       throw new CommandFailedError({ target, what: 'waiting for the API server to load its keys', result, next });
     },
-    async stopApiServer(target, signal) {
-      return runner.run(target, stopApiServerScript(), { signal, timeoutMs: stopTimeoutMs });
-    },
-    async stopControlPlane(target, signal) {
-      return runner.run(target, stopControlPlaneScript(), { signal, timeoutMs: stopTimeoutMs });
-    },
+    stopApiServer: (target, signal) => runner.run(target, stopApiServerScript, { signal, timeoutMs: stopTimeoutMs }),
+    stopControlPlane: (target, signal) => runner.run(target, stopControlPlaneScript, { signal, timeoutMs: stopTimeoutMs }),
     async restartServices(target, generation, signal) {
       // The command's name contains the step's generation, because a Machine never repeats a command that has succeeded under a name.
       const operation = `restart-services-${Math.floor(generation / 1000)}`;
@@ -97,25 +90,19 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     configureDetector: (target, setup, options) => configureDetector(runner, target, setup, options),
     async journal(target, signal) {
-      const { stdout } = await runner.run(target, journalScript, { signal, timeoutMs: readTimeoutMs });
+      const { stdout } = await read(target, journalScript, signal);
       return stdout.split('\n').filter((line) => line !== '');
     },
     async hasBegun(target, { stage, generation }, signal) {
-      const { exitCode, stdout, stderr } = await runner.run(target, lastStartScript(operations[stage]), {
-        signal,
-        timeoutMs: readTimeoutMs,
-      });
-      if (exitCode !== 0) throw new Error(`what was begun on Machine ${target.machine} cannot be read: ${stderr.trim()}`);
+      const { exitCode, stdout, stderr } = await read(target, lastStartScript(operations[stage]), signal);
+      if (exitCode !== 0)
+        throw new Error(`cannot check whether kubeadm has already started on Machine ${target.machine}: ${stderr.trim()}`);
       const [started, verdict] = stdout.trim().split(' ');
       return started !== undefined && started !== '' && (verdict !== 'failed' || isSameTry(Number(started), generation));
     },
     async run(target, { generation, ...command }, options) {
-      const operation = operations[command.stage];
-      return runner.runDurable(
-        target,
-        { operation, generation, script: kubeadmScript(command), timeoutSeconds: kubeadmTimeoutSeconds },
-        options,
-      );
+      const [operation, script] = [operations[command.stage], kubeadmScript(command)];
+      return runner.runDurable(target, { operation, generation, script, timeoutSeconds: kubeadmTimeoutSeconds }, options);
     },
     async runUpgrade(target, { step, generation, ...command }, options) {
       const operation = `kubeadm-${command.part}-${step}`;
@@ -123,25 +110,16 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       return runner.runDurable(target, { operation, generation, script: upgradeScript(command), timeoutSeconds }, options);
     },
     async kubeletProblem(target, signal) {
-      return readKubeletProblem((await runner.run(target, kubeletProblemScript, { signal, timeoutMs: readTimeoutMs })).stdout);
+      return readKubeletProblem((await read(target, kubeletProblemScript, signal)).stdout);
     },
     async certificatesExpireAt(target, signal) {
-      const { exitCode, stdout, stderr } = await runner.run(target, `cat ${apiServerCertificate}`, { signal, timeoutMs: readTimeoutMs });
+      const { exitCode, stdout, stderr } = await read(target, `cat ${apiServerCertificate}`, signal);
       if (exitCode !== 0) throw new CertificateUnreadableError(target.machine, stderr.trim());
       return new X509Certificate(stdout).validToDate.getTime();
     },
     async reset(target, { step, generation }, options) {
-      return runner.runDurable(
-        target,
-        {
-          operation: `kubeadm-reset-${step}`,
-          generation,
-          script: resetScript(),
-          undoes: Object.values(operations),
-          timeoutSeconds: resetTimeoutSeconds,
-        },
-        options,
-      );
+      const command = { operation: `kubeadm-reset-${step}`, generation, script: resetScript(), timeoutSeconds: resetTimeoutSeconds };
+      return runner.runDurable(target, { ...command, undoes: Object.values(operations) }, options);
     },
   };
 }

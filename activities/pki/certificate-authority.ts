@@ -1,7 +1,7 @@
 // @peculiar/x509 requires this import first, for its side effect.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
-import { createPrivateKey, generateKeyPairSync, webcrypto } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, KeyObject, webcrypto } from 'node:crypto';
 import {
   BasicConstraintsExtension,
   KeyUsageFlags,
@@ -56,16 +56,14 @@ export async function createCertificateAuthority(request: {
       new SubjectAlternativeNameExtension([{ type: 'dns', value: request.commonName }]),
     ],
   });
-  return { certificatePem: encodeCertificate(certificate), privateKeyPem: await encodePrivateKey(keys.privateKey) };
+  return { certificatePem: encodeCertificate(certificate), privateKeyPem: encodePrivateKey(KeyObject.from(keys.privateKey)) };
 }
 
-/** Creates the key pair that signs service account tokens. The public key has the format of kubeadm's sa.pub. */
-export function createServiceAccountKeys(): { readonly privateKeyPem: string; readonly publicKeyPem: string } {
-  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: KEY_ALGORITHM.namedCurve });
-  return {
-    privateKeyPem: privateKey.export({ format: 'pem', type: 'sec1' }).toString(),
-    publicKeyPem: publicKey.export({ format: 'pem', type: 'spki' }).toString(),
-  };
+/** Returns the key pair that signs service account tokens, by default a new one. The public key has the format of kubeadm's sa.pub. */
+export function createServiceAccountKeys(
+  privateKeyPem = encodePrivateKey(generateKeyPairSync('ec', { namedCurve: KEY_ALGORITHM.namedCurve }).privateKey),
+): { readonly privateKeyPem: string; readonly publicKeyPem: string } {
+  return { privateKeyPem, publicKeyPem: createPublicKey(privateKeyPem).export({ format: 'pem', type: 'spki' }).toString() };
 }
 
 /** Returns when a certificate expires, in epoch milliseconds. */
@@ -82,14 +80,9 @@ export function encodeCertificate(certificate: X509Certificate): string {
   return `${certificate.toString('pem').trim()}\n`;
 }
 
-/**
- * Converts a key from PKCS #8, which WebCrypto exports, to SEC 1. kubeadm writes that form, and client-go's
- * ParsePublicKeysPEM accepts no other for EC keys.
- */
-export async function encodePrivateKey(key: webcrypto.CryptoKey): Promise<string> {
-  const pkcs8 = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', key));
-  const readable = createPrivateKey({ key: pkcs8, format: 'der', type: 'pkcs8' });
-  return readable.export({ format: 'pem', type: 'sec1' }).toString();
+/** Writes a key as PKCS #1 or SEC 1, as kubeadm does. client-go's ParsePublicKeysPEM accepts no other form for EC keys. */
+export function encodePrivateKey(key: KeyObject): string {
+  return key.export({ format: 'pem', type: key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1' }).toString();
 }
 
 /**

@@ -1,7 +1,7 @@
 // @peculiar/x509 requires this import first, for its side effect.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
-import { createPrivateKey, webcrypto, type KeyObject } from 'node:crypto';
+import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
@@ -63,7 +63,7 @@ export async function signClientCertificate(request: {
       await AuthorityKeyIdentifierExtension.create(issuer.publicKey),
     ],
   });
-  return { certificatePem: encodeCertificate(certificate), privateKeyPem: await encodePrivateKey(keys.privateKey) };
+  return { certificatePem: encodeCertificate(certificate), privateKeyPem: encodePrivateKey(KeyObject.from(keys.privateKey)) };
 }
 
 function assertLifetime(request: { readonly now: number; readonly notAfter: number }, caEnds: number): void {

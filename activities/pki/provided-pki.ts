@@ -1,7 +1,7 @@
-import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { createPrivateKey } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { ProvidedKeyPair, ProvidedPki } from '../../api/desired-cluster.ts';
-import type { CertificateAndKey } from './certificate-authority.ts';
+import { createServiceAccountKeys, encodePrivateKey, type CertificateAndKey } from './certificate-authority.ts';
 import type { ClusterPki } from './cluster-pki.ts';
 
 /**
@@ -14,7 +14,7 @@ export async function resolvePki(provided: ProvidedPki, resolve: (ref: string) =
   );
   return {
     ...defined({ ca, etcdCa, frontProxyCa }),
-    ...(serviceAccount === undefined ? {} : { serviceAccount: serviceAccountKeys(serviceAccount.privateKeyPem) }),
+    ...(serviceAccount === undefined ? {} : { serviceAccount: createServiceAccountKeys(serviceAccount.privateKeyPem) }),
   };
 }
 
@@ -27,18 +27,5 @@ async function readPair(
     if ('ref' in value) return `${(await resolve(value.ref)).trim()}\n`;
     throw new Error('a certificate of the manifest is not a reference to a stored secret');
   };
-  return { certificatePem: await read(pair.certificate), privateKeyPem: traditionalKey(await read(pair.privateKey)) };
-}
-
-function serviceAccountKeys(privateKeyPem: string): ClusterPki['serviceAccount'] {
-  return { privateKeyPem, publicKeyPem: createPublicKey(privateKeyPem).export({ format: 'pem', type: 'spki' }).toString() };
-}
-
-/**
- * Converts a key to PKCS #1 or SEC 1, as kubeadm writes them. client-go cannot read the public half of an EC key in any
- * other form.
- */
-function traditionalKey(pem: string): string {
-  const key = createPrivateKey(pem);
-  return key.export({ format: 'pem', type: key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1' }).toString();
+  return { certificatePem: await read(pair.certificate), privateKeyPem: encodePrivateKey(createPrivateKey(await read(pair.privateKey))) };
 }

@@ -80,13 +80,9 @@ export function clusterConfiguration(request: {
  * Disables skipped add-ons in the configuration. `kubeadm upgrade` ignores the list of skipped phases, and would
  * otherwise install CoreDNS and kube-proxy, which could conflict with their replacements (upgrade/addons.go).
  */
-function addons({
-  controlPlane: {
-    init,
-    clusterConfiguration: { dns },
-  },
-}: DesiredCluster) {
-  const skipped = init?.skipPhases ?? [];
+function addons({ controlPlane }: DesiredCluster) {
+  const { dns } = controlPlane.clusterConfiguration;
+  const skipped = controlPlane.init?.skipPhases ?? [];
   const isLeftOut = (addon: string): boolean => skipped.includes('addon') || skipped.includes(`addon/${addon}`);
   return {
     ...(dns === undefined && !isLeftOut('coredns') ? {} : { dns: { ...dns, ...(isLeftOut('coredns') ? { disabled: true } : {}) } }),

@@ -20,12 +20,8 @@ export function renderEncryptionConfig(keys: SecretsKeys, writing: number): stri
 
 /** Returns the key that API servers write with while they learn key number `next`: the newest other one, or 0. */
 export function keyBefore(keys: SecretsKeys, next: number): number {
-  return Math.max(
-    0,
-    ...Object.keys(keys)
-      .map(Number)
-      .filter((number) => number !== next),
-  );
+  const numbers = Object.keys(keys).map(Number);
+  return Math.max(0, ...numbers.filter((number) => number !== next));
 }
 
 /** Seconds to wait for an API server to load its keys. It reads the file once a minute. */

@@ -9,16 +9,9 @@ import { waitForApiServer } from './wait-for-api-server.ts';
  * Returns the commands for `kubeadm init`, split into three runs. In a single run the controllers would start together
  * with the API server, which would then take half as long again, and kubeadm would configure the cluster only after all
  * components are healthy.
+ * @param flags for the run that includes the preflight checks
  */
-export function initCommands({
-  machine,
-  options,
-  flags = '',
-}: {
-  readonly machine: Machine;
-  readonly options: KubeadmOptions;
-  /** Flags for the kubeadm run that includes the preflight checks. */ readonly flags?: string;
-}): readonly string[] {
+export function initCommands(machine: Machine, options: KubeadmOptions, flags = ''): readonly string[] {
   const { skipPhases, verbosity } = options;
   const run = (part: keyof typeof initRuns, more = ''): string => {
     const skip = [...new Set([...initRuns[part], ...skipPhases])].join(',');

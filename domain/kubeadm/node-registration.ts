@@ -1,8 +1,15 @@
 import { defined } from '../../api/defined.ts';
-import type { ExtraArgs, MachineTaint, NodeRegistration } from '../../api/desired-cluster.ts';
+import type {
+  DesiredControlPlane,
+  DesiredMachineDeployment,
+  ExtraArgs,
+  MachineTaint,
+  NodeRegistration,
+} from '../../api/desired-cluster.ts';
 import type { Taint } from '../../api/taint.ts';
 import type { Machine } from '../state/machine.ts';
 import { extraArgs } from './extra-args.ts';
+import { dropInArgs } from './kubelet-drop-in.ts';
 
 export const criSocket = 'unix:///run/containerd/containerd.sock';
 
@@ -22,16 +29,17 @@ export function ignoredPreflightErrors({ ignorePreflightErrors }: NodeRegistrati
   return [...new Set([...containerPreflightErrors, ...ignorePreflightErrors])].toSorted();
 }
 
-export function nodeRegistration(request: {
-  readonly machine: Machine;
-  readonly registration: NodeRegistration;
-  /** Taints of the Machine template. The Node has them from the start, before any Pod can be scheduled. */
-  readonly machineTaints?: readonly MachineTaint[];
-  /** Flags of the kubelet that Slipway adds for this owner. */
-  readonly ownArgs?: ExtraArgs;
-}) {
-  const { machine, registration, machineTaints = [], ownArgs = {} } = request;
-  const taints = mergeTaints(machine, registration.taints, machineTaints);
+type Owner = DesiredControlPlane | DesiredMachineDeployment;
+
+/** Returns the manifest's nodeRegistration for an owner's Machines that join. */
+export function joinRegistrationOf(owner: Owner): NodeRegistration {
+  return 'nodeRegistration' in owner ? owner.nodeRegistration : owner.joinNodeRegistration;
+}
+
+export function nodeRegistration(machine: Machine, owner: Owner, registration: NodeRegistration) {
+  // The Node has the taints of the Machine template from the start, before any Pod can be scheduled.
+  const taints = mergeTaints(machine, registration.taints, owner.taints ?? []);
+  const ownArgs = dropInArgs(owner, registration);
   return {
     name: machine.name,
     criSocket,

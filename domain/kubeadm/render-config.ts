@@ -1,14 +1,13 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster, KubeadmCommand, MachineTaint } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, KubeadmCommand } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { findOwner } from '../state/owner.ts';
 import type { Machine } from '../state/machine.ts';
 import { clusterConfiguration } from './cluster-configuration.ts';
 import { kubeletConfiguration, kubeProxyConfiguration } from './component-configs.ts';
-import { nodeRegistration } from './node-registration.ts';
+import { joinRegistrationOf, nodeRegistration } from './node-registration.ts';
 import { discoveryPath, patchesFolder } from './paths.ts';
 import { renderDocuments } from './render-documents.ts';
-import { dropInArgs } from './kubelet-drop-in.ts';
 
 export type KubeadmConfigRequest = {
   readonly desired: DesiredCluster;
@@ -28,12 +27,7 @@ export function renderInitConfig(request: KubeadmConfigRequest & { readonly unus
       kind: 'InitConfiguration',
       bootstrapTokens: [{ token: unusedToken, ttl: '1m0s' }],
       localAPIEndpoint: { advertiseAddress: machine.address, bindPort: desired.network.apiServerPort },
-      nodeRegistration: nodeRegistration({
-        machine,
-        registration: desired.controlPlane.initNodeRegistration,
-        ownArgs: dropInArgs(desired.controlPlane, desired.controlPlane.initNodeRegistration),
-        ...taintsOf(desired.controlPlane),
-      }),
+      nodeRegistration: nodeRegistration(machine, desired.controlPlane, desired.controlPlane.initNodeRegistration),
       ...commandSettings({ patches: patchesFolder, ...desired.controlPlane.init }),
     },
     clusterConfiguration({ ...request, version: machine.version }),
@@ -47,23 +41,18 @@ export function renderJoinConfig(request: KubeadmConfigRequest): string {
   const { desired, machine } = request;
   const owner = findOwner(desired, machine);
   if (owner === undefined) throw new Error(`Machine ${machine.name} belongs to MachineDeployment ${machine.owner}, which is not desired`);
-  const registration = 'joinNodeRegistration' in owner ? owner.joinNodeRegistration : owner.nodeRegistration;
   return renderDocuments([
     {
       apiVersion: 'kubeadm.k8s.io/v1beta4',
       kind: 'JoinConfiguration',
       discovery: { file: { kubeConfigPath: discoveryPath } },
-      nodeRegistration: nodeRegistration({ machine, registration, ownArgs: dropInArgs(owner, registration), ...taintsOf(owner) }),
+      nodeRegistration: nodeRegistration(machine, owner, joinRegistrationOf(owner)),
       ...(machine.role === 'control-plane'
         ? { controlPlane: { localAPIEndpoint: { advertiseAddress: machine.address, bindPort: desired.network.apiServerPort } } }
         : {}),
       ...commandSettings(machine.role === 'control-plane' ? { patches: patchesFolder, ...owner.join } : owner.join),
     },
   ]);
-}
-
-function taintsOf({ taints }: { readonly taints?: readonly MachineTaint[] }): { readonly machineTaints?: readonly MachineTaint[] } {
-  return taints === undefined ? {} : { machineTaints: taints };
 }
 
 /** Converts a manifest's skipPhases, patches and timeouts to the fields of kubeadm's configuration file. */

@@ -63,18 +63,18 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
   const after = [...makePrivate(options.privatePaths), ...finish];
   switch (stage) {
     case 'init':
-      return [...before, ...onceOnly(...initCommands({ machine, options })), ...after];
+      return [...before, ...onceOnly(...initCommands(machine, options)), ...after];
     case 'restore':
       return [
         ...before,
         ...onceOnly(
           ...restoreDataScript(machine, backup),
           // Add-ons are skipped, because the snapshot contains them with the users' changes.
-          ...initCommands({
+          ...initCommands(
             machine,
-            options: { ...options, skipPhases: ['addon', ...options.skipPhases] },
-            flags: ' --ignore-preflight-errors=DirAvailable--var-lib-etcd',
-          }),
+            { ...options, skipPhases: ['addon', ...options.skipPhases] },
+            ' --ignore-preflight-errors=DirAvailable--var-lib-etcd',
+          ),
           // Uploads the configuration again, because kubeadm has recorded the skipped add-ons as disabled, and upgrades
           // would then ignore them.
           `kubeadm init phase upload-config kubeadm --config ${kubeadmConfigPath}${verbosity}`,

@@ -7,29 +7,32 @@ const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-schedul
  */
 const graceSeconds = 3;
 
-/**
- * Returns a script that stops an abandoned control plane. Its static Pods and its kubelet do not start again, even
- * after a restart of the Machine. Keeps the data. Can be run repeatedly. Uses the clock for timeouts, because each
- * check can be slow on a busy Machine.
- */
-export function stopControlPlaneScript(): string {
-  return [
-    'set -eu',
-    'systemctl disable --now kubelet >/dev/null 2>&1 || true',
-    'mkdir -p /etc/kubernetes/manifests.stopped',
-    'find /etc/kubernetes/manifests -maxdepth 1 -name "*.yaml" -exec mv -f {} /etc/kubernetes/manifests.stopped/ \\; 2>/dev/null || true',
-    `pkill -TERM -x "${controlPlane}" || exit 0`,
-    ...waitUntilGone(graceSeconds),
-    `pkill -KILL -x "${controlPlane}" || exit 0`,
-    ...waitUntilGone(2 * graceSeconds),
-    `! pgrep -x "${controlPlane}" >/dev/null`,
-    '',
-  ].join('\n');
-}
+const waitUntilGone = (seconds: number): string => `deadline=$(($(date +%s) + ${seconds}))
+while pgrep -x "${controlPlane}" >/dev/null && [ "$(date +%s)" -lt "$deadline" ]; do sleep 0.1; done`;
 
-function waitUntilGone(seconds: number): readonly string[] {
-  return [
-    `deadline=$(($(date +%s) + ${seconds}))`,
-    `while pgrep -x "${controlPlane}" >/dev/null && [ "$(date +%s)" -lt "$deadline" ]; do sleep 0.1; done`,
-  ];
-}
+/**
+ * Stops an abandoned control plane. Its static Pods and its kubelet do not start again, even after a restart of the Machine. Keeps the
+ * data. Can be run repeatedly. Uses the clock for timeouts, because each check can be slow on a busy Machine.
+ */
+export const stopControlPlaneScript = `set -eu
+systemctl disable --now kubelet >/dev/null 2>&1 || true
+mkdir -p /etc/kubernetes/manifests.stopped
+find /etc/kubernetes/manifests -maxdepth 1 -name "*.yaml" -exec mv -f {} /etc/kubernetes/manifests.stopped/ \\; 2>/dev/null || true
+pkill -TERM -x "${controlPlane}" || exit 0
+${waitUntilGone(graceSeconds)}
+pkill -KILL -x "${controlPlane}" || exit 0
+${waitUntilGone(2 * graceSeconds)}
+! pgrep -x "${controlPlane}" >/dev/null
+`;
+
+/**
+ * Stops the API server, but first lets it answer its current requests. The API server accepts no new connections after SIGTERM, but
+ * would wait up to half a minute for its watches. Three seconds are enough for requests, and clients restart their watches elsewhere.
+ * Can be run repeatedly.
+ */
+export const stopApiServerScript = `set -eu
+rm -f /etc/kubernetes/manifests/kube-apiserver.yaml
+pkill -TERM -x kube-apiserver || exit 0
+tries=0
+while pgrep -x kube-apiserver >/dev/null && [ "$tries" -lt 15 ]; do sleep 0.2; tries=$((tries + 1)); done
+`;

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { findOwner } from '../state/owner.ts';
-import { ignoredPreflightErrors } from './node-registration.ts';
+import { ignoredPreflightErrors, joinRegistrationOf } from './node-registration.ts';
 import {
   addonsConfigPath,
   kubeadmConfigPath,
@@ -54,20 +54,14 @@ export type NodeOptions = {
 };
 
 export function nodeOptions(desired: DesiredCluster, machine: Pick<Machine, 'role' | 'owner'>): NodeOptions {
-  const { controlPlane } = desired;
-  const owner = findOwner(desired, machine) ?? controlPlane;
-  const common = defined({ privatePaths: privatePaths(desired) });
-  if ('nodeRegistration' in owner) {
-    return {
-      ...common,
-      ignorePreflightErrors: ignoredPreflightErrors(owner.nodeRegistration),
-      patches: defined({ join: owner.join?.patches }),
-    };
-  }
+  const owner = findOwner(desired, machine) ?? desired.controlPlane;
   return {
-    ...common,
-    ignorePreflightErrors: ignoredPreflightErrors(owner.joinNodeRegistration),
-    patches: { init: owner.init?.patches ?? patchesFolder, join: owner.join?.patches ?? patchesFolder },
+    ...defined({ privatePaths: privatePaths(desired) }),
+    ignorePreflightErrors: ignoredPreflightErrors(joinRegistrationOf(owner)),
+    patches:
+      'nodeRegistration' in owner
+        ? defined({ join: owner.join?.patches })
+        : { init: owner.init?.patches ?? patchesFolder, join: owner.join?.patches ?? patchesFolder },
   };
 }
 

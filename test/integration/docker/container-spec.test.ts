@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
-import { buildLoadBalancerContainer, buildMachineContainer, machineRights } from '../../../activities/docker/container-spec.ts';
-import { machineFiles } from '../../../activities/docker/machine-container.ts';
+import {
+  buildLoadBalancerContainer,
+  buildMachineContainer,
+  machineFiles,
+  machineRights,
+} from '../../../activities/docker/container-spec.ts';
 import { machineRequest } from './machine-request.ts';
 
 const limits = { missingCapabilities: ['CAP_SYS_RESOURCE'], kernelModules: true, kernelLog: true, remapsUsers: false };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { callEngine, findInEngine, hasStatus, repeatUntil, translateEngineError } from '../../../activities/docker/engine.ts';
+import { callEngine, findInEngine, hasStatus, repeatUntil } from '../../../activities/docker/engine.ts';
 
 const failure = (properties: object): Error => Object.assign(new Error('(HTTP code 500) server error - it broke '), properties);
 
@@ -9,11 +9,10 @@ test.each([
   [{ code: 'EACCES' }, 'DockerPermissionError', /group "docker"/],
   [{ statusCode: 500 }, 'DockerRequestError', /it broke$/],
   [{ code: 'ECONNRESET' }, 'DockerRequestError', /it broke$/],
-])('translates the Docker error %j to %s', (properties, name, message) => {
-  const error = translateEngineError('list containers', failure(properties));
-  expect(error.name).toBe(name);
-  expect(error.message).toMatch(/^cannot list containers: /);
-  expect(error.message).toMatch(message);
+])('translates the Docker error %j to %s', async (properties, name, message) => {
+  const listing = callEngine('list containers', undefined, () => Promise.reject(failure(properties)));
+  await expect(listing).rejects.toMatchObject({ name, message: expect.stringMatching(/^cannot list containers: /) });
+  await expect(listing).rejects.toThrow(message);
 });
 
 describe('a request to the Docker engine', () => {

@@ -1,11 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import { onTestFinished } from 'vitest';
+import { scratchOfTest } from '../../scratch.ts';
 
 type Spec = {
   readonly Entrypoint: readonly string[];
@@ -22,7 +21,7 @@ export type Refuse = (spec: Spec) => { readonly at: 'create' | 'start'; readonly
 
 /** Starts the part of a Docker engine's API that temporary containers need, on a socket. */
 export async function startFakeEngine(engine: { readonly refuse: Refuse; readonly output?: string; readonly info?: object }) {
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-engine-'));
+  const folder = scratchOfTest();
   const containers = new Map<string, Spec>();
   const started: Spec[] = [];
   const answer = async (request: IncomingMessage): Promise<readonly [number, unknown]> => {
@@ -55,10 +54,6 @@ export async function startFakeEngine(engine: { readonly refuse: Refuse; readonl
     respond(request, response).catch(() => response.destroy());
   }).listen(join(folder, 'docker.sock'));
   await once(server, 'listening');
-  onTestFinished(async () => {
-    server.close();
-    server.closeAllConnections();
-    await rm(folder, { recursive: true, force: true });
-  });
+  onTestFinished(() => server.close().closeAllConnections());
   return { docker: new Docker({ socketPath: join(folder, 'docker.sock') }), containers, started };
 }

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { createEtcdctlMembers, EtcdctlError } from '../../../activities/etcd/etcdctl-members.ts';
 import { hasLostQuorum } from '../../../domain/quorum/membership.ts';
-import type { CommandRunner, SshTarget } from '../../../activities/seams/command-runner.ts';
+import type { CommandResult, CommandRunner, SshTarget } from '../../../activities/seams/command-runner.ts';
+import { fakeRunner } from '../ssh/fake-runner.ts';
 
 const via: SshTarget = { clusterUid: 'uid', machine: 'cp-a', machineUid: 'm', host: '127.0.0.1', port: 22, user: 'root' };
 const { signal } = new AbortController();
@@ -11,33 +12,33 @@ const memberList = `{"header":{"cluster_id":14841639068965178418,"member_id":102
 {"ID":10276657743932975437,"name":"cp-a","peerURLs":["https://172.30.1.10:2380"],"clientURLs":["https://172.30.1.10:2379"]},
 {"ID":17970319243120123903,"peerURLs":["https://172.30.1.11:2380"],"isLearner":true}]}`;
 const health = '[{"endpoint":"https://172.30.1.10:2379","health":true,"took":"3ms"}]';
+const status = `[{"Endpoint":"https://172.30.1.10:2379","Status":{"header":{"member_id":10276657743932975437},"version":"3.5.35","leader":10276657743932975437}}]`;
+const usual = {
+  'member list': { stdout: memberList },
+  'endpoint health': { stdout: health },
+  'endpoint status': { stdout: status },
+  'alarm list': { stdout: '' },
+  'member remove': { stdout: '' },
+  'move-leader': { stdout: '' },
+};
 
 const alarmed = (endpoint = '') => ({ endpoint, health: false, took: '4ms', error: 'Active Alarm(s): NOSPACE ' });
-const unused = () => Promise.reject(new Error('not used here'));
 
-function runnerOf(answers: Readonly<Record<string, { readonly stdout: string; readonly exitCode?: number; readonly stderr?: string }>>) {
+/** Answers each command of etcdctl as `answers` says, else as usual. */
+function runnerOf(answers: Readonly<Record<string, Partial<CommandResult>>> = {}) {
   const scripts: string[] = [];
   const run: CommandRunner['run'] = async (_target, script) => {
     scripts.push(script);
-    const answer = Object.entries(answers).find(([part]) => script.includes(part))?.[1];
+    const answer = Object.entries({ ...usual, ...answers }).find(([part]) => script.includes(part))?.[1];
     if (answer === undefined) throw new Error(`unexpected: ${script}`);
-    return { exitCode: 0, stderr: '', ...answer };
+    return { exitCode: 0, stdout: '', stderr: '', ...answer };
   };
-  const runner: CommandRunner = {
-    run,
-    stream: unused,
-    send: unused,
-    runDurable: unused,
-    writeFiles: unused,
-    forget: () => undefined,
-    close: async () => undefined,
-  };
-  return { members: createEtcdctlMembers(runner), scripts };
+  return { members: createEtcdctlMembers(fakeRunner({ run })), scripts };
 }
 
 describe('etcdctl on a Machine', () => {
   test('member IDs keep all digits, and a member that has never started is unhealthy and has no name', async () => {
-    const { members } = runnerOf({ 'member list': { stdout: memberList }, 'endpoint health': { stdout: health, exitCode: 1 } });
+    const { members } = runnerOf({ 'endpoint health': { stdout: health, exitCode: 1 } });
     expect(await members.list(via, signal)).toEqual([
       { id: '8e9e05c52164694d', name: 'cp-a', peerUrls: ['https://172.30.1.10:2380'], learner: false, healthy: true },
       { id: 'f96366240a8a9fff', name: '', peerUrls: ['https://172.30.1.11:2380'], learner: true, healthy: false },
@@ -46,10 +47,8 @@ describe('etcdctl on a Machine', () => {
 
   test('requests to all members run side by side and give up a dead one after two seconds', async () => {
     const { members, scripts } = runnerOf({
-      'member list': { stdout: memberList },
       'endpoint health': { stdout: health, exitCode: 1 },
       'endpoint status': { stdout: '[]', exitCode: 1 },
-      'alarm list': { stdout: '' },
     });
     expect(await members.observe(via, signal)).toHaveLength(2);
     const asked = scripts.filter((script) => script.includes('--cluster'));
@@ -60,19 +59,19 @@ describe('etcdctl on a Machine', () => {
   });
 
   test('a member that is already gone is not removed again', async () => {
-    const { members, scripts } = runnerOf({ 'member list': { stdout: memberList } });
+    const { members, scripts } = runnerOf();
     await members.remove(via, 'abc', signal);
     expect(scripts.some((script) => script.includes('member remove'))).toBe(false);
   });
 
   test('removes a member by its ID', async () => {
-    const { members, scripts } = runnerOf({ 'member list': { stdout: memberList }, 'member remove': { stdout: '' } });
+    const { members, scripts } = runnerOf();
     await members.remove(via, '8e9e05c52164694d', signal);
     expect(scripts.at(-1)).toContain('member remove 8e9e05c52164694d');
   });
 
   test.each(['', 'abc; reboot', '-h', 'F963', '12345678901234567'])('refuses %j as a member ID', async (id) => {
-    const { members, scripts } = runnerOf({});
+    const { members, scripts } = runnerOf();
     await expect(members.remove(via, id, signal)).rejects.toThrow(EtcdctlError);
     expect(scripts).toEqual([]);
   });
@@ -86,15 +85,8 @@ describe('etcdctl on a Machine', () => {
 });
 
 describe('observing the members before a change', () => {
-  const status = `[{"Endpoint":"https://172.30.1.10:2379","Status":{"header":{"member_id":10276657743932975437},"version":"3.5.35","leader":10276657743932975437}}]`;
-
   test('returns leader, versions and alarms of the members', async () => {
-    const { members } = runnerOf({
-      'member list': { stdout: memberList },
-      'endpoint health': { stdout: health },
-      'endpoint status': { stdout: status },
-      'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' },
-    });
+    const { members } = runnerOf({ 'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' } });
     const observed = await members.observe(via, signal);
     expect(observed).toMatchObject([
       { id: '8e9e05c52164694d', leader: true, version: '3.5.35', alarms: ['NOSPACE'] },
@@ -117,7 +109,6 @@ describe('observing the members before a change', () => {
         ]),
         exitCode: 1,
       },
-      'endpoint status': { stdout: status },
       'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' },
     };
     const observed = await runnerOf(answers).members.observe(via, signal);
@@ -133,22 +124,12 @@ describe('observing the members before a change', () => {
     ['an outage of all members', ''],
     ['an election', '[{"Endpoint":"a","Status":{"header":{}}}]'],
   ])('no member is marked as leader during %s', async (_name, stdout) => {
-    const { members } = runnerOf({
-      'member list': { stdout: memberList },
-      'endpoint health': { stdout: health },
-      'endpoint status': { stdout },
-      'alarm list': { stdout: '' },
-    });
+    const { members } = runnerOf({ 'endpoint status': { stdout } });
     expect((await members.observe(via, signal)).map(({ leader }) => leader)).toEqual([false, false]);
   });
 
   test('the current leader hands the leadership over, and nothing happens if the other member already has it', async () => {
-    const { members, scripts } = runnerOf({
-      'member list': { stdout: memberList },
-      'endpoint health': { stdout: health },
-      'endpoint status': { stdout: status },
-      'move-leader': { stdout: '' },
-    });
+    const { members, scripts } = runnerOf();
     await members.moveLeader(via, '8e9e05c52164694d', signal);
     expect(scripts.some((script) => script.includes('move-leader'))).toBe(false);
     await members.moveLeader(via, 'f96366240a8a9fff', signal);

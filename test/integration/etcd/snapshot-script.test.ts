@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { parseSnapshotFacts } from '../../../activities/etcd/snapshot-facts.ts';
 import { takeSnapshotScript } from '../../../activities/etcd/snapshot-script.ts';
+import { fakePrograms } from '../../fake-programs.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;
@@ -14,22 +15,15 @@ beforeEach(() => {
 
 /** Runs the script on a simulated Machine with a working etcd, on which the named command fails. */
 function take(failing = 'nothing') {
-  const program = (name: string, body: string): void =>
-    writeFileSync(join(folder, 'programs', name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   const answer = (command: string, then: string): string =>
     `*"${command}"*) ${command === failing ? 'echo "it cannot be done" >&2; exit 1' : then} ;;`;
-  program(
-    'etcdctl',
-    `for last; do :; done; case "$*" in ${answer('snapshot save', 'echo pages >"$last"')} ${answer('endpoint status', `echo '[{"Status":{"version":"3.6.5"}}]'`)} esac`,
-  );
-  program('etcdutl', `case "$*" in ${answer('snapshot status', `echo '{"hash":255,"revision":61,"totalKey":60}'`)} esac`);
-  program('sha256sum', `case ${failing} in sha256sum) exit 1 ;; esac; exec /usr/bin/sha256sum`);
+  const programs = {
+    etcdctl: `for last; do :; done; case "$*" in ${answer('snapshot save', 'echo pages >"$last"')} ${answer('endpoint status', `echo '[{"Status":{"version":"3.6.5"}}]'`)} esac`,
+    etcdutl: `case "$*" in ${answer('snapshot status', `echo '{"hash":255,"revision":61,"totalKey":60}'`)} esac`,
+    sha256sum: `case ${failing} in sha256sum) exit 1 ;; esac; exec /usr/bin/sha256sum`,
+  };
   const script = takeSnapshotScript({ id: 'b', files: [join(folder, 'programs')] }).replaceAll('/var/lib/slipway', folder);
-  const { status, stdout } = spawnSync('sh', {
-    input: script,
-    encoding: 'utf8',
-    env: { PATH: `${join(folder, 'programs')}:${process.env['PATH']}` },
-  });
+  const { status, stdout } = spawnSync('sh', { input: script, encoding: 'utf8', env: fakePrograms(programs, join(folder, 'programs')) });
   return { ended: status === 0 ? 'well' : 'badly', taken: parseSnapshotFacts(stdout, 'cp-1') };
 }
 

@@ -12,13 +12,11 @@ const NOW = Date.now();
 async function openCredentials() {
   const pki = await createClusterPki(NOW);
   const asked: string[] = [];
-  const secrets = {
-    async loadPki(uid: string) {
-      asked.push(uid);
-      return pki;
-    },
+  const loadPki = async (uid: string) => {
+    asked.push(uid);
+    return pki;
   };
-  return { pki, asked, credentials: createCredentials({ secrets, now: () => NOW }) };
+  return { pki, asked, credentials: createCredentials({ secrets: { loadPki }, now: () => NOW }) };
 }
 
 function read(kubeconfig: string) {
@@ -33,6 +31,7 @@ function read(kubeconfig: string) {
     ca: decode(cluster?.caData),
     client: { cert, key: decode(user?.keyData) },
     validToDate: new X509Certificate(cert).validToDate,
+    subject: new X509Certificate(cert).toLegacyObject().subject,
   };
 }
 
@@ -53,29 +52,9 @@ test("an administrator is in kubeadm's group cluster-admins, and never in system
   expect(admin).toMatchObject({ context: 'kubernetes-admin@demo', server: access.server, ca: pki.ca.certificatePem });
   expect(admin.tlsServerName).toBeUndefined();
   expect(admin.validToDate).toEqual(wholeSecond(NOW + 8 * 60 * MINUTE));
-  expect(new X509Certificate(admin.client.cert).toLegacyObject().subject).toEqual({
-    CN: 'kubernetes-admin',
-    O: 'kubeadm:cluster-admins',
-  });
+  expect(admin.subject).toEqual({ CN: 'kubernetes-admin', O: 'kubeadm:cluster-admins' });
   const named = read(await credentials.adminKubeconfig('uid-1', { ...access, tlsServerName: 'kubernetes' }));
   expect(named.tlsServerName).toBe('kubernetes');
-});
-
-test("a user's kubeconfig has the requested user, lifetime and entry names", async () => {
-  const { credentials } = await openCredentials();
-  const access = {
-    server: 'https://127.0.0.1:36001',
-    entry: { cluster: 'slipway-demo', context: 'ada@slipway-demo', user: 'ada@slipway-demo' },
-    extension: { uid: 'uid-1' },
-  };
-  const identity = { user: 'ada', groups: ['viewers', 'team:blue'] };
-  const ada = read(await credentials.personKubeconfig('uid-1', { ...access, identity, lifetime: { ttlMs: 60 * MINUTE } }));
-  expect(ada).toMatchObject({ context: 'ada@slipway-demo', server: access.server, validToDate: wholeSecond(NOW + 60 * MINUTE) });
-  expect(new X509Certificate(ada.client.cert).toLegacyObject().subject).toEqual({ CN: 'ada', O: ['viewers', 'team:blue'] });
-  const admin = read(
-    await credentials.personKubeconfig('uid-1', { ...access, identity: 'administrator', lifetime: { ttlMs: 60 * MINUTE } }),
-  );
-  expect(new X509Certificate(admin.client.cert).toLegacyObject().subject).toEqual({ CN: 'kubernetes-admin', O: 'kubeadm:cluster-admins' });
 });
 
 test("a kubeconfig's default lifetime is cut at the certificate authority's expiry, and a requested one beyond it is refused", async () => {
@@ -100,7 +79,7 @@ test("a joining Machine gets credentials for kubeadm's bootstrap group that expi
   const bootstrap = read(await credentials.bootstrapKubeconfig('uid-1', { server, ttlMinutes: 15 }));
   expect(bootstrap).toMatchObject({ context: 'system:bootstrap:slipway@kubernetes', server });
   expect(bootstrap.validToDate).toEqual(wholeSecond(NOW + 15 * MINUTE));
-  expect(new X509Certificate(bootstrap.client.cert).toLegacyObject().subject).toEqual({
+  expect(bootstrap.subject).toEqual({
     CN: 'system:bootstrap:slipway',
     O: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'],
   });

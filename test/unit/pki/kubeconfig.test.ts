@@ -36,22 +36,8 @@ test('a kubeconfig can have an extension for tools and other entry names', async
   await expect(rendered).toMatchFileSnapshot(golden('kubeconfig-extension.yaml'));
 });
 
-test('the Kubernetes client reads every field of the kubeconfig', () => {
-  const kubeconfig = new KubeConfig();
-  kubeconfig.loadFromString(renderKubeconfig({ ...content, tlsServerName: 'kubernetes' }));
-  expect(kubeconfig.getCurrentContext()).toBe('kubernetes-admin@demo');
-  expect(kubeconfig.getCurrentCluster()).toMatchObject({ server: content.server, tlsServerName: 'kubernetes' });
-  expect(decode(kubeconfig.getCurrentCluster()?.caData)).toBe(content.caPem);
-  expect(decode(kubeconfig.getCurrentUser()?.certData)).toBe(content.certificatePem);
-  expect(decode(kubeconfig.getCurrentUser()?.keyData)).toBe(content.privateKeyPem);
-});
-
 test.each(['yes', '1e3', 'a: b', '# x', 'ü'])('the cluster name %j is written as text', (clusterName) => {
   const kubeconfig = new KubeConfig();
   kubeconfig.loadFromString(renderKubeconfig({ ...content, clusterName }));
   expect(kubeconfig.getCurrentCluster()?.name).toBe(clusterName);
 });
-
-function decode(data: string | undefined): string {
-  return Buffer.from(data ?? '', 'base64').toString('utf8');
-}

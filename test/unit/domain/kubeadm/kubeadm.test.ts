@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
@@ -137,7 +137,7 @@ describe('kubeadm configuration', () => {
       renderUploadConfig({ desired: without, allocation, machine: machine('cp-1'), node: 'cp-1', version: 'v1.34.4' }),
     ]) {
       const { dns, proxy } = clusterConfigurationSchema.parse(parseAllDocuments(config)[1]?.toJS());
-      expect({ ...(dns === undefined ? {} : { dns }), ...(proxy === undefined ? {} : { proxy }) }).toEqual(disabled);
+      expect({ dns, proxy }).toEqual(disabled);
     }
   });
 
@@ -164,7 +164,7 @@ describe('kubeadm configuration', () => {
     );
   });
 
-  test('an argument with several values keeps all of them in their order', () => {
+  test('arguments are sorted by name, the last map wins, and several values of a name keep their order', () => {
     const given = { 'service-account-issuer': ['https://new.example', 'https://old.example'] };
     expect(extraArgs({ v: '2', 'service-account-issuer': 'https://first.example' }, given)).toEqual([
       { name: 'service-account-issuer', value: 'https://new.example' },
@@ -172,21 +172,11 @@ describe('kubeadm configuration', () => {
       { name: 'v', value: '2' },
     ]);
   });
-
-  test('sorts arguments by name, and the last value of a name wins', () => {
-    expect(extraArgs({ b: '1', a: '1' }, { b: '2' })).toEqual([
-      { name: 'a', value: '1' },
-      { name: 'b', value: '2' },
-    ]);
-  });
 });
 
 describe('kubeadm scripts', () => {
-  test.each(stages)('the script of stage %s matches its golden file', async (stage) => {
+  test.each(stages)('the script of stage %s matches its golden file and has valid shell syntax', async (stage) => {
     await expect(script(stage)).toMatchFileSnapshot(`../../../golden/kubeadm/stage-${stage}.sh`);
-  });
-
-  test.each(stages)('the script of stage %s has valid shell syntax', (stage) => {
     expect(execFileSync('sh', ['-n'], { input: script(stage, { verbosity: 5 }), encoding: 'utf8' })).toBe('');
   });
 
@@ -281,7 +271,6 @@ describe('kubeadm init, in three runs', () => {
     expect(readFileSync(file, 'utf8')).toBe(
       `users:\n- name: default-auth\n  user:\n    client-certificate: ${pem}\n    client-key: ${pem}\n`,
     );
-    rmSync(join(file, '..'), { recursive: true });
   });
 });
 

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { bootUnit, renderMounts, startBootCommands } from '../../../../domain/kubeadm/render-machine.ts';
 
@@ -29,24 +29,12 @@ describe('mounts and boot commands of a Machine', () => {
   });
 
   test.each([
-    [['tmpfs', '/a', 'tmpfs', 'defaults'], 1],
+    [['tmpfs', '/a', 'tmpfs', 'defaults'], 32],
     [['tmpfs', '/a'], 0],
     [['tmpfs', '/a', 'tmpfs', 'ro,nofail'], 0],
   ])('a failed mount ends the bootstrap unless it has the option nofail: %j', (fields, status) => {
-    const script = [
-      'mkdir() { :; }',
-      'mountpoint() { return 1; }',
-      'grep() { return 0; }',
-      'mount() { return 32; }',
-      renderMounts([fields]),
-    ].join('\n');
-    let code = 0;
-    try {
-      execFileSync('sh', ['-eu'], { input: script, stdio: 'pipe' });
-    } catch {
-      code = 1;
-    }
-    expect(code).toBe(status);
+    const commands = 'mkdir() { :; }; mountpoint() { return 1; }; grep() { return 0; }; mount() { return 32; }';
+    expect(spawnSync('sh', ['-eu'], { input: `${commands}\n${renderMounts([fields])}` }).status).toBe(status);
   });
 
   test('boot commands run at once and at every boot', () => {

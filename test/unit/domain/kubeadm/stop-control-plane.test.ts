@@ -28,7 +28,7 @@ function run(
       [ -n "$found" ] || return 1
       if [ "$1" = "-${endsAt}" ]; then for process in $found; do sed -i "s/\\b$process\\b//" "$left"; done; fi
     }`;
-  const { status, stderr } = spawnSync('sh', { input: `${surroundings}\n${stopControlPlaneScript()}`, encoding: 'utf8', timeout: 20_000 });
+  const { status, stderr } = spawnSync('sh', { input: `${surroundings}\n${stopControlPlaneScript}`, encoding: 'utf8', timeout: 20_000 });
   return { status, said: stderr.split('\n').filter((line) => line.startsWith('pkill')) };
 }
 
