@@ -1,37 +1,34 @@
 import { describe, expect, test } from 'vitest';
 import { DEFAULT_BACKUP_SCHEDULE } from '../../../../api/backup-schedule.ts';
-import { applyReport } from '../../../../domain/progress/apply-report.ts';
-import { replace } from '../../../../domain/commands/replace.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { deletionPolicy } from '../../../../domain/state/deletion-policy.ts';
 import { concludeOperation } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { accepted, clusterWith, desired, machine, now } from '../support/clusters.ts';
+import { withMachine, firstPool, accepted, clusterWith, desired, machine, now } from '../support/clusters.ts';
 import { newestOperation, inPhase } from '../support/newest-operation.ts';
 import { finish } from '../support/lifecycle.ts';
+import { replaced, scaled } from '../support/commands.ts';
+import { poolOwner } from '../rollout/support/rolling.ts';
+import { defined } from '../../../../api/defined.ts';
+import { endSteps, startStep, starts } from '../support/steps.ts';
 
-const pool = { role: 'worker', name: 'demo-md-0' } as const;
 const members = [machine('cp-1', 'Running'), machine('cp-2', 'Running'), machine('cp-3', 'Running')];
 const workers = [machine('w-1', 'Running'), machine('w-2', 'Running')];
 const atRest = finish(clusterWith([...members, ...workers], { desired: desired(3, 2), addonsReady: true }));
 
 const schedule = (cron: string) => ({ schedule: { ...DEFAULT_BACKUP_SCHEDULE, name: 'nightly', cron }, actor: 'bob', at: now });
-const scaleTo = (state: ClusterState, replicas: number, at = now + 10): ClusterState =>
-  accepted(scale(state, { owner: pool, replicas, actor: 'ada@laptop' }, at));
-const replaceMachine = (state: ClusterState, name: string, at = now + 10): ClusterState =>
-  accepted(replace(state, { machine: name, actor: 'bob' }, at));
+const scaleTo = (state: ClusterState, replicas: number, at = now + 10) => scaled(state, poolOwner, replicas, at);
+const failed = { kind: 'blocked', evidence: { at: 'there', error: 'x', message: 'x', attempts: 1 } } as const;
 const aborting = (state: ClusterState, operationId?: string) =>
-  resume(state, { how: 'abort', actor: 'ada@laptop', ...(operationId === undefined ? {} : { operationId }) }, now + 90);
+  resume(state, { how: 'abort', actor: 'ada@laptop', ...defined({ operationId }) }, now + 90);
 const abort = (...of: Parameters<typeof aborting>): ClusterState => accepted(aborting(...of));
 
 describe('abort of a cancelled operation', () => {
   test('a cancelled replacement can be aborted, and its Machine stays', () => {
-    const cancelled = inPhase(replaceMachine(atRest, 'w-1'), 'Cancelled');
+    const cancelled = inPhase(replaced(atRest, 'w-1', now + 10), 'Cancelled');
     const back = abort(cancelled);
     expect(back.operations.at(-2)).toMatchObject({ verb: 'replace', phase: 'Cancelled', decisions: [{ how: 'abort' }] });
     expect(back.machines).toEqual(atRest.machines);
@@ -41,21 +38,17 @@ describe('abort of a cancelled operation', () => {
   test('refuses to abort a cancelled create and any operation that is running or has succeeded', () => {
     const create = clusterWith([machine('cp-1', 'Bootstrapping')]);
     expect(resultOf(aborting(inPhase(create, 'Cancelled')))).toBe('refused');
-    expect(
-      ['Running', 'Succeeded'].map((phase) =>
-        resultOf(aborting(inPhase(scaleTo(atRest, 1), phase === 'Running' ? 'Running' : 'Succeeded'))),
-      ),
-    ).toEqual(['refused', 'refused']);
+    for (const phase of ['Running', 'Succeeded'] as const) expect(resultOf(aborting(inPhase(scaleTo(atRest, 1), phase)))).toBe('refused');
   });
 });
 
 describe('aborting an operation', () => {
-  const scaled = inPhase(scaleTo(atRest, 1), 'Succeeded');
+  const shrunk = inPhase(scaleTo(atRest, 1), 'Succeeded');
 
   test('an abort restores the record of who scaled before, so that a later apply reports the conflict', () => {
-    expect(scaled.overrides).toMatchObject([{ at: now + 10 }]);
-    const back = abort(inPhase(scaleTo(scaled, 5, now + 50), 'Blocked'));
-    expect(back.overrides).toEqual(scaled.overrides);
+    expect(shrunk.overrides).toMatchObject([{ at: now + 10 }]);
+    const back = abort(inPhase(scaleTo(shrunk, 5, now + 50), 'Blocked'));
+    expect(back.overrides).toEqual(shrunk.overrides);
   });
 
   test('an abort restores the backup schedule that the manifest had replaced, but keeps a newer one', () => {
@@ -68,29 +61,21 @@ describe('aborting an operation', () => {
 
 test('a replacement requested beside an aborted operation is still carried out', () => {
   const blocked = inPhase(scaleTo(atRest, 3), 'Blocked');
-  const replacing = replaceMachine(blocked, 'w-2', now + 60);
+  const replacing = replaced(blocked, 'w-2', now + 60);
   const back = abort(replacing, currentOperation(blocked)?.id);
-  expect(planSteps(back, healthyFacts(back.machines)).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-2' }]);
+  expect(starts(back)).toEqual(['RemoveMachine w-2']);
 });
 
 test('if an abort keeps a Machine, an earlier request to skip its drain is forgotten', () => {
-  const removal = recordStarted(scaleTo(atRest, 1), { kind: 'RemoveMachine', machine: 'w-1', reasons: [] }, now + 20);
-  const step = removal.steps.find(({ kind }) => kind === 'RemoveMachine');
-  const skipped = [{ step: step?.id ?? '', phase: 'drain' }];
-  const evidence = { at: 'volumes detached', error: 'x', message: 'x', attempts: 1 };
-  const phases = ['cordon', 'drain', 'volumes detached'].map((name) => ({ name, startedAt: now, endedAt: now }));
-  const blocked = applyReport(
-    { ...removal, skipped },
-    { stepId: step?.id ?? '', generation: step?.generation ?? 0, outcome: { kind: 'blocked', evidence }, phases },
-    now + 30,
-  );
+  const removal = startStep(scaleTo(atRest, 1), 'RemoveMachine', 'w-1', now + 20);
+  const skipped = [{ step: 'cluster/demo/machine/w-1/remove', phase: 'drain' }];
+  const blocked = endSteps({ ...removal, skipped }, failed, ['cordon', 'drain', 'volumes detached'], now + 30);
   expect(scaleTo(blocked, 0).skipped).toEqual(skipped);
   expect(abort(blocked).skipped).toBeUndefined();
 });
 
 test('a scale that succeeds beside a paused rollout also updates the replicas to which an abort of the rollout would return', () => {
-  const [deployment] = desired(3, 2).machineDeployments;
-  if (deployment === undefined) throw new Error('no workers');
+  const deployment = firstPool(desired());
   const wanted = {
     ...desired(3, 4),
     machineDeployments: [
@@ -102,9 +87,9 @@ test('a scale that succeeds beside a paused rollout also updates the replicas to
   const pools = wanted.machineDeployments.flatMap(({ name, replicas }) =>
     Array.from({ length: replicas }, (_, index) => machine(`w-${name}-${index}`, 'Running', { owner: name })),
   );
-  const scaled = { ...scaleTo(atRest, 4), desired: wanted, machines: [...members, ...pools] };
+  const grown = { ...scaleTo(atRest, 4), desired: wanted, machines: [...members, ...pools] };
   const plan = { action: 'finished', start: [], waiting, reasons: [] } as const;
-  const held = concludeOperation(scaled, newestOperation(scaled).id, plan, now + 30);
+  const held = concludeOperation(grown, newestOperation(grown).id, plan, now + 30);
   expect(held.previous?.machineDeployments).toMatchObject([
     { name: 'demo-md-0', replicas: 4 },
     { name: 'demo-b', version: 'v1.34.4' },
@@ -112,8 +97,7 @@ test('a scale that succeeds beside a paused rollout also updates the replicas to
 });
 
 test('a Machine of a removed pool is drained with the timeouts that the pool had', () => {
-  const [deployment] = desired(3, 2).machineDeployments;
-  if (deployment === undefined) throw new Error('no workers');
+  const deployment = firstPool(desired());
   const previous = { ...desired(3, 2), machineDeployments: [{ ...deployment, deletion: { drainTimeoutMs: 60_000 } }] };
   expect(deletionPolicy({ desired: { ...previous, machineDeployments: [] }, previous }, machine('w-1'))).toEqual({
     drainTimeoutMs: 60_000,
@@ -121,24 +105,10 @@ test('a Machine of a removed pool is drained with the timeouts that the pool had
 });
 
 test('a failed join does not block an operation if the Machine is to be removed anyway', () => {
-  const joining = recordStarted(
-    scaleTo({ ...atRest, machines: [...atRest.machines, machine('w-3', 'Provisioned')] }, 3),
-    { kind: 'JoinWorker', machine: 'w-3', reasons: [] },
-    now + 20,
-  );
-  const step = joining.steps.find(({ kind }) => kind === 'JoinWorker');
-  const failed = {
-    stepId: step?.id ?? '',
-    generation: step?.generation ?? 0,
-    outcome: { kind: 'blocked', evidence: { at: 'kubeadm join', error: 'x', message: 'x', attempts: 3 } },
-    phases: [],
-  } as const;
-  expect(currentOperation(applyReport(joining, failed, now + 30))?.phase).toBe('Blocked');
-  const unwanted = {
-    ...joining,
-    machines: joining.machines.map((each) => (each.name === 'w-3' ? { ...each, deletion: { actor: 'ada', at: now } } : each)),
-  };
-  const after = applyReport(unwanted, failed, now + 30);
+  const growing = scaleTo({ ...atRest, machines: [...atRest.machines, machine('w-3', 'Provisioned')] }, 3);
+  const joining = startStep(growing, 'JoinWorker', 'w-3', now + 20);
+  expect(currentOperation(endSteps(joining, failed))?.phase).toBe('Blocked');
+  const after = endSteps(withMachine(joining, 'w-3', { deletion: { actor: 'ada', at: now } }), failed);
   expect(currentOperation(after)?.phase).toBe('Running');
-  expect(planSteps(after, healthyFacts(after.machines)).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-3' }]);
+  expect(starts(after)).toEqual(['RemoveMachine w-3']);
 });

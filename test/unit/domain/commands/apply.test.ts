@@ -1,24 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { newCluster, startOperation } from '../../../../domain/state/accept-command.ts';
-import { apply } from '../../../../domain/commands/apply.ts';
-import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { isOpen, type OperationPhase, type OperationVerb } from '../../../../domain/state/operation.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { accepted, acceptedCluster, desired, now } from '../support/clusters.ts';
+import { placement, withOperations, accepted, acceptedCluster, desired, now } from '../support/clusters.ts';
+import { actor, applying } from '../support/commands.ts';
+import { withPools, withControlPlane } from '../rollout/support/desired-changes.ts';
 
 function cluster(phase: OperationPhase, verb: OperationVerb = 'create'): ClusterState {
-  const state = acceptedCluster();
-  return {
-    ...state,
-    phase: verb === 'delete' || phase === 'Undoing' ? 'Deleting' : state.phase,
-    operations: state.operations.map((operation) => ({ ...operation, phase, verb })),
-  };
+  const state = withOperations(acceptedCluster(), { phase, verb });
+  return verb === 'delete' || phase === 'Undoing' ? { ...state, phase: 'Deleting' } : state;
 }
-
-const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
-const decide = (state: ClusterState | undefined, manifest: DesiredCluster, force?: true) =>
-  apply(state, { desired: manifest, placement, actor: 'ada@laptop', onFailure: 'block', ...(force === undefined ? {} : { force }) }, now);
 
 type Row = readonly [OperationPhase, OperationVerb, ReturnType<typeof resultOf>];
 
@@ -41,14 +33,14 @@ const rows: readonly Row[] = [
 
 describe('applying a manifest', () => {
   test('applying a manifest with a new cluster name starts a create', () => {
-    expect(decide(undefined, desired())).toMatchObject({
+    expect(applying(undefined, desired())).toMatchObject({
       answer: { operationId: 'demo-create-1', result: 'started' },
       reasons: ['no such cluster exists'],
     });
   });
 
   test.each(rows)('applying the same manifest while the operation is %s (%s) gives the answer "%s"', (phase, verb, outcome) => {
-    const decision = decide(cluster(phase, verb), desired());
+    const decision = applying(cluster(phase, verb), desired());
     expect(resultOf(decision)).toBe(outcome);
     expect(decision.reasons.join('')).not.toBe('');
     expect(decision).toMatchObject(outcome === 'refused' ? { refusal: 'Conflict' } : {});
@@ -57,7 +49,7 @@ describe('applying a manifest', () => {
   test('refuses changes that no existing cluster can take, and lists each field with old and new value', () => {
     const other = desired(3, 2);
     const changed = { ...other, network: { ...other.network, podCIDR: '10.99.0.0/16', serviceDomain: 'other.local' } };
-    const decision = decide(cluster('Succeeded'), changed);
+    const decision = applying(cluster('Succeeded'), changed);
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'ChangeNotSupported' });
     expect(decision.reasons.join('\n')).toMatch(/serviceDomain cannot be changed once the cluster exists/);
     expect(decision.reasons.join('\n')).toMatch(/cannot be changed once the cluster exists \(from "[0-9./]+" to "10\.99\.0\.0\/16"\)/);
@@ -65,9 +57,8 @@ describe('applying a manifest', () => {
   });
 
   test('a new Kubernetes version starts an operation that replaces Machines', () => {
-    const other = desired(3, 2);
-    const manifest = { ...other, controlPlane: { ...other.controlPlane, version: 'v1.34.5' } };
-    expect(resultOf(decide(cluster('Succeeded'), manifest))).toBe('started');
+    const manifest = withControlPlane({ version: 'v1.34.5' })(desired(3, 2));
+    expect(resultOf(applying(cluster('Succeeded'), manifest))).toBe('started');
   });
 
   test.each<Row>([
@@ -84,11 +75,11 @@ describe('applying a manifest', () => {
     ['Cancelled', 'create', 'started'],
     ['Running', 'delete', 'refused'],
   ])('applying other replicas while the operation is %s (%s) gives the answer "%s"', (phase, verb, outcome) => {
-    expect(resultOf(decide(cluster(phase, verb), desired(3, 2)))).toBe(outcome);
+    expect(resultOf(applying(cluster(phase, verb), desired(3, 2)))).toBe(outcome);
   });
 
   test('refuses to apply another manifest to a cluster that is being deleted', () => {
-    expect(decide(cluster('Running', 'delete'), desired(3, 2))).toMatchObject({ refusal: 'Conflict' });
+    expect(applying(cluster('Running', 'delete'), desired(3, 2))).toMatchObject({ refusal: 'Conflict' });
   });
 });
 
@@ -97,30 +88,27 @@ describe('fields that a command has changed since the last apply', () => {
   const scaled: ClusterState = { ...cluster('Succeeded', 'scale'), desired: desired(1, 5), overrides: [override] };
 
   test('an apply refuses to overwrite a value that a command has set, unless --force is given', () => {
-    const decision = decide(scaled, desired(1, 2));
+    const decision = applying(scaled, desired(1, 2));
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     expect(decision.reasons).toEqual([
       'MachineDeployment/demo-md-0.spec.replicas: 5 → 2: bob@desk set 5 since the last apply (demo-scale-2); --force overrides that',
     ]);
-    expect(accepted(decide(scaled, desired(1, 2), true))).not.toHaveProperty('overrides');
+    expect(accepted(applying(scaled, desired(1, 2), { force: true }))).not.toHaveProperty('overrides');
   });
 
   test('an apply keeps replicas that a command has set if the manifest leaves replicas out', () => {
-    const manifest = desired(3, 1);
-    const [deployment] = manifest.machineDeployments;
-    if (deployment === undefined) throw new Error('the manifest has a MachineDeployment');
-    const silent = { ...manifest, machineDeployments: [{ ...deployment, replicasLeftOut: true as const }] };
-    expect(decide(scaled, silent)).toMatchObject({
+    const silent = withPools({ replicasLeftOut: true })(desired(3, 1));
+    expect(applying(scaled, silent)).toMatchObject({
       state: { desired: { machineDeployments: [{ replicas: 5 }] }, overrides: [override] },
       reasons: ['KubeadmControlPlane/demo-control-plane.spec.replicas: 1 → 3'],
     });
   });
 
   test('a manifest with the same value as the command takes over ownership of the field', () => {
-    const same = decide(scaled, desired(1, 5));
+    const same = applying(scaled, desired(1, 5));
     expect(resultOf(same)).toBe('unchanged');
     expect(accepted(same)).not.toHaveProperty('overrides');
-    expect(accepted(decide(scaled, desired(3, 5)))).not.toHaveProperty('overrides');
+    expect(accepted(applying(scaled, desired(3, 5)))).not.toHaveProperty('overrides');
   });
 });
 
@@ -137,7 +125,7 @@ describe('starting an operation', () => {
   });
 
   test('the cluster keeps its last twenty operations, and no operation ID is used twice', () => {
-    let state = newCluster({ placement: { installation: 'inst-1', uid: 'uid-demo', host: 'local' }, desired: desired(), now });
+    let state = newCluster({ placement, desired: desired(), now });
     const ids = new Set<string>();
     for (let count = 1; count <= 30; count += 1) {
       state = start(state);
@@ -150,13 +138,7 @@ describe('starting an operation', () => {
   });
 
   test('an operation stores the reason that its command gave', () => {
-    const state = startOperation(cluster('Succeeded'), {
-      verb: 'delete',
-      actor: 'ada@laptop',
-      reason: 'no longer needed',
-      onFailure: 'block',
-      now,
-    });
+    const state = startOperation(cluster('Succeeded'), { verb: 'delete', actor, reason: 'no longer needed', onFailure: 'block', now });
     expect(state.operations.at(-1)).toMatchObject({ verb: 'delete', reason: 'no longer needed', actor: 'ada@laptop' });
     expect(state.phase).toBe('Deleting');
   });

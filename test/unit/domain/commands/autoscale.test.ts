@@ -1,25 +1,28 @@
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { autoscale, autoscaleGroup, type GroupChange } from '../../../../domain/commands/autoscale.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { mergeApply } from '../../../../domain/commands/merge-apply.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
-import { accepted, now } from '../support/clusters.ts';
+import { withMachine, now } from '../support/clusters.ts';
+import { actor, scaled } from '../support/commands.ts';
+import type { OperationVerb } from '../../../../domain/state/operation.ts';
+import type { ScopePart } from '../../../../domain/state/scope.ts';
+import { startOperation } from '../../../../domain/state/accept-command.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 const atRest = wholeCluster(1, 2);
 const more: GroupChange = { group: poolOwner.name, from: 2, to: 4, reason: '5 Pods have no Node' };
 const asked = (state: ClusterState, ...changes: readonly GroupChange[]): ClusterState =>
   autoscale(state, { uid: state.identity.uid, changes }, now);
 const replicasOf = ({ machineDeployments }: DesiredCluster): number | undefined => machineDeployments[0]?.replicas;
-const withReplicas = (desired: DesiredCluster, replicas: number): DesiredCluster => ({
-  ...desired,
-  machineDeployments: desired.machineDeployments.map((deployment) => ({ ...deployment, replicas })),
-});
 
 /** A person has scaled the same MachineDeployment, and that operation is running. */
-const scaledByPerson = (replicas: number): ClusterState =>
-  accepted(scale(atRest, { owner: poolOwner, replicas, actor: 'ada@laptop' }, now));
+const scaledByPerson = scaled(atRest, poolOwner, 3);
+
+/** The cluster while a person's operation with this scope runs. */
+const during = (verb: OperationVerb, ...scope: readonly ScopePart[]): ClusterState =>
+  startOperation(atRest, { verb, scope, actor, onFailure: 'block', now });
 
 describe('scaling by the autoscaler', () => {
   test("the autoscaler's change is an operation of its own, with its reason", () => {
@@ -45,8 +48,8 @@ describe('scaling by the autoscaler', () => {
   });
 
   test.each<readonly [string, ClusterState, RegExp]>([
-    ['a user is changing that MachineDeployment', scaledByPerson(3), /has 3 replicas by now/],
-    ['a user is scaling it to the same replicas', { ...scaledByPerson(3), desired: atRest.desired }, /operation demo-scale-\d+ is at/],
+    ['a user is changing that MachineDeployment', scaledByPerson, /has 3 replicas by now/],
+    ['a user is scaling it to the same replicas', { ...scaledByPerson, desired: atRest.desired }, /operation demo-scale-\d+ is at/],
     ['the cluster is paused', { ...atRest, paused: { actor: 'ada@laptop', at: now } }, /cannot be autoscaled now/],
     ['the cluster is being deleted', { ...atRest, phase: 'Deleting' }, /cannot be autoscaled now/],
   ])('the autoscaler changes nothing where %s', (_what, state, reason) => {
@@ -57,46 +60,22 @@ describe('scaling by the autoscaler', () => {
   });
 
   describe("autoscaling during a user's operation on the whole cluster", () => {
-    const other = { role: 'worker', name: 'demo-md-1' } as const;
     /** A running apply that has changed both pools, and still drains a Machine of the other pool. */
-    const applying = (machines: ClusterState['machines'] = atRest.machines): ClusterState => ({
-      ...atRest,
-      machines,
-      operations: [
-        ...atRest.operations,
-        {
-          id: 'demo-apply-9',
-          verb: 'apply',
-          phase: 'Running',
-          actor: 'ada@laptop',
-          onFailure: 'block',
-          startedAt: now,
-          scope: [poolOwner, other],
-        },
-      ],
-    });
+    const both = during('apply', poolOwner, { role: 'worker', name: 'demo-md-1' });
 
     test('the autoscaler can grow a MachineDeployment whose part of an apply is done', () => {
-      expect(replicasOf(asked(applying(), more).desired)).toBe(4);
-      expect(replicasOf(asked(asked(applying(), more), { ...more, from: 4, to: 5 }).desired)).toBe(5);
+      expect(replicasOf(asked(both, more).desired)).toBe(4);
+      expect(replicasOf(asked(asked(both, more), { ...more, from: 4, to: 5 }).desired)).toBe(5);
     });
 
     test('the autoscaler waits for a MachineDeployment that an apply still changes', () => {
-      const machines = atRest.machines.map((each) => (each.name === 'w-2' ? { ...each, phase: 'Joined' as const } : each));
-      expect(autoscaleGroup(applying(machines), more, now).reasons).toEqual(['operation demo-apply-9 is at machinedeployment/demo-md-0']);
+      const joining = withMachine(both, 'w-2', { phase: 'Joined' });
+      expect(autoscaleGroup(joining, more, now).reasons).toEqual(['operation demo-apply-2 is at machinedeployment/demo-md-0']);
     });
   });
 
   test('while a Machine is replaced, the autoscaler may grow its MachineDeployment but not shrink it', () => {
-    const operation = {
-      id: 'demo-replace-9',
-      verb: 'replace',
-      phase: 'Running',
-      actor: 'slipway',
-      onFailure: 'block',
-      startedAt: now,
-    } as const;
-    const state = { ...atRest, operations: [...atRest.operations, { ...operation, scope: [{ ...poolOwner, machine: 'w-2' }] }] };
+    const state = during('replace', { ...poolOwner, machine: 'w-2' });
     expect([autoscaleGroup(state, more, now).action, autoscaleGroup(state, { ...more, to: 1 }, now).action]).toEqual(['accept', 'refuse']);
   });
 
@@ -105,21 +84,11 @@ describe('scaling by the autoscaler', () => {
   });
 });
 
-const sized = (min: string, max: string) => ({
-  labels: {},
-  annotations: {
-    'cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size': min,
-    'cluster.x-k8s.io/cluster-api-autoscaler-node-group-max-size': max,
-  },
-});
-const withSizes = (desired: DesiredCluster, min: string, max: string): DesiredCluster => ({
-  ...desired,
-  machineDeployments: desired.machineDeployments.map((deployment) => ({ ...deployment, metadata: sized(min, max) })),
-});
-const leftOut = (desired: DesiredCluster): DesiredCluster => ({
-  ...desired,
-  machineDeployments: desired.machineDeployments.map((deployment) => ({ ...deployment, replicasLeftOut: true as const })),
-});
+function withSizes(min: string, max: string): DesiredCluster {
+  const prefix = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group';
+  return withPools({ metadata: { labels: {}, annotations: { [`${prefix}-min-size`]: min, [`${prefix}-max-size`]: max } } })(atRest.desired);
+}
+const leftOut = withPools({ replicasLeftOut: true });
 
 describe('an apply whose manifest leaves the replicas out', () => {
   test.each([
@@ -127,14 +96,14 @@ describe('an apply whose manifest leaves the replicas out', () => {
     ['3', '5', 3],
     ['0', '1', 1],
   ])('brings a MachineDeployment of 2 replicas between its new sizes %s and %s', (min, max, replicas) => {
-    const manifest = leftOut(withSizes(atRest.desired, min, max));
+    const manifest = leftOut(withSizes(min, max));
     expect(replicasOf(mergeApply({ current: atRest.desired, overrides: [], manifest }).desired)).toBe(replicas);
   });
 
   test("an apply keeps replicas that a person set outside the autoscaler's sizes, and reports a conflict if these sizes change", () => {
-    const current = withReplicas(withSizes(atRest.desired, '0', '5'), 7);
+    const current = withPools({ replicas: 7 })(withSizes('0', '5'));
     const overrides = [{ field: 'MachineDeployment/demo-md-0.spec.replicas', actor: 'ada@laptop', operation: 'demo-scale-2', at: now }];
-    const apply = (max: string) => mergeApply({ current, overrides, manifest: leftOut(withSizes(atRest.desired, '0', max)) });
+    const apply = (max: string) => mergeApply({ current, overrides, manifest: leftOut(withSizes('0', max)) });
     expect([replicasOf(apply('5').desired), apply('5').conflicts]).toEqual([7, []]);
     expect([replicasOf(apply('4').desired), apply('4').conflicts.length]).toEqual([4, 1]);
   });
@@ -143,7 +112,7 @@ describe('an apply whose manifest leaves the replicas out', () => {
 describe('an apply after the autoscaler has scaled', () => {
   const grown = asked(asked(atRest, more), { ...more, from: 4, to: 5 });
   const apply = (replicas: number) =>
-    mergeApply({ current: grown.desired, overrides: grown.overrides ?? [], manifest: withReplicas(atRest.desired, replicas) });
+    mergeApply({ current: grown.desired, overrides: grown.overrides ?? [], manifest: withPools({ replicas })(atRest.desired) });
 
   test('applying the same replicas as before keeps what the autoscaler has set', () => {
     const { changes, conflicts, desired, overrides } = apply(2);

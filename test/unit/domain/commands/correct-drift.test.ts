@@ -1,25 +1,21 @@
 import { describe, expect, test } from 'vitest';
 import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
 import { beginRemediations } from '../../../../domain/commands/remediate.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { publishedBefore } from '../../../../domain/rollout/published.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { ControlPlaneHealth, Drift } from '../../../../domain/state/control-plane-health.ts';
-import { healthyFacts } from '../../../healthy-facts.ts';
-import { accepted, now } from '../support/clusters.ts';
+import { now } from '../support/clusters.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
+import { starts } from '../support/steps.ts';
+import { scaled } from '../support/commands.ts';
 
 const atRest = wholeCluster(3, 2);
 const gone = (name: string, state: 'absent' | 'stopped' = 'absent'): ControlPlaneHealth => ({ lost: [{ name, state, since: now }] });
-const drifted = (part: Drift['part']): ControlPlaneHealth => ({
-  lost: [],
-  drift: [{ part, reason: `${part}: by hand` }],
-});
+const drifted = (part: Drift['part']): ControlPlaneHealth => ({ lost: [], drift: [{ part, reason: `${part}: by hand` }] });
 const react = (state: ClusterState, at: number) => correctDrift(beginRemediations(state, at), at);
 const begun = (state: ClusterState) => react(state, now + 1).operations.slice(state.operations.length);
-const steps = (state: ClusterState) =>
-  planSteps(react(state, now + 1), healthyFacts(state.machines)).start.map(({ kind, machine = '' }) => `${kind} ${machine}`.trim());
+const steps = (state: ClusterState) => starts(react(state, now + 1));
 
 describe('repairs of what was removed or changed outside of Slipway', () => {
   test.each<readonly [string, ControlPlaneHealth, string, readonly string[]]>([
@@ -68,11 +64,11 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
 
   test('a repair waits for an operation on the control plane, but not for one on a worker pool', () => {
     const endpointGone = { ...atRest, health: drifted('endpoint') };
-    const scaled = accepted(scale(endpointGone, { owner: poolOwner, replicas: 3, actor: 'ada' }, now));
-    expect(begun(scaled)).toMatchObject([{ verb: 'repair' }]);
-    const plan = planSteps(react(scaled, now + 1));
+    const growing = scaled(endpointGone, poolOwner, 3);
+    expect(begun(growing)).toMatchObject([{ verb: 'repair' }]);
+    const plan = planSteps(react(growing, now + 1));
     expect([...plan.operations.values()].map(({ action }) => action)).toEqual(['wait', 'start']);
-    const upgrading = { ...scaled, operations: scaled.operations.map(({ scope: _scope, ...operation }) => operation) };
+    const upgrading = { ...growing, operations: growing.operations.map(({ scope: _scope, ...operation }) => operation) };
     expect(begun(upgrading)).toEqual([]);
   });
 });

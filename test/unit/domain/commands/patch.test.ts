@@ -5,24 +5,23 @@ import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
 import { beginScheduledPatch } from '../../../../domain/commands/patch.ts';
 import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
-import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
 import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
-import { applyReport } from '../../../../domain/progress/apply-report.ts';
-import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import { standingOf } from '../../../../domain/state/standing.ts';
 import type { PhaseRecord, StepOutcome } from '../../../../domain/state/step.ts';
 import { findWaits } from '../../../../domain/status/waits.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { controlPlaneOwner, madeFrom, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { accepted, now } from '../support/clusters.ts';
+import { pass as onePass } from '../support/lifecycle.ts';
 import { tryCommand } from '../support/try-command.ts';
+import { applying, actor } from '../support/commands.ts';
+import { starts, withMember, endSteps } from '../support/steps.ts';
+import { mapObserved } from '../../../../domain/state/observation.ts';
 
-const actor = 'ada@laptop';
 const id = 'demo-patch-2';
 const minute = 60_000;
 
@@ -38,25 +37,14 @@ function onHosts(controlPlanes = 3): ClusterState {
 const after = <Name extends CommandName>(state: ClusterState, name: Name, request: Requests[Name]): ClusterState =>
   accepted(decide(name, state, request, now));
 const patching = (machines?: readonly string[]): ClusterState => after(onHosts(), 'patch', { actor, ...(machines && { machines }) });
-const starts = (state: ClusterState, facts = healthyFacts(state.machines)): readonly string[] =>
-  planSteps(state, facts).start.map(({ kind, machine }) => `${kind} ${machine}`);
 const phaseOf = ({ operations }: ClusterState) => operations.find((operation) => operation.id === id)?.phase;
 
 /** Runs one pass of the cluster workflow over a healthy cluster. */
-function pass(state: ClusterState): ClusterState {
-  const plan = planSteps(state, healthyFacts(state.machines));
-  const started = plan.start.reduce((before, planned) => recordStarted(before, planned, now), state);
-  return concludeOperations(started, plan, now);
-}
+const pass = (state: ClusterState): ClusterState => onePass(state, now, healthyFacts(state.machines)).state;
 
 const uncordoned: PhaseRecord = { name: 'uncordon', startedAt: now, endedAt: now };
 
-function end(state: ClusterState, outcome: StepOutcome, last = uncordoned): ClusterState {
-  return runningSteps(state).reduce(
-    (before, step) => applyReport(before, { stepId: step.id, generation: step.generation, outcome, phases: [last] }, now),
-    state,
-  );
-}
+const end = (state: ClusterState, outcome: StepOutcome, last = uncordoned): ClusterState => endSteps(state, outcome, [last]);
 
 function blockedAt(phase: string, last?: PhaseRecord): ClusterState {
   const step = 'cluster/demo/machine/w-1/patch';
@@ -93,17 +81,11 @@ describe('the patch command, which installs OS updates on hosts', () => {
 
 describe('the OS patch of the next host', () => {
   const healthy = healthyFacts(onHosts().machines);
-  const { etcd, components } = healthy;
-  if (!etcd.known || !components.known) throw new Error('healthy facts are known');
 
   test.each<[string, PlanFacts, string]>([
-    [
-      'an etcd member is down',
-      { ...healthy, etcd: { ...etcd, value: etcd.value.map((m) => ({ ...m, healthy: m.name !== 'cp-3' })) } },
-      'cp-3',
-    ],
+    ['an etcd member is down', withMember(healthy, 'cp-3', { healthy: false }), 'cp-3'],
     ['etcd cannot be read', { ...healthy, etcd: { known: false, reason: 'no member answers', at: 0 } }, 'no member answers'],
-    ['a static Pod is missing', { ...healthy, components: { ...components, value: components.value.slice(1) } }, 'cp-1'],
+    ['a static Pod is missing', { ...healthy, components: mapObserved(healthy.components, (all) => all.slice(1)) }, 'cp-1'],
   ])('waits while %s, and so does the end of the patch', (_what, facts, reason) => {
     for (const state of [patching(['cp-2']), end(pass(patching(['cp-3'])), { kind: 'done' })]) {
       expect(planSteps(state, facts)).toMatchObject({
@@ -177,9 +159,8 @@ describe('other operations during an OS patch', () => {
     ['Blocked', blockedAt('reboot')],
     ['Cancelled', pass(after(patching(), 'cancel', { actor, operationId: id }))],
   ])('an apply of the same manifest changes nothing while the patch is %s', (phase, state) => {
-    const placement = { ...state.identity, host: state.host };
     expect(phaseOf(state)).toBe(phase);
-    expect(resultOf(decide('apply', state, { desired: state.desired, placement, actor, onFailure: 'block' }, now))).toBe('unchanged');
+    expect(resultOf(applying(state, state.desired))).toBe('unchanged');
   });
 
   test('a Machine is not remediated during its patch, nor afterwards for symptoms that date from the patch', () => {

@@ -12,36 +12,21 @@ const own = { ...backup(), cluster: { name: 'demo', uid: 'uid-demo' } };
 const decide = (state: ClusterState, given = own) => recover(state, { backup: given, actor: 'ada@laptop' }, recoveredAt);
 
 describe('a recovery is refused', () => {
-  test.each<[string, ClusterState, typeof own, 'Conflict' | 'Invalid', string]>([
-    [
-      "with another cluster's backup",
-      running(3, 0),
-      { ...own, cluster: { name: 'other', uid: 'uid-other' } },
-      'Invalid',
-      'of cluster other (UID uid-other), not of demo (UID uid-demo)',
-    ],
-    [
-      'with a backup of an earlier cluster of that name',
-      running(3, 0),
-      { ...own, cluster: { name: 'demo', uid: 'uid-before' } },
-      'Invalid',
-      'UID uid-before',
-    ],
-    [
-      'while another one is running',
-      recovering(running(3, 0)),
-      own,
-      'Conflict',
-      'being recovered from backup 20261120-130000-abcdef already (demo-recover-3)',
-    ],
-    ['while another is Blocked', inPhase(recovering(running(3, 0)), 'Blocked'), own, 'Conflict', 'slipway resume'],
-    ['while the cluster is being deleted', { ...running(3, 0), phase: 'Deleting' }, own, 'Conflict', 'is being deleted'],
-    ['while an operation is being cancelled', inPhase(running(3, 0), 'Cancelling'), own, 'Conflict', 'is cancelling; try again'],
-    ['while an operation is being undone', inPhase(running(3, 0), 'Undoing'), own, 'Conflict', 'is undoing; try again'],
-  ])('%s', (_when, state, given, refusal, reason) => {
-    const decision = decide(state, given);
-    expect(decision).toMatchObject({ action: 'refuse', refusal });
-    expect(decision.reasons.join('\n')).toContain(reason);
+  test.each([
+    ["with another cluster's backup", { name: 'other', uid: 'uid-other' }, 'of cluster other (UID uid-other), not of demo (UID uid-demo)'],
+    ['with a backup of an earlier cluster of that name', { name: 'demo', uid: 'uid-before' }, 'UID uid-before'],
+  ])('%s', (_when, cluster, reason) => {
+    expect(decide(running(3, 0), { ...own, cluster })).toMatchObject({ refusal: 'Invalid', reasons: [expect.stringContaining(reason)] });
+  });
+
+  test.each<[string, ClusterState, string]>([
+    ['another one is running', recovering(running(3, 0)), 'being recovered from backup 20261120-130000-abcdef already (demo-recover-3)'],
+    ['another is Blocked', inPhase(recovering(running(3, 0)), 'Blocked'), 'slipway resume'],
+    ['the cluster is being deleted', { ...running(3, 0), phase: 'Deleting' }, 'is being deleted'],
+    ['an operation is being cancelled', inPhase(running(3, 0), 'Cancelling'), 'is cancelling; try again'],
+    ['an operation is being undone', inPhase(running(3, 0), 'Undoing'), 'is undoing; try again'],
+  ])('while %s', (_when, state, reason) => {
+    expect(decide(state)).toMatchObject({ refusal: 'Conflict', reasons: [expect.stringContaining(reason)] });
   });
 });
 

@@ -1,34 +1,27 @@
 import { describe, expect, test } from 'vitest';
-import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
-import { apply } from '../../../../domain/commands/apply.ts';
-import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { restart } from '../../../../domain/commands/restart.ts';
-import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../../../../domain/rollout/rollout-turn.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { accepted, now } from '../support/clusters.ts';
+import { firstPool, accepted, now } from '../support/clusters.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
+import { applying, rolloutPaused, restarted } from '../support/commands.ts';
+import { withPools, withControlPlane } from '../rollout/support/desired-changes.ts';
 
 const state = wholeCluster();
 const later = now + 60_000;
 
-const restarted = () => accepted(restart(state, { owner: poolOwner, actor: 'ada@laptop' }, later));
-const applying = (cluster: ClusterState, desired: DesiredCluster, force?: true) => {
-  const placement = { ...cluster.identity, host: cluster.host };
-  return apply(cluster, { desired, placement, actor: 'ada@laptop', onFailure: 'block', ...(force === undefined ? {} : { force }) }, later);
-};
+const restarting = restarted(state, poolOwner, later);
 
 describe('a rollout restart', () => {
   test('a restart makes all Machines of the named control plane or MachineDeployment outdated, and no others', () => {
-    const after = restarted();
-    expect([...outdatedWorkers(after, after.desired.machineDeployments[0]).keys()]).toEqual(['w-1', 'w-2']);
-    expect(outdatedControlPlanes(after).size).toBe(0);
-    expect(after.operations.at(-1)).toMatchObject({
+    expect([...outdatedWorkers(restarting, firstPool(restarting.desired)).keys()]).toEqual(['w-1', 'w-2']);
+    expect(outdatedControlPlanes(restarting).size).toBe(0);
+    expect(restarting.operations.at(-1)).toMatchObject({
       verb: 'restart',
       phase: 'Running',
       changes: ['MachineDeployment/demo-md-0.spec.rollout.after: unset → "2026-11-20T12:01:00.000Z"'],
     });
-    expect(after.revision).toBe(state.revision + 1);
+    expect(restarting.revision).toBe(state.revision + 1);
   });
 
   test.each([
@@ -39,13 +32,7 @@ describe('a rollout restart', () => {
       'NotFound',
       'it has kubeadmcontrolplane/demo-control-plane, machinedeployment/demo-md-0',
     ],
-    [
-      'a paused rollout',
-      accepted(pauseRollout(state, { owner: poolOwner, paused: true, actor: 'bob' }, now)),
-      poolOwner,
-      'Conflict',
-      'paused by bob',
-    ],
+    ['a paused rollout', rolloutPaused(state, poolOwner), poolOwner, 'Conflict', 'paused by ada@laptop'],
     ['a cluster that is being deleted', { ...state, phase: 'Deleting' as const }, poolOwner, 'Conflict', 'is being deleted'],
     [
       'a cluster that is being created',
@@ -56,7 +43,7 @@ describe('a rollout restart', () => {
     ],
     [
       'an owner whose rollout.after is still in the future',
-      { ...state, desired: { ...state.desired, controlPlane: { ...state.desired.controlPlane, rollout: { after: later + 60_000 } } } },
+      { ...state, desired: withControlPlane({ rollout: { after: later + 60_000 } })(state.desired) },
       controlPlaneOwner,
       'Conflict',
       'demo-control-plane in 60 s (2026-11-20 12:02:00 UTC): remove spec.rollout.after from it first',
@@ -68,23 +55,16 @@ describe('a rollout restart', () => {
   });
 
   test('an apply of a manifest that does not mention the restart does not interrupt it', () => {
-    const after = { ...restarted(), operations: state.operations };
+    const after = { ...restarting, operations: state.operations };
     expect(resultOf(applying(after, state.desired))).toBe('unchanged');
-    const grown = {
-      ...state.desired,
-      machineDeployments: state.desired.machineDeployments.map((deployment) => ({ ...deployment, replicas: 4 })),
-    };
-    const applied = accepted(applying(after, grown));
+    const applied = accepted(applying(after, withPools({ replicas: 4 })(state.desired)));
     expect(applied.desired.machineDeployments[0]).toMatchObject({ replicas: 4, rollout: { after: later } });
     expect(applied.overrides?.map(({ field }) => field)).toEqual(['MachineDeployment/demo-md-0.spec.rolloutAfter']);
   });
 
   test('a manifest with a later rollout.after than the restart replaces its time', () => {
-    const after = { ...restarted(), operations: state.operations };
-    const [pool] = state.desired.machineDeployments;
-    if (pool === undefined) throw new Error('the sample has no pool');
-    const wanted = { ...state.desired, machineDeployments: [{ ...pool, rollout: { after: later + 5000 } }] };
-    const applied = accepted(applying(after, wanted, true));
+    const after = { ...restarting, operations: state.operations };
+    const applied = accepted(applying(after, withPools({ rollout: { after: later + 5000 } })(state.desired), { force: true }));
     expect(applied.desired.machineDeployments[0]?.rollout?.after).toBe(later + 5000);
     expect(applied).not.toHaveProperty('overrides');
   });

@@ -3,12 +3,11 @@ import { withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { mayLeaveOutBlocked, resume, waitToCut, type ResumeHow } from '../../../../domain/commands/resume.ts';
-import { withOperation } from '../../../../domain/state/update-state.ts';
 import type { SkippedPhase } from '../../../../domain/state/step.ts';
 import { accepted, acceptedCluster, clusterWith, desired, machine, now, step } from '../support/clusters.ts';
-import { blockNewest, newestOperation } from '../support/newest-operation.ts';
+import { inPhase, blockNewest, newestOperation } from '../support/newest-operation.ts';
 
-const blocked = (state: ClusterState): ClusterState => withOperation(state, { ...newestOperation(state), phase: 'Blocked' });
+const blocked = (state: ClusterState): ClusterState => inPhase(state, 'Blocked');
 const ask = (state: ClusterState, how: ResumeHow, running: readonly SkippedPhase[] = []) =>
   resume(state, { how, running, actor: 'eve@desk' }, now + 1);
 const isMeant = (state: ClusterState, leaving?: string) => mayLeaveOutBlocked(state, newestOperation(state), leaving);
@@ -88,14 +87,7 @@ describe('--skip for a running removal', () => {
   });
 
   test('can skip the drain of a repair while another operation stays Blocked', () => {
-    const failed = {
-      at: 'w-2: kubeadm join',
-      step: 'cluster/demo/machine/w-2/join',
-      phase: 'kubeadm join',
-      error: 'KubeadmFailedError',
-      message: 'it failed',
-      attempts: 3,
-    };
+    const failed = { ...evidence, at: 'w-2: kubeadm join', step: 'cluster/demo/machine/w-2/join', phase: 'kubeadm join' };
     const stuck = blockNewest(removing, failed);
     const drain = { step: removal.id, phase: 'drain' };
     expect(ask(stuck, 'skip')).toMatchObject({
@@ -131,13 +123,7 @@ describe('--skip for a running removal', () => {
   test('--skip applies to a drain that is still running, but not to the removal of infrastructure', () => {
     const drain = { name: 'drain', startedAt: now };
     expect(waitToCut({ phases: [{ name: 'cordon', startedAt: now, endedAt: now }, drain] })).toBe('drain');
-    expect(
-      waitToCut({
-        phases: [
-          { ...drain, endedAt: now },
-          { name: 'infrastructure', startedAt: now },
-        ],
-      }),
-    ).toBeUndefined();
+    const infrastructure = { name: 'infrastructure', startedAt: now };
+    expect(waitToCut({ phases: [{ ...drain, endedAt: now }, infrastructure] })).toBeUndefined();
   });
 });

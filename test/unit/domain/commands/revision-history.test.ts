@@ -2,9 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { chooseUndoTarget, revisionHistory, type Revision } from '../../../../domain/commands/revision-history.ts';
 import { now } from '../support/clusters.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
+import { withControlPlane, withPools } from '../rollout/support/desired-changes.ts';
 
 const { desired } = wholeCluster(3, 2, 'v1.33.13');
-const scaled = { ...desired, machineDeployments: desired.machineDeployments.map((deployment) => ({ ...deployment, replicas: 5 })) };
+const scaled = withPools({ replicas: 5 })(desired);
 const upgraded = withVersion(scaled, 'v1.34.4');
 const fewer = { ...upgraded, controlPlane: { ...upgraded.controlPlane, replicas: 1 } };
 
@@ -38,10 +39,8 @@ describe("the history of a cluster's revisions", () => {
   });
 
   test('shows no secret, and leaves out the oldest revisions if the answer would be too large', () => {
-    const secret = (value: string) => ({
-      ...desired,
-      controlPlane: { ...desired.controlPlane, bootstrap: { ...desired.controlPlane.bootstrap, preKubeadmCommands: [{ ref: value }] } },
-    });
+    const secret = (ref: string) =>
+      withControlPlane({ bootstrap: { ...desired.controlPlane.bootstrap, preKubeadmCommands: [{ ref }] } })(desired);
     expect(
       JSON.stringify(revisionHistory([revision(1, desired), revision(2, secret('secret-1')), revision(3, secret('secret-2'))])),
     ).not.toContain('secret-1');
@@ -74,13 +73,7 @@ describe('choosing the revision that an undo restores', () => {
   });
 
   test('an undo does not go back past a rollout restart unless a revision is named', () => {
-    const restarted = {
-      ...upgraded,
-      machineDeployments: upgraded.machineDeployments.map((deployment) => ({
-        ...deployment,
-        rollout: { ...deployment.rollout, after: now },
-      })),
-    };
+    const restarted = withPools({ rollout: { after: now } })(upgraded);
     const all = [...revisions, revision(5, restarted)];
     const asked = { current: { revision: 5, desired: restarted }, owner: poolOwner };
     expect(chooseUndoTarget(all, asked)).toMatchObject({

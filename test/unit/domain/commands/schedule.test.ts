@@ -3,13 +3,13 @@ import { DEFAULT_BACKUP_SCHEDULE, type BackupSchedule } from '../../../../api/ba
 import { wantedSchedule } from '../../../../domain/backup/wanted-schedule.ts';
 import { schedule as scheduleCommand } from '../../../../domain/commands/schedule.ts';
 import type { ScheduleRequest } from '../../../../domain/backup/backup-view.ts';
-import { apply as applyCommand } from '../../../../domain/commands/apply.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { sayingsOf, standingOf } from '../../../../domain/state/standing.ts';
 import { recovering, running } from '../recovery/recoveries.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted } from '../support/clusters.ts';
 import type { CommandedSchedule } from '../../../../domain/state/schedules.ts';
+import { applying } from '../support/commands.ts';
 
 const schedule = (cron: string, more: Partial<BackupSchedule> = {}): BackupSchedule => ({
   ...DEFAULT_BACKUP_SCHEDULE,
@@ -73,11 +73,7 @@ describe('a backup schedule that a command has set', () => {
   });
 });
 
-const applying = (state: ClusterState, desired: ClusterState['desired'], force = false) => {
-  const placement = { ...state.identity, host: state.host };
-  return applyCommand(state, { desired, placement, actor: 'ada@laptop', onFailure: 'block', ...(force ? { force } : {}) }, 2);
-};
-const apply = (state: ClusterState, cron: string, force = false) => applying(state, inManifest(plain, cron).desired, force);
+const apply = (state: ClusterState, cron: string, flags = {}) => applying(state, inManifest(plain, cron).desired, flags);
 
 describe('a manifest with a backup schedule', () => {
   test('an apply refuses to overwrite a schedule that a command has set, unless --force is given', () => {
@@ -88,7 +84,7 @@ describe('a manifest with a backup schedule', () => {
         'BackupSchedule often: ada@laptop set another schedule of backups since the last apply (5 * * * *; they differ in cron); --force overrides that',
       ],
     });
-    expect(resultOf(apply(commanded, '7 * * * *', true))).toBe('started');
+    expect(resultOf(apply(commanded, '7 * * * *', { force: true }))).toBe('started');
     expect(resultOf(apply(commanded, '5 * * * *'))).toBe('started');
     expect(resultOf(apply(plain, '7 * * * *'))).toBe('started');
   });

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredControlPlane } from '../../../../api/desired-cluster.ts';
 import { SAFEGUARD_NAMES } from '../../../../api/safeguards.ts';
-import { apply } from '../../../../domain/commands/apply.ts';
 import { describeChange, withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import { planInPlace } from '../../../../domain/rollout/control-plane-rollout.ts';
@@ -10,15 +9,13 @@ import { templateHash } from '../../../../domain/rollout/machine-template.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { accepted, acceptedCluster, desired, now } from '../support/clusters.ts';
 import { finish, running, settle } from '../support/lifecycle.ts';
+import { applying } from '../support/commands.ts';
 
 type Choice = Partial<DesiredControlPlane>;
 
 const choosing = (choice: Choice = {}): DesiredCluster => ({ ...desired(), controlPlane: { ...desired().controlPlane, ...choice } });
-const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
-const applied = (state: ClusterState | undefined, manifest: DesiredCluster) =>
-  apply(state, { desired: manifest, placement, actor: 'ada', onFailure: 'block' }, now);
 const changesOf = (state: ClusterState, choice: Choice) =>
-  compareDesired(state.desired, accepted(applied(state, choosing(choice))).desired).map(describeChange);
+  compareDesired(state.desired, accepted(applying(state, choosing(choice))).desired).map(describeChange);
 
 function atRest(specification: DesiredCluster): ClusterState {
   const state = acceptedCluster();
@@ -38,19 +35,19 @@ const ownEncryption: Choice = {
 
 describe('safeguards', () => {
   test('a new cluster gets all that its manifest does not switch off', () => {
-    const { controlPlane } = accepted(applied(undefined, choosing({ safeguards: { auditLog: false } }))).desired;
+    const { controlPlane } = accepted(applying(undefined, choosing({ safeguards: { auditLog: false } }))).desired;
     expect(Object.keys(controlPlane.safeguards ?? {})).toEqual(SAFEGUARD_NAMES.filter((name) => name !== 'auditLog'));
     expect(controlPlane.secretsKey).toBe(1);
   });
 
   test('with all switched off, a new cluster equals one of a release without them', () => {
     const safeguards = Object.fromEntries(SAFEGUARD_NAMES.map((name) => [name, false]));
-    expect(accepted(applied(undefined, choosing({ safeguards }))).desired).toStrictEqual(desired());
+    expect(accepted(applying(undefined, choosing({ safeguards }))).desired).toStrictEqual(desired());
   });
 
   test.for([older, newer])('an existing cluster keeps what it has, also when it grows', (state) => {
-    expect(applied(state, desired())).toMatchObject({ action: 'accept', state: { desired: state.desired, revision: 1 } });
-    const grown = accepted(applied(state, desired(3, 5))).desired;
+    expect(applying(state, desired())).toMatchObject({ action: 'accept', state: { desired: state.desired, revision: 1 } });
+    const grown = accepted(applying(state, desired(3, 5))).desired;
     expect(state.machines.map((machine) => templateHash(grown, machine))).toEqual(state.machines.map(({ template }) => template));
   });
 
@@ -71,22 +68,22 @@ describe('the encryption of Secrets', () => {
     ['another configuration over it', newer, ownEncryption, /would replace the keys/],
     ['a new key together with new control planes', newer, { safeguards: { auditLog: false }, secretsKey: 2 }, /cannot change while/],
   ])('refuses %s', ([, state, choice, reason]) => {
-    expect(applied(state, choosing(choice))).toMatchObject({ action: 'refuse', reasons: [expect.stringMatching(reason)] });
+    expect(applying(state, choosing(choice))).toMatchObject({ action: 'refuse', reasons: [expect.stringMatching(reason)] });
   });
 
   test('is left to a manifest that is created with its own configuration', () => {
-    expect(accepted(applied(undefined, choosing(ownEncryption))).desired.controlPlane).not.toHaveProperty('secretsKey');
+    expect(accepted(applying(undefined, choosing(ownEncryption))).desired.controlPlane).not.toHaveProperty('secretsKey');
   });
 
   test('begins on an existing cluster only after its control plane was replaced', () => {
-    const replacing = accepted(applied(older, choosing({ safeguards: { secretsEncryption: true }, secretsKey: 0 })));
+    const replacing = accepted(applying(older, choosing({ safeguards: { secretsEncryption: true }, secretsKey: 0 })));
     expect(planInPlace(replacing, undefined).start).toEqual([]);
-    expect(applied(replacing, choosing({ secretsKey: 1 })).action).toBe('refuse');
-    expect(applied(atRest(replacing.desired), choosing({ secretsKey: 1 })).action).toBe('accept');
+    expect(applying(replacing, choosing({ secretsKey: 1 })).action).toBe('refuse');
+    expect(applying(atRest(replacing.desired), choosing({ secretsKey: 1 })).action).toBe('accept');
   });
 
   test('a new key is one step and replaces no Machine; taking it back half-way is a step too', () => {
-    const rotating = accepted(applied(newer, choosing({ secretsKey: 2 })));
+    const rotating = accepted(applying(newer, choosing({ secretsKey: 2 })));
     expect(running(settle(rotating, now))).toMatchObject([{ kind: 'RotateSecretsKey', brings: '2' }]);
     expect(finish(rotating).machines).toEqual(newer.machines);
     expect(planInPlace(withDesired(rotating, newer.desired), undefined).start).toMatchObject([{ kind: 'RotateSecretsKey', brings: '1' }]);
@@ -95,7 +92,7 @@ describe('the encryption of Secrets', () => {
 
 test('a ClusterResourceSet that is added to a cluster is applied, and replaces no Machine', () => {
   const set = { name: 'tenant-red', strategy: 'Reconcile', resources: [] } as const;
-  const adding = accepted(applied(older, { ...desired(), resourceSets: [set] }));
+  const adding = accepted(applying(older, { ...desired(), resourceSets: [set] }));
   expect(running(settle(adding, now))).toMatchObject([{ kind: 'InstallAddons' }]);
   expect(finish(adding)).toMatchObject({ addonsReady: true, machines: older.machines });
 });

@@ -4,8 +4,10 @@ import { undo, type UndoRequest, type UndoTarget } from '../../../../domain/comm
 import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { accepted, now } from '../support/clusters.ts';
+import { firstPool, withOperations, accepted, now } from '../support/clusters.ts';
 import { controlPlaneOwner, poolOwner, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
+import { inPhase } from '../support/newest-operation.ts';
+import { withControlPlane, image, withPools } from '../rollout/support/desired-changes.ts';
 
 const decide = (state: ClusterState, request: Omit<UndoRequest, 'actor'>) => undo(state, { ...request, actor: 'ada@laptop' }, now);
 
@@ -34,16 +36,12 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     ['are refused when all Machines are replaced', replaced(3), 'refused'],
   ])('%s', (_when, state, outcome) => {
     expect(resultOf(decide(state, { target: before }))).toBe(outcome);
-    const operations = state.operations.map((operation) =>
-      operation.phase === 'Running' ? { ...operation, phase: 'Blocked' as const } : operation,
-    );
-    expect(resultOf(resume({ ...state, operations }, { how: 'abort', actor: 'ada@laptop' }, now))).toBe(outcome);
+    expect(resultOf(resume(inPhase(state, 'Blocked'), { how: 'abort', actor: 'ada@laptop' }, now))).toBe(outcome);
   });
 
   test('after the point of no return, the refusal lists what is still possible and names the snapshot', () => {
     const state = replaced(3);
-    const operations = state.operations.map((operation) => ({ ...operation, snapshot: 'demo-20261120-120000' }));
-    const decision = decide({ ...state, operations }, { target: before });
+    const decision = decide(withOperations(state, { snapshot: 'demo-20261120-120000' }), { target: before });
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     const text = decision.reasons.join('\n');
     for (const part of [
@@ -87,13 +85,8 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
 });
 
 describe('what an undo changes', () => {
-  const [pool] = whole.desired.machineDeployments;
-  if (pool === undefined) throw new Error('the sample has no pool');
-  const images = {
-    ...whole.desired,
-    machineDeployments: [{ ...pool, replicas: 5, maxInFlight: 1, infrastructure: { ...pool.infrastructure, customImage: 'other:1' } }],
-  };
-  const changed = rollTo(whole, images);
+  const pool = firstPool(whole.desired);
+  const changed = rollTo(whole, withPools({ replicas: 5, maxInFlight: 1, ...image('other:1') })(whole.desired));
 
   test('an undo of one pool restores its template, not its replicas or repair settings', () => {
     const undone = accepted(decide(changed, { owner: poolOwner, target: before }));
@@ -106,10 +99,7 @@ describe('what an undo changes', () => {
   test('an undo of the control plane restores its template, not its repair settings', () => {
     const remediation = { maxRetry: 3 };
     const { controlPlane } = whole.desired;
-    const repaired = rollTo(whole, {
-      ...whole.desired,
-      controlPlane: { ...controlPlane, remediation, infrastructure: { ...controlPlane.infrastructure, customImage: 'other:1' } },
-    });
+    const repaired = rollTo(whole, withControlPlane({ remediation, ...image('other:1') })(whole.desired));
     const undone = accepted(decide(repaired, { owner: controlPlaneOwner, target: before }));
     expect(undone.desired.controlPlane).toEqual({ ...controlPlane, remediation });
   });

@@ -18,36 +18,18 @@ const numbered = (index: number): DrainPod => pod({ name: `web-${index}`, uid: `
 
 describe('what a drain does with a Pod', () => {
   type Row = readonly [string, DrainPod, Readonly<Record<'answers' | 'silent' | 'lost', PodDecision['action']>>];
+  const evicted = { answers: 'evict', silent: 'evict', lost: 'delete' } as const;
+  const left = { answers: 'leave', silent: 'leave', lost: 'leave' } as const;
   const rows: readonly Row[] = [
-    ["a ReplicaSet's Pod is evicted, or deleted if its Node is lost", web, { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    [
-      "a DaemonSet's Pod stays",
-      pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }),
-      { answers: 'leave', silent: 'leave', lost: 'leave' },
-    ],
-    [
-      'a static Pod stays',
-      pod({ mirror: true, controller: { kind: 'Node', name: 'w-1' } }),
-      { answers: 'leave', silent: 'leave', lost: 'leave' },
-    ],
-    [
-      'a Pod with an emptyDir is evicted, or deleted if its Node is lost',
-      pod({ emptyDir: true }),
-      { answers: 'evict', silent: 'evict', lost: 'delete' },
-    ],
-    ['a Pod without a controller is evicted, or deleted if its Node is lost', bare, { answers: 'evict', silent: 'evict', lost: 'delete' }],
-    [
-      'a Pending Pod is evicted, or deleted if its Node is lost',
-      pod({ phase: 'Pending' }),
-      { answers: 'evict', silent: 'evict', lost: 'delete' },
-    ],
-    [
-      'a Pod in the phase Unknown is evicted, or deleted if its Node is lost',
-      pod({ phase: 'Unknown' }),
-      { answers: 'evict', silent: 'evict', lost: 'delete' },
-    ],
-    ['a Pod that has succeeded stays', pod({ phase: 'Succeeded' }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
-    ['a Pod that has failed stays', pod({ phase: 'Failed' }), { answers: 'leave', silent: 'leave', lost: 'leave' }],
+    ["a ReplicaSet's Pod is evicted, or deleted if its Node is lost", web, evicted],
+    ["a DaemonSet's Pod stays", pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }), left],
+    ['a static Pod stays', pod({ mirror: true, controller: { kind: 'Node', name: 'w-1' } }), left],
+    ['a Pod with an emptyDir is evicted, or deleted if its Node is lost', pod({ emptyDir: true }), evicted],
+    ['a Pod without a controller is evicted, or deleted if its Node is lost', bare, evicted],
+    ['a Pending Pod is evicted, or deleted if its Node is lost', pod({ phase: 'Pending' }), evicted],
+    ['a Pod in the phase Unknown is evicted, or deleted if its Node is lost', pod({ phase: 'Unknown' }), evicted],
+    ['a Pod that has succeeded stays', pod({ phase: 'Succeeded' }), left],
+    ['a Pod that has failed stays', pod({ phase: 'Failed' }), left],
     [
       'a terminating Pod is waited for only while its kubelet answers',
       pod({ deletingSince: 1000 }),

@@ -3,21 +3,18 @@ import { describe, expect, test } from 'vitest';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { agreedOnResume } from '../../../../domain/commands/apply.ts';
 import { changeDesired } from '../../../../domain/commands/change-cluster.ts';
-import { replace } from '../../../../domain/commands/replace.ts';
 import type { Observed } from '../../../../domain/state/observation.ts';
 import { nothingObserved, type PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { projectFacts } from '../../../../domain/plan/project-facts.ts';
-import type { Owner } from '../../../../domain/state/owner.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
-import { restart } from '../../../../domain/commands/restart.ts';
-import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { planChanged, compareOrders, describeAgreed, orderOf } from '../../../../domain/plan/agreed-plan.ts';
 import { wantedPublished } from '../../../../domain/rollout/published.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
-import { withVersion } from '../rollout/support/rolling.ts';
-import { accepted, clusterWith, machine, now } from '../support/clusters.ts';
+import { controlPlaneOwner, poolOwner, withVersion } from '../rollout/support/rolling.ts';
+import { withMachine, withOperations, clusterWith, machine, now } from '../support/clusters.ts';
 import { howMany } from '../../../how-many.ts';
-import { blockNewest, followNewest, projectNewest } from '../support/newest-operation.ts';
+import { newestOperation, blockNewest, followNewest, projectNewest } from '../support/newest-operation.ts';
+import { withOperation } from '../../../../domain/state/update-state.ts';
+import { rolloutPaused, restarted, scaled, replaced } from '../support/commands.ts';
 
 const names = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];
 
@@ -25,8 +22,7 @@ const names = ['cp-1', 'cp-2', 'cp-3', 'w-1', 'w-2'];
 function upgrading(): ClusterState {
   const old = names.map((name) => machine(name, 'Running', { version: 'v1.33.13', createdAt: now }));
   const state = clusterWith(old, { addonsReady: true, phase: 'Provisioned' });
-  const succeeded = { ...state, operations: state.operations.map((operation) => ({ ...operation, phase: 'Succeeded' as const })) };
-  const before = { ...succeeded, desired: withVersion(state.desired, 'v1.33.13') };
+  const before = { ...withOperations(state, { phase: 'Succeeded' }), desired: withVersion(state.desired, 'v1.33.13') };
   const upgrade = { verb: 'apply', desired: withVersion(state.desired, 'v1.34.4') } as const;
   return changeDesired(before, upgrade, { actor: 'ada', onFailure: 'block', changes: [], now });
 }
@@ -69,10 +65,7 @@ const uploading = [{ kind: 'UploadConfig', brings: 'x', reasons: [] }] as const;
 const agreedTo = (): ClusterState => {
   const state = upgrading();
   const plan = orderOf(state.desired, projectNewest(state, healthyFacts(state)).steps);
-  return {
-    ...state,
-    operations: state.operations.map((each) => (each === currentOperation(state) ? { ...each, plan: { ...plan, checked: true } } : each)),
-  };
+  return withOperation(state, { ...newestOperation(state), plan: { ...plan, checked: true } });
 };
 const followed = (state: ClusterState, start: Parameters<typeof followNewest>[1]): ClusterState => {
   const result = followNewest(state, start);
@@ -83,12 +76,6 @@ const agreedOf = ({ operations }: ClusterState) => operations.findLast(({ plan }
 const left = (state: ClusterState, lane: string) =>
   agreedOf(state)?.plan?.lanes[lane]?.filter(({ kind }) => kind === 'RemoveMachine').length;
 
-const pool = { role: 'worker', name: 'demo-md-0' } as const;
-const controlPlane = { role: 'control-plane', name: 'demo-control-plane' } as const;
-const scaled = (state: ClusterState, owner: Owner, replicas: number): ClusterState =>
-  accepted(scale(state, { owner, replicas, actor: 'grace' }, now));
-const restarted = (state: ClusterState, owner: Owner): ClusterState => accepted(restart(state, { owner, actor: 'grace' }, now + 1));
-const replaced = (state: ClusterState, name: string): ClusterState => accepted(replace(state, { machine: name, actor: 'grace' }, now));
 /** An upgrade in progress: the new control plane cp-4 has joined, and an old one has yet to be removed. */
 const underWay = (): ClusterState => newcomer(followed(agreedTo(), uploading), 'cp-4');
 /** Adds a control-plane Machine made from the current template. */
@@ -192,24 +179,10 @@ describe('the order of a plan', () => {
   });
 
   test('a plan that the user has confirmed is followed step by step, and any other step is stopped', () => {
-    const state = upgrading();
-    const { steps } = projectNewest(state, healthyFacts(state));
-    const agreed: ClusterState = {
-      ...state,
-      operations: state.operations.map((each) =>
-        each === currentOperation(state) ? { ...each, plan: orderOf(state.desired, steps) } : each,
-      ),
-    };
-    const upload = steps.find(({ kind }) => kind === 'UploadConfig');
-    expect(upload).toBeDefined();
-    const first = followNewest(agreed, [{ kind: 'UploadConfig', brings: 'x', reasons: [] }]);
-    expect(first.action).toBe('follow');
-    expect(followNewest(agreed, [{ kind: 'RemoveMachine', machine: 'cp-1', reasons: [] }])).toMatchObject({ action: 'stop' });
-    const repaired = {
-      ...agreed,
-      machines: agreed.machines.map((each) => (each.name === 'cp-1' ? { ...each, deletion: { actor: 'ada', at: now } } : each)),
-    };
-    expect(followNewest(repaired, [{ kind: 'RemoveMachine', machine: 'cp-1', reasons: [] }]).action).toBe('follow');
+    const agreed = agreedTo();
+    expect(followNewest(agreed, uploading).action).toBe('follow');
+    expect(followNewest(agreed, removalOf('cp-1')).action).toBe('stop');
+    expect(followNewest(withMachine(agreed, 'cp-1', { deletion: { actor: 'ada', at: now } }), removalOf('cp-1')).action).toBe('follow');
   });
 
   describe('a plan that the user has confirmed, while another operation begins', () => {
@@ -240,12 +213,12 @@ describe('the order of a plan', () => {
 
     describe('a plan that the user has confirmed, and commands that leave the templates unchanged', () => {
       test.each([
-        ['a pool is scaled', () => scaled(underWay(), pool, 5)],
-        ['the control plane is scaled', () => scaled(underWay(), controlPlane, 5)],
-        ['a pool is restarted', () => restarted(underWay(), pool)],
+        ['a pool is scaled', () => scaled(underWay(), poolOwner, 5)],
+        ['the control plane is scaled', () => scaled(underWay(), controlPlaneOwner, 5)],
+        ['a pool is restarted', () => restarted(underWay(), poolOwner)],
         [
           'a scale that was stopped is asked for again',
-          () => scaled(blockNewest(scaled(underWay(), pool, 5), { at: 'w-1', error: 'E', message: 'm', attempts: 1 }), pool, 5),
+          () => scaled(blockNewest(scaled(underWay(), poolOwner, 5), { at: 'w-1', error: 'E', message: 'm', attempts: 1 }), poolOwner, 5),
         ],
       ])('when %s, the next step must still be the confirmed one', (_what, state) => {
         expect(followNewest(state(), [{ kind: 'UpgradeAddons', reasons: [] }])).toMatchObject({
@@ -256,12 +229,12 @@ describe('the order of a plan', () => {
       });
 
       test('a restart counts as confirming the removal of all Machines that it restarts', () => {
-        const state = restarted(underWay(), controlPlane);
+        const state = restarted(underWay(), controlPlaneOwner);
         expect(left(followed(state, removalOf('cp-4')), 'kubeadmcontrolplane/demo-control-plane')).toBe(3);
       });
 
       test("a scale during a paused rollout follows its own plan, not the rollout's", () => {
-        const paused = accepted(pauseRollout(underWay(), { owner: controlPlane, paused: true, actor: 'ada' }, now));
+        const paused = rolloutPaused(underWay(), controlPlaneOwner);
         const upload = { ...paused, operations: agreedTo().operations };
         expect(followNewest(upload, removalOf('cp-1')).action).toBe('follow');
         expect(followNewest({ ...underWay(), operations: agreedTo().operations }, removalOf('cp-1')).action).toBe('stop');
@@ -275,7 +248,7 @@ describe('the order of a plan', () => {
 
     test('a finished plan binds no later operation, and an apply that resumes a Blocked one must follow its plan like --retry', () => {
       const state = agreedTo();
-      const done = { ...state, operations: state.operations.map((each) => ({ ...each, phase: 'Succeeded' as const })) };
+      const done = withOperations(state, { phase: 'Succeeded' });
       expect(currentOperation(replaced(done, 'w-1'))?.plan).toBeUndefined();
       expect(agreedOnResume(currentOperation(blockNewest(state, { at: 'w-1', error: 'E', message: 'm', attempts: 1 })))).toEqual(
         currentOperation(state)?.plan,

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { defined } from '../../../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
-import { markToGo, replace } from '../../../../domain/commands/replace.ts';
+import { markToGo } from '../../../../domain/commands/replace.ts';
 import type { Machine, MachinePhase } from '../../../../domain/state/machine.ts';
 import type { OperationVerb } from '../../../../domain/state/operation.ts';
 import { nameMissingMachines } from '../../../../domain/plan/name-machines.ts';
@@ -12,8 +12,11 @@ import { replicasToName } from '../../../../domain/plan/beside-blocked.ts';
 import type { Step, StepKind } from '../../../../domain/state/step.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { accepted, machine, now, step } from '../support/clusters.ts';
+import { without, withMachine, countingUids, firstPool, accepted, machine, now, step } from '../support/clusters.ts';
 import { madeFrom, rollTo, wholeCluster } from '../rollout/support/rolling.ts';
+import { replacing, actor } from '../support/commands.ts';
+import { starts } from '../support/steps.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 const deletion = { actor: 'ada', at: now };
 const bad = { kubeletExtraArgs: { 'max-pods': '9' } };
@@ -21,8 +24,7 @@ const bad = { kubeletExtraArgs: { 'max-pods': '9' } };
 /** Three control planes and two pools of three workers, a-1 … and b-1 …. */
 function twoPools(): ClusterState {
   const whole = wholeCluster(3, 0);
-  const [pool] = whole.desired.machineDeployments;
-  if (pool === undefined) throw new Error('the sample has a pool');
+  const pool = firstPool(whole.desired);
   const desired = { ...whole.desired, machineDeployments: ['a', 'b'].map((name) => ({ ...pool, name, replicas: 3 })) };
   const workers = ['a', 'b'].flatMap((owner) => [1, 2, 3].map((index) => machine(`${owner}-${index}`, 'Running', { owner })));
   return { ...whole, desired, machines: madeFrom(desired, [...whole.machines, ...workers]) };
@@ -53,10 +55,6 @@ function blocked(
   return { ...rolling, operations, steps, machines: [...rolling.machines, ...madeFrom(rolling.desired, add)] };
 }
 
-function without(state: ClusterState, ...names: readonly string[]): ClusterState {
-  return { ...state, machines: state.machines.filter(({ name }) => !names.includes(name)) };
-}
-
 function withPhase(state: ClusterState, name: string, phase: MachinePhase): ClusterState {
   return { ...state, machines: [...state.machines, ...madeFrom(state.desired, [machine(name, phase, { owner: name.slice(0, 1) })])] };
 }
@@ -64,36 +62,21 @@ function withPhase(state: ClusterState, name: string, phase: MachinePhase): Clus
 /** A person asks for the Machine's replacement while another operation is Blocked. */
 function ask(state: ClusterState, name: string): ClusterState {
   const { role = 'worker', owner = '' } = state.machines.find((each) => each.name === name) ?? {};
-  return startOperation(markToGo(state, name, deletion), {
-    verb: 'replace',
-    scope: [{ role, name: owner, machine: name }],
-    actor: 'ada',
-    onFailure: 'block',
-    now,
-  });
+  const scope = [{ role, name: owner, machine: name }];
+  return startOperation(markToGo(state, name, deletion), { verb: 'replace', scope, actor, onFailure: 'block', now });
 }
-const replacing = (state: ClusterState, name: string) => replace(state, { machine: name, actor: 'ada' }, now);
 const replaced = (state: ClusterState, name: string): readonly string[] =>
   accepted(replacing(state, name)).operations.map(({ verb, phase }) => `${verb} ${phase}`);
 
-const started = (state: ClusterState): readonly string[] =>
-  planSteps(state, healthyFacts(state.machines)).start.map(({ kind, machine: name }) => `${kind} ${name}`);
-const named = (state: ClusterState): readonly string[] => {
-  let uid = 0;
-  const newUid = (): string =>
-    String((uid += 1))
-      .padStart(10, '0')
-      .padEnd(32, '0');
-  return nameMissingMachines({ desired: replicasToName(state, 'Blocked'), existing: state.machines, newUid }).map(({ owner }) => owner);
-};
+const named = (state: ClusterState): readonly string[] =>
+  nameMissingMachines({ desired: replicasToName(state, 'Blocked'), existing: state.machines, newUid: countingUids() }).map(
+    ({ owner }) => owner,
+  );
 
 describe('repairs beside a Blocked operation', () => {
   const canary = blocked();
   const drain = blocked({ rolls: [], add: [], verb: 'scale', steps: [{ kind: 'RemoveMachine', machine: 'a-3' }] });
-  const draining = {
-    ...drain,
-    machines: drain.machines.map((each) => (each.name === 'a-3' ? { ...each, phase: 'Deleting' as const } : each)),
-  };
+  const draining = withMachine(drain, 'a-3', { phase: 'Deleting' });
   const both = blocked({ rolls: ['a', 'b'] });
   const stuckMember = blocked({ steps: [{ kind: 'JoinControlPlane', machine: 'cp-3' }] });
 
@@ -177,17 +160,13 @@ describe('repairs beside a Blocked operation', () => {
     },
   ];
   test.each(rows)('$name', ({ state, start = [], names = [] }) => {
-    expect(started(state)).toEqual(start);
+    expect(starts(state)).toEqual(start);
     expect(named(state)).toEqual(names);
   });
 
   test('does not repair a pool that the Blocked operation is scaling up', () => {
-    const { desired } = canary;
-    const grown = {
-      ...canary,
-      desired: { ...desired, machineDeployments: desired.machineDeployments.map((pool) => ({ ...pool, replicas: 5 })) },
-    };
-    expect(started(withPhase(grown, 'b-7', 'Provisioned'))).toEqual([]);
+    const grown = { ...canary, desired: withPools({ replicas: 5 })(canary.desired) };
+    expect(starts(withPhase(grown, 'b-7', 'Provisioned'))).toEqual([]);
     expect(named(grown)).toEqual([]);
     expect(named(without(grown, 'b-1'))).toEqual(['b']);
   });

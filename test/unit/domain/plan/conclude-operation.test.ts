@@ -4,7 +4,7 @@ import { currentOperation, type ClusterPhase, type ClusterState } from '../../..
 import type { OnFailure, OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
 import type { StepPlan } from '../../../../domain/plan/step-plan.ts';
 import type { Step } from '../../../../domain/state/step.ts';
-import { clusterWith, machine, now, step } from '../support/clusters.ts';
+import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { newestOperation } from '../support/newest-operation.ts';
 
 const later = now + 60_000;
@@ -20,87 +20,30 @@ type Before = {
   readonly plan?: StepPlan;
 };
 
-function conclude({ verb = 'create', phase, onFailure = 'block', steps = [], plan = waiting }: Before): {
-  readonly before: ClusterState;
-  readonly after: ClusterState;
-} {
-  const state = clusterWith([machine('cp-1')], { steps });
-  const before = {
-    ...state,
-    phase: verb === 'delete' || phase === 'Undoing' ? ('Deleting' as const) : state.phase,
-    operations: state.operations.map((operation) => ({ ...operation, verb, phase, onFailure })),
-  };
+function conclude({ verb = 'create', phase, onFailure = 'block', steps = [], plan = waiting }: Before) {
+  const state = withOperations(clusterWith([machine('cp-1')], { steps }), { verb, phase, onFailure });
+  const before: ClusterState = verb === 'delete' || phase === 'Undoing' ? { ...state, phase: 'Deleting' } : state;
   return { before, after: concludeOperation(before, newestOperation(before).id, plan, later) };
 }
 
 describe('when an operation changes its phase', () => {
-  type Row = {
-    readonly name: string;
-    readonly before: Before;
-    readonly to: OperationPhase;
-    readonly cluster: ClusterPhase;
-    readonly ends: boolean;
-  };
-  const rows: readonly Row[] = [
-    {
-      name: 'a create whose plan is finished',
-      before: { phase: 'Running', plan: finished },
-      to: 'Succeeded',
-      cluster: 'Provisioned',
-      ends: true,
-    },
-    {
-      name: 'an adoption whose plan is finished',
-      before: { verb: 'adopt', phase: 'Running', plan: finished },
-      to: 'Succeeded',
-      cluster: 'Provisioned',
-      ends: true,
-    },
-    {
-      name: 'a delete whose plan is finished',
-      before: { verb: 'delete', phase: 'Running', plan: finished },
-      to: 'Succeeded',
-      cluster: 'Deleting',
-      ends: true,
-    },
-    { name: 'an undo whose plan is finished', before: { phase: 'Undoing', plan: finished }, to: 'Undone', cluster: 'Deleting', ends: true },
-    {
-      name: 'a Blocked create with on-failure undo',
-      before: { phase: 'Blocked', onFailure: 'undo' },
-      to: 'Undoing',
-      cluster: 'Deleting',
-      ends: false,
-    },
-    {
-      name: 'a Blocked create with on-failure retain',
-      before: { phase: 'Blocked', onFailure: 'retain' },
-      to: 'Failed',
-      cluster: 'Failed',
-      ends: true,
-    },
-    {
-      name: 'a cancelled create whose steps have all ended',
-      before: { phase: 'Cancelling' },
-      to: 'Cancelled',
-      cluster: 'Provisioning',
-      ends: true,
-    },
-    {
-      name: 'a cancelled create with on-failure undo',
-      before: { phase: 'Cancelling', onFailure: 'undo' },
-      to: 'Undoing',
-      cluster: 'Deleting',
-      ends: false,
-    },
-    {
-      name: 'a cancelled adoption, even with on-failure undo',
-      before: { verb: 'adopt', phase: 'Cancelling', onFailure: 'undo' },
-      to: 'Cancelled',
-      cluster: 'Provisioning',
-      ends: true,
-    },
-  ];
-  test.each(rows)('$name becomes $to', ({ before, to, cluster, ends }) => {
+  test.each<readonly [name: string, to: OperationPhase, before: Before, cluster: ClusterPhase, ends: boolean]>([
+    ['a create whose plan is finished', 'Succeeded', { phase: 'Running', plan: finished }, 'Provisioned', true],
+    ['an adoption whose plan is finished', 'Succeeded', { verb: 'adopt', phase: 'Running', plan: finished }, 'Provisioned', true],
+    ['a delete whose plan is finished', 'Succeeded', { verb: 'delete', phase: 'Running', plan: finished }, 'Deleting', true],
+    ['an undo whose plan is finished', 'Undone', { phase: 'Undoing', plan: finished }, 'Deleting', true],
+    ['a Blocked create with on-failure undo', 'Undoing', { phase: 'Blocked', onFailure: 'undo' }, 'Deleting', false],
+    ['a Blocked create with on-failure retain', 'Failed', { phase: 'Blocked', onFailure: 'retain' }, 'Failed', true],
+    ['a cancelled create whose steps have all ended', 'Cancelled', { phase: 'Cancelling' }, 'Provisioning', true],
+    ['a cancelled create with on-failure undo', 'Undoing', { phase: 'Cancelling', onFailure: 'undo' }, 'Deleting', false],
+    [
+      'a cancelled adoption with on-failure undo',
+      'Cancelled',
+      { verb: 'adopt', phase: 'Cancelling', onFailure: 'undo' },
+      'Provisioning',
+      true,
+    ],
+  ])('%s becomes %s', (_name, to, before, cluster, ends) => {
     const { after } = conclude(before);
     expect(currentOperation(after)).toMatchObject({ phase: to });
     expect(currentOperation(after)?.endedAt).toBe(ends ? later : undefined);

@@ -3,6 +3,7 @@ import { findDrift } from '../../../../domain/plan/find-drift.ts';
 import { findNodeDrift } from '../../../../domain/node/node-drift.ts';
 import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { clusterWith, machine, now } from '../support/clusters.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 const names = ['cp-1', 'w-1'];
 const state = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')]);
@@ -53,11 +54,9 @@ test.each([
 });
 
 test('a missing label and a removed taint of a Node are drift that Slipway repairs with kubectl', () => {
-  const [deployment] = state.desired.machineDeployments;
-  if (deployment === undefined) throw new Error('no MachineDeployment');
   const labels = { 'node.cluster.x-k8s.io/disk': 'ssd', 'node-role.kubernetes.io/worker': '' };
   const taints = [{ key: 'dedicated', value: 'db', effect: 'NoSchedule', propagation: 'Always' }] as const;
-  const desired = { ...state.desired, machineDeployments: [{ ...deployment, machineMetadata: { labels, annotations: {} }, taints }] };
+  const desired = withPools({ machineMetadata: { labels, annotations: {} }, taints })(state.desired);
   const found = { name: 'w-1', labels: { 'node-role.kubernetes.io/worker': '' }, annotations: {}, taints: [] };
   expect(findNodeDrift(desired, state.machines, [found])).toMatchObject([
     {

@@ -5,21 +5,14 @@ import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { createMachines } from '../../../../domain/plan/lifecycle.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { clusterWith, desired, machine } from '../support/clusters.ts';
+import { withOperations, clusterWith, machine } from '../support/clusters.ts';
 import { newestOperation } from '../support/newest-operation.ts';
+import { withMember } from '../support/steps.ts';
 
 const machines = [machine('cp-1', 'Running'), machine('cp-2', 'Pending'), machine('cp-3', 'Pending'), machine('w-1', 'Pending')];
-const growing = (verb: OperationVerb): ClusterState => {
-  const state = clusterWith(machines, { desired: desired(3, 1) });
-  return { ...state, operations: state.operations.map((operation) => ({ ...operation, verb })) };
-};
+const growing = (verb: OperationVerb): ClusterState => withOperations(clusterWith(machines), { verb });
 const well = healthyFacts(machines);
-const withAlarm: PlanFacts = {
-  ...well,
-  etcd: well.etcd.known
-    ? { ...well.etcd, value: well.etcd.value.map((member) => ({ ...member, healthy: false, alarms: ['NOSPACE'] })) }
-    : well.etcd,
-};
+const withAlarm = withMember(well, 'cp-1', { healthy: false, alarms: ['NOSPACE'] });
 const made = (state: ClusterState, facts?: PlanFacts) =>
   createMachines(state, newestOperation(state), facts).flatMap(({ start }) => start.map(({ machine: name }) => name));
 

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nameMissingMachines, nameSuffix } from '../../../../domain/plan/name-machines.ts';
 import { desired, machine } from '../support/clusters.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 /** Generates UUIDs like a workflow: the same sequence for the same seed. */
 function uuids(seed: number): () => string {
@@ -100,11 +101,7 @@ describe('naming new Machines', () => {
 
     test('a worker gets the failure domain of its MachineDeployment, and none if the cluster has none', () => {
       const plain = desired(1, 1);
-      const placed = {
-        ...plain,
-        failureDomains,
-        machineDeployments: plain.machineDeployments.map((deployment) => ({ ...deployment, failureDomain: 'workers' })),
-      };
+      const placed = withPools({ failureDomain: 'workers' })({ ...plain, failureDomains });
       const named = nameMissingMachines({ desired: placed, existing: [], newUid: uuids(1) });
       expect(named.map(({ failureDomain }) => failureDomain)).toEqual(['a', 'workers']);
       expect(nameMissingMachines({ desired: plain, existing: [], newUid: uuids(1) }).every((one) => !('failureDomain' in one))).toBe(true);

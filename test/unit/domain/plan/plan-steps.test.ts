@@ -1,31 +1,36 @@
 import { describe, expect, test } from 'vitest';
 import { remediate } from '../../../../domain/commands/remediate.ts';
-import { replace } from '../../../../domain/commands/replace.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
-import { accepted, acceptedCluster, clusterWith, desired, machine, now, step } from '../support/clusters.ts';
+import { withOperations, machinesIn, accepted, acceptedCluster, clusterWith, desired, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
+import type { Step, StepKind } from '../../../../domain/state/step.ts';
+import { starts } from '../support/steps.ts';
+import { replaced } from '../support/commands.ts';
 
 type Row = {
   readonly name: string;
   readonly state: ClusterState;
-  readonly action: 'start' | 'wait' | 'finished';
+  /** Expected action, if it is not 'start'. */
+  readonly action?: 'wait' | 'finished';
   /** Expected steps, as "Kind machine: reason". */
   readonly start?: readonly string[];
   /** Expected waits, as "subject: reason". */
   readonly waiting?: readonly string[];
 };
 
-function inPhase(state: ClusterState, phase: OperationPhase, verb: OperationVerb = 'create'): ClusterState {
-  return { ...state, operations: state.operations.map((operation) => ({ ...operation, phase, verb })) };
-}
+/** A cluster during its create, with Machines in these phases, and with these steps. */
+const creating = (phases: Parameters<typeof machinesIn>[0], ...steps: readonly Step[]) => clusterWith(machinesIn(phases), { steps });
+const withAddons = (...of: Parameters<typeof creating>): ClusterState => ({ ...creating(...of), addonsReady: true });
+const inPhase = (state: ClusterState, phase: OperationPhase, verb: OperationVerb = 'create') => withOperations(state, { phase, verb });
+const on = (name: string, kind: StepKind, state: Step['state'] = 'Running') => step(kind, { machine: name, state });
 
 const sideBySide = 'Machines are provisioned side by side';
 const noTurn = 'a step that changes no etcd membership need not wait';
-const prepared = (name: string) => step('PrepareControlPlane', { machine: name, state: 'Done' });
+const prepared = (name: string) => on(name, 'PrepareControlPlane', 'Done');
 const joinsFirst = (name: string) => `${name} goes first: one membership change at a time`;
 const noApi = 'the control plane is not initialized yet';
 const unready = 'its Node has not been Ready yet';
@@ -34,7 +39,6 @@ const rows: readonly Row[] = [
   {
     name: 'only the infrastructure step starts until the infrastructure exists',
     state: acceptedCluster({ controlPlanes: 3, workers: 2 }),
-    action: 'start',
     start: ['EnsureInfrastructure: network, endpoint and secrets come first'],
   },
   {
@@ -45,63 +49,43 @@ const rows: readonly Row[] = [
   },
   {
     name: 'all Machines are provisioned at once',
-    state: clusterWith([machine('cp-1'), machine('cp-2'), machine('cp-3'), machine('w-1')]),
-    action: 'start',
+    state: creating({ 'cp-1': 'Pending', 'cp-2': 'Pending', 'cp-3': 'Pending', 'w-1': 'Pending' }),
     start: ['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => `ProvisionMachine ${name}: ${sideBySide}`),
   },
   {
     name: 'a Machine whose provisioning was interrupted is provisioned again',
-    state: clusterWith([machine('cp-1', 'Provisioning')], {
-      steps: [step('ProvisionMachine', { machine: 'cp-1', state: 'Cancelled' })],
-    }),
-    action: 'start',
+    state: creating({ 'cp-1': 'Provisioning' }, on('cp-1', 'ProvisionMachine', 'Cancelled')),
     start: [`ProvisionMachine cp-1: ${sideBySide}`],
   },
   {
     name: 'the first provisioned control-plane Machine runs kubeadm init, and the others wait',
-    state: clusterWith([machine('cp-1', 'Provisioned'), machine('cp-2', 'Provisioned'), machine('w-1', 'Provisioned')]),
-    action: 'start',
+    state: creating({ 'cp-1': 'Provisioned', 'cp-2': 'Provisioned', 'w-1': 'Provisioned' }),
     start: ['InitControlPlane cp-1: the first control-plane Machine starts the cluster'],
     waiting: [`cp-2: ${joinsFirst('cp-1')}`, `w-1: ${noApi}`],
   },
   {
     name: 'whichever control-plane Machine is provisioned first runs kubeadm init, without waiting for a slow one',
-    state: clusterWith([machine('cp-1', 'Provisioning'), machine('cp-2', 'Provisioned')], {
-      steps: [step('ProvisionMachine', { machine: 'cp-1' })],
-    }),
-    action: 'start',
+    state: creating({ 'cp-1': 'Provisioning', 'cp-2': 'Provisioned' }, on('cp-1', 'ProvisionMachine')),
     start: ['InitControlPlane cp-2: the first control-plane Machine starts the cluster'],
   },
   {
     name: 'while kubeadm init runs, no other Machine joins or initializes',
-    state: clusterWith([machine('cp-1', 'Bootstrapping'), machine('cp-2', 'Provisioned'), machine('w-1', 'Provisioned')], {
-      steps: [step('InitControlPlane', { machine: 'cp-1' })],
-    }),
+    state: creating({ 'cp-1': 'Bootstrapping', 'cp-2': 'Provisioned', 'w-1': 'Provisioned' }, on('cp-1', 'InitControlPlane')),
     action: 'wait',
     waiting: ['cp-1: cluster/demo/machine/cp-1/init is running', `cp-2: ${joinsFirst('cp-1')}`, `w-1: ${noApi}`],
   },
   {
     name: 'a Blocked kubeadm init is retried on the same Machine, not on another',
-    state: clusterWith([machine('cp-1', 'Provisioned'), machine('cp-2', 'Bootstrapping')], {
-      steps: [step('InitControlPlane', { machine: 'cp-2', state: 'Blocked' })],
-    }),
-    action: 'start',
+    state: creating({ 'cp-1': 'Provisioned', 'cp-2': 'Bootstrapping' }, on('cp-2', 'InitControlPlane', 'Blocked')),
     start: ['InitControlPlane cp-2: the first control-plane Machine starts the cluster'],
     waiting: [`cp-1: ${joinsFirst('cp-2')}`],
   },
   {
     name: 'once the API answers, the add-ons, the preparation of further control planes and all worker joins start',
-    state: clusterWith(
-      [
-        machine('cp-1', 'Joined'),
-        machine('cp-2', 'Provisioned'),
-        machine('cp-3', 'Provisioned'),
-        machine('w-1', 'Provisioned'),
-        machine('w-2', 'Provisioned'),
-      ],
-      { steps: [step('InitControlPlane', { machine: 'cp-1' })] },
+    state: creating(
+      { 'cp-1': 'Joined', 'cp-2': 'Provisioned', 'cp-3': 'Provisioned', 'w-1': 'Provisioned', 'w-2': 'Provisioned' },
+      on('cp-1', 'InitControlPlane'),
     ),
-    action: 'start',
     start: [
       'InstallAddons: the API server answers',
       `PrepareControlPlane cp-2: ${noTurn}`,
@@ -112,147 +96,119 @@ const rows: readonly Row[] = [
   },
   {
     name: 'the control plane that is prepared first joins first, while the other is still being prepared',
-    state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned'), machine('cp-3', 'Provisioned')], {
-      addonsReady: true,
-      steps: [step('PrepareControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
-    }),
-    action: 'start',
+    state: withAddons(
+      { 'cp-1': 'Running', 'cp-2': 'Provisioned', 'cp-3': 'Provisioned' },
+      on('cp-2', 'PrepareControlPlane'),
+      prepared('cp-3'),
+    ),
     start: ["JoinControlPlane cp-3: no other change of etcd's membership is running"],
     waiting: [`cp-2: ${joinsFirst('cp-3')}`],
   },
   {
     name: 'no control plane joins before it is prepared',
-    state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned')], {
-      addonsReady: true,
-      steps: [step('PrepareControlPlane', { machine: 'cp-2' })],
-    }),
+    state: withAddons({ 'cp-1': 'Running', 'cp-2': 'Provisioned' }, on('cp-2', 'PrepareControlPlane')),
     action: 'wait',
     waiting: ['cp-2: cluster/demo/machine/cp-2/prepare is running'],
   },
   {
     name: 'the preparation of a control plane is repeated if it was blocked or cancelled',
-    state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned')], {
-      addonsReady: true,
-      steps: [step('PrepareControlPlane', { machine: 'cp-2', state: 'Cancelled' })],
-    }),
-    action: 'start',
+    state: withAddons({ 'cp-1': 'Running', 'cp-2': 'Provisioned' }, on('cp-2', 'PrepareControlPlane', 'Cancelled')),
     start: [`PrepareControlPlane cp-2: ${noTurn}`],
   },
   {
     name: 'a joining control plane holds up other control planes, but not workers',
-    state: clusterWith(
-      [machine('cp-1', 'Running'), machine('cp-2', 'Bootstrapping'), machine('cp-3', 'Provisioned'), machine('w-1', 'Provisioned')],
-      {
-        addonsReady: true,
-        steps: [step('JoinControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
-      },
+    state: withAddons(
+      { 'cp-1': 'Running', 'cp-2': 'Bootstrapping', 'cp-3': 'Provisioned', 'w-1': 'Provisioned' },
+      on('cp-2', 'JoinControlPlane'),
+      prepared('cp-3'),
     ),
-    action: 'start',
     start: ['JoinWorker w-1: the API server answers; workers join side by side'],
     waiting: [`cp-3: ${joinsFirst('cp-2')}`],
   },
   {
     name: 'a control plane whose join has only just started also holds up the others',
-    state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned'), machine('cp-3', 'Provisioned')], {
-      addonsReady: true,
-      steps: [prepared('cp-2'), step('JoinControlPlane', { machine: 'cp-3' })],
-    }),
+    state: withAddons(
+      { 'cp-1': 'Running', 'cp-2': 'Provisioned', 'cp-3': 'Provisioned' },
+      prepared('cp-2'),
+      on('cp-3', 'JoinControlPlane'),
+    ),
     action: 'wait',
     waiting: ['cp-3: cluster/demo/machine/cp-3/join is running', 'cp-2: cp-3 joins first: one membership change at a time'],
   },
   {
     name: 'once a control plane has joined, the next one may join before its Node is Ready',
-    state: clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Joined'), machine('cp-3', 'Provisioned')], {
-      addonsReady: true,
-      steps: [step('JoinControlPlane', { machine: 'cp-2' }), prepared('cp-3')],
-    }),
-    action: 'start',
+    state: withAddons({ 'cp-1': 'Running', 'cp-2': 'Joined', 'cp-3': 'Provisioned' }, on('cp-2', 'JoinControlPlane'), prepared('cp-3')),
     start: ["JoinControlPlane cp-3: no other change of etcd's membership is running"],
   },
   {
     name: 'Nodes that never became Ready are waited for again, each by the init or join step of its Machine',
-    state: clusterWith([machine('cp-1', 'Joined'), machine('cp-2', 'Joined'), machine('w-1', 'Joined')], {
-      addonsReady: true,
-      steps: [
-        step('InitControlPlane', { machine: 'cp-1', state: 'Blocked' }),
-        step('JoinControlPlane', { machine: 'cp-2', state: 'Cancelled' }),
-      ],
-    }),
-    action: 'start',
+    state: withAddons(
+      { 'cp-1': 'Joined', 'cp-2': 'Joined', 'w-1': 'Joined' },
+      on('cp-1', 'InitControlPlane', 'Blocked'),
+      on('cp-2', 'JoinControlPlane', 'Cancelled'),
+    ),
     start: [`InitControlPlane cp-1: ${unready}`, `JoinControlPlane cp-2: ${unready}`, `JoinWorker w-1: ${unready}`],
   },
   {
     name: 'the only joined control plane counts as the initialized one, even if its init step is no longer recorded',
-    state: clusterWith([machine('cp-1', 'Joined'), machine('cp-2', 'Provisioned')], { addonsReady: true, steps: [prepared('cp-2')] }),
-    action: 'start',
+    state: withAddons({ 'cp-1': 'Joined', 'cp-2': 'Provisioned' }, prepared('cp-2')),
     start: [`InitControlPlane cp-1: ${unready}`, "JoinControlPlane cp-2: no other change of etcd's membership is running"],
   },
   {
     name: 'an operation does not finish while add-ons are still being applied',
-    state: clusterWith([machine('cp-1', 'Running')], { steps: [step('InstallAddons')] }),
+    state: creating({ 'cp-1': 'Running' }, step('InstallAddons')),
     action: 'wait',
     waiting: ['demo: cluster/demo/addons is running'],
   },
   {
     name: 'an operation finishes when all Nodes are Ready and the add-ons are applied',
-    state: clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')], { addonsReady: true }),
+    state: withAddons({ 'cp-1': 'Running', 'w-1': 'Running' }),
     action: 'finished',
   },
   {
     name: 'an adopt plans the same steps as a create',
-    state: inPhase(clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')]), 'Running', 'adopt'),
-    action: 'start',
+    state: inPhase(creating({ 'cp-1': 'Running', 'w-1': 'Running' }), 'Running', 'adopt'),
     start: ['InstallAddons: the API server answers'],
   },
   {
     name: 'a delete waits for steps that are still running',
-    state: inPhase(
-      clusterWith([machine('cp-1', 'Provisioning')], { steps: [step('ProvisionMachine', { machine: 'cp-1' })] }),
-      'Running',
-      'delete',
-    ),
+    state: inPhase(creating({ 'cp-1': 'Provisioning' }, on('cp-1', 'ProvisionMachine')), 'Running', 'delete'),
     action: 'wait',
     waiting: ['cp-1: cluster/demo/machine/cp-1/provision is running'],
   },
   {
     name: 'a delete removes everything in one step',
-    state: inPhase(clusterWith([machine('cp-1', 'Running')]), 'Running', 'delete'),
-    action: 'start',
+    state: inPhase(creating({ 'cp-1': 'Running' }), 'Running', 'delete'),
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'a delete of a cluster that never got its infrastructure still removes any leftovers',
     state: inPhase(acceptedCluster(), 'Running', 'delete'),
-    action: 'start',
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'undoing a create removes the cluster as a delete does',
-    state: inPhase(clusterWith([machine('cp-1', 'Bootstrapping')]), 'Undoing'),
-    action: 'start',
+    state: inPhase(creating({ 'cp-1': 'Bootstrapping' }), 'Undoing'),
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'an operation finishes when the removal of the cluster is done',
-    state: inPhase(clusterWith([machine('cp-1')], { steps: [step('DeleteCluster', { state: 'Done' })] }), 'Undoing'),
+    state: inPhase(creating({ 'cp-1': 'Pending' }, step('DeleteCluster', { state: 'Done' })), 'Undoing'),
     action: 'finished',
   },
   {
     name: 'a cancelled operation starts nothing and waits for its steps',
-    state: inPhase(
-      clusterWith([machine('cp-1', 'Provisioning'), machine('w-1')], { steps: [step('ProvisionMachine', { machine: 'cp-1' })] }),
-      'Cancelling',
-    ),
+    state: inPhase(creating({ 'cp-1': 'Provisioning', 'w-1': 'Pending' }, on('cp-1', 'ProvisionMachine')), 'Cancelling'),
     action: 'wait',
     waiting: ['cp-1: cluster/demo/machine/cp-1/provision is running'],
   },
-  { name: 'a blocked operation starts nothing', state: inPhase(clusterWith([machine('cp-1')]), 'Blocked'), action: 'wait' },
+  { name: 'a blocked operation starts nothing', state: inPhase(creating({ 'cp-1': 'Pending' }), 'Blocked'), action: 'wait' },
   ...(['Cancelled', 'Undone', 'Failed', 'Succeeded'] as const).map((phase) => ({
     name: `an operation that is ${phase} starts nothing`,
-    state: inPhase(clusterWith([machine('cp-1')]), phase),
+    state: inPhase(creating({ 'cp-1': 'Pending' }), phase),
     action: 'finished' as const,
   })),
-  { name: 'no step is planned without an operation', state: { ...clusterWith([machine('cp-1')]), operations: [] }, action: 'finished' },
+  { name: 'no step is planned without an operation', state: { ...creating({ 'cp-1': 'Pending' }), operations: [] }, action: 'finished' },
 ];
 
 function started(state: ClusterState): readonly string[] {
@@ -260,7 +216,7 @@ function started(state: ClusterState): readonly string[] {
 }
 
 describe('planning the next steps of a cluster', () => {
-  test.each(rows)('$name', ({ state, action, start = [], waiting = [] }) => {
+  test.each(rows)('$name', ({ state, action = 'start', start = [], waiting = [] }) => {
     const plan = planSteps(state);
     expect(
       plan.start.map(({ kind, machine: name, reasons }) => `${kind}${name === undefined ? '' : ` ${name}`}: ${reasons.join('; ')}`),
@@ -272,16 +228,8 @@ describe('planning the next steps of a cluster', () => {
   test.each(['Pending', 'Provisioning', 'Provisioned', 'Bootstrapping'] as const)(
     'a surplus worker that is %s is removed, and no other step begins on it',
     (phase) => {
-      const machines = [machine('cp-1', 'Running'), machine('w-1', 'Running'), machine('w-2', phase)];
-      const grown = clusterWith(machines, { addonsReady: true });
-      const [deployment] = grown.desired.machineDeployments;
-      const state = {
-        ...grown,
-        desired: { ...grown.desired, machineDeployments: deployment === undefined ? [] : [{ ...deployment, replicas: 1 }] },
-      };
-      expect(planSteps(state, healthyFacts(machines)).start.map(({ kind, machine: name }) => `${kind} ${name}`)).toEqual([
-        'RemoveMachine w-2',
-      ]);
+      const state = { ...withAddons({ 'cp-1': 'Running', 'w-1': 'Running', 'w-2': phase }), desired: desired(1, 1) };
+      expect(starts(state)).toEqual(['RemoveMachine w-2']);
     },
   );
 
@@ -295,15 +243,9 @@ describe('planning the next steps of a cluster', () => {
   });
 
   test('while etcd has lost its majority, only a recovery begins steps', () => {
-    const machines = [
-      machine('cp-1', 'Running'),
-      machine('cp-2', 'Running'),
-      machine('cp-3', 'Running'),
-      machine('w-1', 'Running'),
-      machine('w-2'),
-    ];
+    const state = creating({ 'cp-1': 'Running', 'cp-2': 'Running', 'cp-3': 'Running', 'w-1': 'Running', 'w-2': 'Pending' });
     const message = 'etcd has lost its majority: 2 of 3 members do not answer';
-    const lost = { ...clusterWith(machines, { addonsReady: false }), health: { lost: [], quorumLost: { message, since: now } } };
+    const lost = { ...state, health: { lost: [], quorumLost: { message, since: now } } };
     expect(planSteps(inPhase(lost, 'Running', 'scale'))).toMatchObject({
       action: 'wait',
       start: [],
@@ -311,14 +253,12 @@ describe('planning the next steps of a cluster', () => {
       recheckMs: 5000,
     });
     expect(started(inPhase(lost, 'Running', 'recover'))).toEqual(['ProvisionMachine w-2', 'InstallAddons undefined']);
-    const { health: _health, ...well } = lost;
-    expect(started(inPhase(well, 'Running', 'scale'))).toEqual(['ProvisionMachine w-2', 'InstallAddons undefined']);
+    expect(started(inPhase(state, 'Running', 'scale'))).toEqual(['ProvisionMachine w-2', 'InstallAddons undefined']);
   });
 
   test('a restart ends when its Machine is healthy, even while a replacement in the same pool is Blocked', () => {
     const evidence = { at: 'step: join', error: 'KubeadmFailedError', message: 'no', attempts: 3 };
-    const replacing = accepted(replace(wholeCluster(3, 5), { machine: 'w-1', actor: 'ada@laptop' }, now));
-    const blocked = blockNewest(replacing, evidence);
+    const blocked = blockNewest(replaced(wholeCluster(3, 5), 'w-1'), evidence);
     const silent = [{ machine: 'w-2', signal: 'Ready=Unknown' as const, message: 'Node w-2 is silent', since: now }];
     const restarting = accepted(
       remediate({ ...blocked, health: { lost: [], nodes: silent } }, { machine: 'w-2', rung: 'restart', actor: 'ada@laptop' }, now),
@@ -332,7 +272,7 @@ describe('planning the next steps of a cluster', () => {
   });
 
   test('a plan that starts nothing always gives a reason', () => {
-    const silent = rows.filter(({ state, action }) => action !== 'start' && planSteps(state).reasons.join('') === '');
+    const silent = rows.filter(({ state, action }) => action !== undefined && planSteps(state).reasons.join('') === '');
     expect(silent.map(({ name }) => name)).toEqual([]);
   });
 });

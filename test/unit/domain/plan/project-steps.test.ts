@@ -2,30 +2,19 @@ import { describe, expect, test } from 'vitest';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { annotate } from '../../../../domain/commands/annotate.ts';
-import { restart } from '../../../../domain/commands/restart.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
-import type { Owner } from '../../../../domain/state/owner.ts';
 import { nothingObserved } from '../../../../domain/plan/plan-facts.ts';
 import { mayLoseMachines } from '../../../../domain/plan/cluster-plan.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { accepted, acceptedCluster, now } from '../support/clusters.ts';
 import { finish } from '../support/lifecycle.ts';
 import { projectNewest } from '../support/newest-operation.ts';
+import { restarted, scaled } from '../support/commands.ts';
+import { controlPlaneOwner, poolOwner } from '../rollout/support/rolling.ts';
 
 const who = { actor: 'ada@laptop', onFailure: 'block' as const, changes: [], now };
-const pool: Owner = { role: 'worker', name: 'demo-md-0' };
-const controlPlane: Owner = { role: 'control-plane', name: 'demo-control-plane' };
 
 function running(controlPlanes: number, workers: number): ClusterState {
   return finish(startOperation(acceptedCluster({ controlPlanes, workers }), { verb: 'create', ...who }));
-}
-
-function scaled(state: ClusterState, owner: Owner, replicas: number): ClusterState {
-  return accepted(scale(state, { owner, replicas, actor: who.actor }, now));
-}
-
-function restarted(state: ClusterState, owner: Owner): ClusterState {
-  return accepted(restart(state, { owner, actor: who.actor }, now + 1));
 }
 
 const lines = (state: ClusterState): readonly string[] =>
@@ -34,10 +23,10 @@ const lines = (state: ClusterState): readonly string[] =>
   });
 
 test.for([
-  ['a smaller pool', scaled(running(1, 2), pool, 1), true],
-  ['a larger pool', scaled(running(1, 1), pool, 2), false],
-  ['a smaller control plane', scaled(running(3, 0), controlPlane, 1), true],
-  ['a pool that is replaced', restarted(running(1, 2), pool), false],
+  ['a smaller pool', scaled(running(1, 2), poolOwner, 1), true],
+  ['a larger pool', scaled(running(1, 1), poolOwner, 2), false],
+  ['a smaller control plane', scaled(running(3, 0), controlPlaneOwner, 1), true],
+  ['a pool that is replaced', restarted(running(1, 2), poolOwner), false],
 ] as const)('whether the plan for %s may reduce the number of Machines: %j', ([, state, expected]) => {
   expect(mayLoseMachines(projectNewest(state, healthyFacts(state.machines)))).toBe(expected);
 });
@@ -57,16 +46,16 @@ describe('previewing the steps of an operation', () => {
 
   test('the control plane grows and shrinks by one voter at a time', () => {
     const one = running(1, 0);
-    const growth = lines(scaled(one, controlPlane, 5));
+    const growth = lines(scaled(one, controlPlaneOwner, 5));
     expect(growth.filter((line) => line.startsWith('Join'))).toEqual(
       [1, 2, 3, 4].map((voters) => expect.stringMatching(new RegExp(`\\(new \\d\\) ${voters}→${voters + 1}$`))),
     );
-    const shrinking = lines(scaled(running(3, 0), controlPlane, 1));
+    const shrinking = lines(scaled(running(3, 0), controlPlaneOwner, 1));
     expect(shrinking).toEqual([expect.stringMatching(/^RemoveMachine .* 3→2$/), expect.stringMatching(/^RemoveMachine .* 2→1$/)]);
   });
 
   test('new control planes are all prepared side by side before the first one joins', () => {
-    expect(lines(scaled(running(1, 0), controlPlane, 3)).map((line) => line.replace('demo-control-plane-', ''))).toEqual([
+    expect(lines(scaled(running(1, 0), controlPlaneOwner, 3)).map((line) => line.replace('demo-control-plane-', ''))).toEqual([
       'ProvisionMachine (new 1)',
       'ProvisionMachine (new 2)',
       'PrepareControlPlane (new 1)',
@@ -85,7 +74,7 @@ describe('previewing the steps of an operation', () => {
       desired: { ...state.desired, failureDomains },
       machines: state.machines.map((machine, index) => ({ ...machine, failureDomain: domains[index] ?? 'a' })),
     };
-    expect(lines(scaled(spread, controlPlane, 3))).toEqual(['RemoveMachine cp-2 5→4', 'RemoveMachine cp-4 4→3']);
+    expect(lines(scaled(spread, controlPlaneOwner, 3))).toEqual(['RemoveMachine cp-2 5→4', 'RemoveMachine cp-4 4→3']);
   });
 
   test('scaling down removes the Machine with the delete-machine annotation first, until the annotation is removed', () => {
@@ -95,20 +84,20 @@ describe('previewing the steps of an operation', () => {
       (before, name) => accepted(annotate(before, { machine: name, set: { [mark]: '' }, remove: [], actor: who.actor }, now)),
       state,
     );
-    expect(lines(scaled(marked, controlPlane, 1))[0]).toBe('RemoveMachine cp-2 3→2');
-    expect(lines(scaled(marked, pool, 2))).toEqual(['RemoveMachine w-3']);
+    expect(lines(scaled(marked, controlPlaneOwner, 1))[0]).toBe('RemoveMachine cp-2 3→2');
+    expect(lines(scaled(marked, poolOwner, 2))).toEqual(['RemoveMachine w-3']);
     const unmarked = accepted(annotate(marked, { machine: 'w-3', set: {}, remove: [mark], actor: who.actor }, now));
-    expect(lines(scaled(unmarked, pool, 2))).toEqual(lines(scaled(state, pool, 2)));
+    expect(lines(scaled(unmarked, poolOwner, 2))).toEqual(lines(scaled(state, poolOwner, 2)));
   });
 
   test('scaling a pool from 1 to 40 plans 39 joins with different names', () => {
-    const state = scaled(running(1, 1), { role: 'worker', name: 'demo-md-0' }, 40);
+    const state = scaled(running(1, 1), poolOwner, 40);
     const joins = lines(state).filter((line) => line.startsWith('JoinWorker'));
     expect(new Set(joins).size).toBe(39);
   });
 
   test('a plan has no steps while etcd does not answer, and says so', () => {
-    const state = scaled(running(3, 0), controlPlane, 1);
+    const state = scaled(running(3, 0), controlPlaneOwner, 1);
     const unknown = { ...healthyFacts(state.machines), etcd: { known: false as const, reason: 'no answer', at: 0 } };
     expect(projectNewest(state, unknown)).toMatchObject({
       steps: [],

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { versionsOnTheWay, type ProjectedStep } from '../../../../domain/plan/project-step.ts';
 import { desired } from '../support/clusters.ts';
+import { withVersion } from '../rollout/support/rolling.ts';
 
-const base = desired(3, 1);
-const wanted = { ...base, controlPlane: { ...base.controlPlane, version: 'v1.35.1' } };
+const wanted = withVersion(desired(), 'v1.35.1');
 const made = (role: 'control-plane' | 'worker', to: string): ProjectedStep => ({
   kind: 'ProvisionMachine',
   role,

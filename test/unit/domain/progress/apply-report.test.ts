@@ -8,8 +8,9 @@ import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
 import type { OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
 import type { Step, StepKind, StepOutcome } from '../../../../domain/state/step.ts';
-import { clusterWith, machine, now, step } from '../support/clusters.ts';
+import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
+import { endSteps } from '../support/steps.ts';
 
 const later = now + 5000;
 const evidence: Evidence = { at: 'here', error: 'SshError', message: 'refused', attempts: 4 };
@@ -25,11 +26,6 @@ function during(kind: StepKind, phase: MachinePhase): { readonly state: ClusterS
 
 function startOver(state: ClusterState): ClusterState {
   return startOperation(state, { verb: 'apply', actor: 'ada@laptop', onFailure: 'block', now: later });
-}
-
-function block(state: ClusterState): ClusterState {
-  const last = state.steps.at(-1);
-  return last === undefined ? state : report(state, last, { kind: 'blocked', evidence });
 }
 
 test.each([
@@ -112,8 +108,7 @@ describe('reports of steps that change nothing', () => {
 function phaseAfterBlocked(kind: StepKind, verb: OperationVerb, phase: OperationPhase): OperationPhase | undefined {
   const running = step(kind, { machine: 'cp-1' });
   const state = clusterWith([machine('cp-1')], { steps: [running] });
-  const operations = state.operations.map((operation) => ({ ...operation, verb, phase }));
-  return currentOperation(report({ ...state, operations }, running, { kind: 'blocked', evidence }))?.phase;
+  return currentOperation(report(withOperations(state, { verb, phase }), running, { kind: 'blocked', evidence }))?.phase;
 }
 
 describe('a step that fails for good', () => {
@@ -176,7 +171,7 @@ describe('recording that a step has started', () => {
       for (let index = 0; index < tries; index += 1) {
         state = recordStarted(state, planned, later);
         generations.push(state.steps.at(-1)?.generation ?? 0);
-        state = block(state);
+        state = endSteps(state, { kind: 'blocked', evidence });
       }
       state = forgetJournaled(startOver(state), () => true);
     }

@@ -3,8 +3,7 @@ import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
-import { withOperation } from '../../../../domain/state/update-state.ts';
-import { clusterWith, machine, now, step } from '../support/clusters.ts';
+import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 
 const join = step('JoinWorker', { machine: 'w-1' });
 const stop = step('StopControlPlane', { startedAt: now + 2 });
@@ -15,9 +14,7 @@ const steps = [join, stop, step('JoinWorker', { machine: 'w-2', state: 'Done' })
 function during(facts: Pick<Operation, 'verb' | 'phase'>, more: Partial<ClusterState> = {}): ClusterState {
   const recovering = facts.verb === 'recover' ? { recovery } : {};
   const state = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Bootstrapping')], { steps, ...recovering, ...more });
-  const operation = currentOperation(state);
-  if (operation === undefined) throw new Error('a cluster in the midst of a create has an operation');
-  return withOperation(state, { ...operation, ...facts });
+  return withOperations(state, facts);
 }
 
 describe('which running steps are stopped', () => {

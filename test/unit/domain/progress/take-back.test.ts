@@ -5,15 +5,17 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import { concludeOperation } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
-import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
 import type { StepOutcome } from '../../../../domain/state/step.ts';
 import { sortRemovals } from '../../../../domain/progress/take-back.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { accepted, clusterWith, desired, machine, now } from '../support/clusters.ts';
 import { finish } from '../support/lifecycle.ts';
 import { blockNewest, newestOperation } from '../support/newest-operation.ts';
+import { scaled } from '../support/commands.ts';
+import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
+import { starts, endSteps, startStep } from '../support/steps.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 const changeRequest = { actor: 'ada@laptop', onFailure: 'block', changes: [], now } as const;
 const evidence = {
@@ -28,18 +30,9 @@ const blocked: StepOutcome = { kind: 'blocked', evidence };
 
 /** An operation on the whole cluster has begun to remove one of two workers. */
 function removing(name = 'w-1'): ClusterState {
-  const machines = [
-    machine('cp-1', 'Running'),
-    machine('cp-2', 'Running'),
-    machine('cp-3', 'Running'),
-    machine('w-1', 'Running'),
-    machine('w-2', 'Running'),
-  ];
-  const atRest = finish(clusterWith(machines, { desired: desired(3, 2), addonsReady: true }));
-  const owner = { role: 'worker', name: atRest.desired.machineDeployments[0]?.name ?? '' } as const;
-  const scaled = accepted(scale(atRest, { owner, replicas: 1, actor: 'ada@laptop' }, now));
-  const operations = scaled.operations.map(({ scope: _scope, ...operation }) => operation);
-  return recordStarted({ ...scaled, operations }, { kind: 'RemoveMachine', machine: name, reasons: [] }, now);
+  const shrinking = scaled(wholeCluster(3, 2), poolOwner, 1);
+  const operations = shrinking.operations.map(({ scope: _scope, ...operation }) => operation);
+  return startStep({ ...shrinking, operations }, 'RemoveMachine', name);
 }
 
 function ended(state: ClusterState, outcome: StepOutcome, ...names: readonly string[]): ClusterState {
@@ -72,13 +65,7 @@ describe('an abort that cancels the removal of a Machine', () => {
 
   test('after a cancelled removal, the Machine is treated like any other', () => {
     const aborted = abort(ended(removing(), blocked, 'cordon', 'drain'));
-    const uncordoning = recordStarted(aborted, { kind: 'UncordonNode', machine: 'w-1', reasons: [] }, now);
-    const [running] = uncordoning.steps.filter(({ kind }) => kind === 'UncordonNode');
-    const done = applyReport(
-      uncordoning,
-      { stepId: running?.id ?? '', generation: running?.generation ?? 0, outcome: { kind: 'done' }, phases: [] },
-      now + 2,
-    );
+    const done = endSteps(startStep(aborted, 'UncordonNode', 'w-1'), { kind: 'done' }, [], now + 2);
     const plan = planSteps(done, healthyFacts(done.machines));
     expect(plan.action).toBe('finished');
     const rest = concludeOperation(done, newestOperation(done).id, plan, now);
@@ -88,10 +75,9 @@ describe('an abort that cancels the removal of a Machine', () => {
 
   test('a Machine whose removal was cancelled is not the next to be removed', () => {
     const aborted = { ...abort(ended(removing(), blocked, 'cordon', 'drain')), desired: desired(3, 1) };
-    const uncordoning = recordStarted(aborted, { kind: 'UncordonNode', machine: 'w-1', reasons: [] }, now);
-    expect(planSteps(uncordoning, healthyFacts(uncordoning.machines)).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-2' }]);
-    const none = { ...uncordoning, desired: desired(3, 0) };
-    expect(planSteps(none, healthyFacts(none.machines)).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'w-2' }]);
+    const uncordoning = startStep(aborted, 'UncordonNode', 'w-1');
+    expect(starts(uncordoning)).toEqual(['RemoveMachine w-2']);
+    expect(starts({ ...uncordoning, desired: desired(3, 0) })).toEqual(['RemoveMachine w-2']);
   });
 });
 
@@ -107,13 +93,13 @@ describe('the postponed removal of a Machine', () => {
       const facts = healthyFacts(state.machines);
       expect(planSteps(state, facts).start).toContainEqual(expect.objectContaining({ kind: 'UncordonNode', machine: 'cp-2' }));
       const later = { ...state, machines: state.machines.map((each) => ({ ...each, phaseSince: each.phaseSince - 1 })) };
-      state = recordStarted(later, { kind: 'RemoveMachine', machine: 'cp-2', reasons: [] }, now);
+      state = startStep(later, 'RemoveMachine', 'cp-2');
     }
   });
 
   test('a postponed removal that had already changed more than the drain is not cancelled', () => {
     const far = ended(removing('cp-2'), blocked, 'cordon', 'drain', 'load balancer backend');
-    const again = recordStarted(retry(far), { kind: 'RemoveMachine', machine: 'cp-2', reasons: [] }, now);
+    const again = startStep(retry(far), 'RemoveMachine', 'cp-2');
     expect(phaseOf(ended(again, putOff, 'cordon', 'drain', 'preflight'), 'cp-2')).toBe('Deleting');
   });
 });
@@ -142,16 +128,12 @@ describe('an abort completes the removal of a Machine', () => {
 
   test('an abort completes a removal that had gone too far, even if its retry stopped at the drain', () => {
     const far = ended(removing(), blocked, 'cordon', 'drain', 'infrastructure');
-    const again = ended(recordStarted(retry(far), { kind: 'RemoveMachine', machine: 'w-1', reasons: [] }, now), blocked, 'cordon', 'drain');
+    const again = ended(startStep(retry(far), 'RemoveMachine', 'w-1'), blocked, 'cordon', 'drain');
     expect(sortRemovals(again, newestOperation(again)).tooFar).toMatchObject([{ name: 'w-1' }]);
   });
 
   test('an abort does not interrupt a running removal', () => {
-    const running = recordStarted(
-      ended(removing(), blocked, 'cordon', 'drain'),
-      { kind: 'RemoveMachine', machine: 'w-2', reasons: [] },
-      now,
-    );
+    const running = startStep(ended(removing(), blocked, 'cordon', 'drain'), 'RemoveMachine', 'w-2');
     expect(sortRemovals(running, newestOperation(running))).toMatchObject({
       back: [{ name: 'w-1' }],
       running: [{ name: 'w-2' }],
@@ -163,21 +145,15 @@ describe('an abort completes the removal of a Machine', () => {
   test('that never joined', () => {
     const unjoined = removing();
     const bootstrapping = { ...unjoined, machines: [...unjoined.machines, machine('w-3', 'Bootstrapping')] };
-    const started = recordStarted(bootstrapping, { kind: 'RemoveMachine', machine: 'w-3', reasons: [] }, now);
+    const started = startStep(bootstrapping, 'RemoveMachine', 'w-3');
     const stopped = ended(started, blocked, 'cordon');
     expect(sortRemovals(stopped, newestOperation(stopped)).tooFar).toMatchObject([{ name: 'w-3' }]);
   });
 });
 
 test('an abort removes the Machines that the operation has created and no others, whatever the deletePolicy', () => {
-  const [deployment] = desired(1, 1).machineDeployments;
-  if (deployment === undefined) throw new Error('no workers');
-  const one = { ...desired(1, 1), machineDeployments: [{ ...deployment, deletePolicy: 'Oldest' as const }] };
-  const three = {
-    ...one,
-    controlPlane: { ...one.controlPlane, replicas: 3 },
-    machineDeployments: [{ ...deployment, deletePolicy: 'Oldest' as const, replicas: 3 }],
-  };
+  const oldestFirst = withPools({ deletePolicy: 'Oldest' });
+  const [one, three] = [oldestFirst(desired(1, 1)), oldestFirst(desired(3, 3))];
   const atRest = finish(clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')], { desired: one, addonsReady: true }));
   const grown = changeDesired(atRest, { verb: 'apply', desired: three }, { ...changeRequest, now: now + 1000 });
   const made = [machine('cp-2', 'Provisioned'), machine('cp-3', 'Provisioned'), machine('w-2', 'Running'), machine('w-3', 'Running')];
@@ -186,10 +162,8 @@ test('an abort removes the Machines that the operation has created and no others
   expect(currentOperation(aborted)).toMatchObject({ verb: 'apply', phase: 'Running' });
   expect(aborted.operations.at(-2)?.decisions).toMatchObject([{ how: 'abort', actor: 'ada@laptop' }]);
   expect(aborted.overrides).toBeUndefined();
-  const going = planSteps(aborted, healthyFacts(aborted.machines))
-    .start.filter(({ kind }) => kind === 'RemoveMachine')
-    .map(({ machine: name }) => name);
-  expect(new Set(going)).toEqual(new Set(made.map(({ name }) => name)));
+  const going = starts(aborted).filter((line) => line.startsWith('RemoveMachine'));
+  expect(going.toSorted()).toEqual(made.map(({ name }) => `RemoveMachine ${name}`));
 });
 
 test('an abort first removes a new Machine that has never joined', () => {
@@ -201,7 +175,5 @@ test('an abort first removes a new Machine that has never joined', () => {
   );
   const machines = [...grown.machines, ...[done, stuck].map((each) => ({ ...each, createdAt: now + 2000 }))];
   const aborted = abort(blockNewest({ ...grown, machines }, evidence));
-  expect(planSteps(aborted, healthyFacts(aborted.machines)).start.filter(({ kind }) => kind === 'RemoveMachine')).toMatchObject([
-    { machine: 'w-2' },
-  ]);
+  expect(starts(aborted).filter((line) => line.startsWith('RemoveMachine'))).toEqual(['RemoveMachine w-2']);
 });

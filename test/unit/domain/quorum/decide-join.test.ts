@@ -3,14 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { decideJoin } from '../../../../domain/quorum/decide-join.ts';
 import { isMemberOf, type EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
 import { machine } from '../support/clusters.ts';
-
-function member(name: string, facts: Partial<EtcdMember> = {}): EtcdMember {
-  const { address } = machine(name);
-  return { id: `id-${name}`, name, peerUrls: [`https://${address}:2380`], learner: false, healthy: true, ...facts };
-}
+import { unstarted, member } from './support/control-plane.ts';
 
 const joining = machine('cp-3');
-const unstarted = (name: string) => member(name, { name: '', learner: true, healthy: false });
 
 describe('whether a control plane may join etcd', () => {
   type Row = readonly [string, readonly EtcdMember[], 'join' | 'wait', readonly string[]];

@@ -1,31 +1,16 @@
 import { expect, test } from 'vitest';
 import { findMemberListDifferences } from '../../../../domain/quorum/member-lists.ts';
-import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
 import { machine } from '../support/clusters.ts';
+import { member } from './support/control-plane.ts';
 
-const member = (name: string, more: Partial<EtcdMember> = {}): EtcdMember => ({
-  id: `id-${name}`,
-  name,
-  peerUrls: [],
-  learner: false,
-  healthy: true,
-  ...more,
-});
 const joining = machine('cp-2', 'Bootstrapping');
 const machines = [machine('cp-1', 'Running'), joining, machine('w-1', 'Running')];
 const asked = { machines, joining };
 const both = [member('cp-1'), member('cp-2')];
 
 test("comparing etcd's member lists finds no difference if every list matches the Machines", () => {
-  expect(
-    findMemberListDifferences(
-      [
-        { machine: 'cp-1', members: both },
-        { machine: 'cp-2', members: both },
-      ],
-      asked,
-    ),
-  ).toEqual([]);
+  const lists = ['cp-1', 'cp-2'].map((name) => ({ machine: name, members: both }));
+  expect(findMemberListDifferences(lists, asked)).toEqual([]);
 });
 
 test('reports a removed member that appears in the list of only one etcd member', () => {

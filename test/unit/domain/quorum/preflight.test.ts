@@ -3,6 +3,7 @@ import { preflight, type PreflightRequest } from '../../../../domain/quorum/pref
 import type { ControlPlaneMachine, ControlPlaneView } from '../../../../domain/quorum/control-plane-view.ts';
 import { now } from '../support/clusters.ts';
 import { components, controlPlane, dead, learner, member, running, unstarted, view } from './support/control-plane.ts';
+import { defined } from '../../../../api/defined.ts';
 
 const cp4 = controlPlane('cp-4', 'Provisioned');
 const [cp1, cp2, cp3] = [controlPlane('cp-1'), controlPlane('cp-2'), controlPlane('cp-3')] as const;
@@ -12,6 +13,12 @@ const up: PreflightRequest = { kind: 'scaleUp', machine: cp4 };
 const missed: PreflightRequest = { kind: 'scaleUp', machine: cp4, isMissed: true };
 const down: PreflightRequest = { kind: 'scaleDown', machine: cp1 };
 const remediate: PreflightRequest = { kind: 'remediate', machine: cp2 };
+/** Three control planes, of which these have an etcd member that does not answer. */
+const withDead = (...names: readonly string[]) =>
+  view(running(3), { members: running(3).map(({ name }) => (names.includes(name) ? dead(name) : member(name))) });
+/** One control plane with this etcd version, which a Machine of Kubernetes v1.34.4 is to join. */
+const upgrading = (version?: string, imageTag?: string) =>
+  view([cp1], { members: [member('cp-1', defined({ version }))], joining: { version: 'v1.34.4', ...defined({ imageTag }) } });
 const unknown = { known: false, reason: 'etcdctl: context deadline exceeded', at: now } as const;
 
 describe('preflight checks of the control plane', () => {
@@ -98,18 +105,8 @@ describe('whether a change of the control plane may begin', () => {
     ['adding while another Machine waits to join', up, view([cp1, controlPlane('cp-2', 'Provisioned')]), []],
     ['adding if etcd was not observed', up, view(running(3), { etcd: unknown }), ['EtcdMembersKnown']],
     ['adding if etcd lists no members', up, view(running(1), { members: [] }), ['EtcdMembersKnown']],
-    [
-      'adding with a dead member',
-      up,
-      view(running(3), { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
-      ['EtcdMemberHealthy', 'EtcdTargetHealthy', 'EtcdAcceptsMember'],
-    ],
-    [
-      'adding with two of three members dead',
-      up,
-      view(running(3), { members: [member('cp-1'), dead('cp-2'), dead('cp-3')] }),
-      ['EtcdHasQuorum'],
-    ],
+    ['adding with a dead member', up, withDead('cp-3'), ['EtcdMemberHealthy', 'EtcdTargetHealthy', 'EtcdAcceptsMember']],
+    ['adding with two of three members dead', up, withDead('cp-2', 'cp-3'), ['EtcdHasQuorum']],
     [
       'adding while etcd has an alarm',
       up,
@@ -122,30 +119,10 @@ describe('whether a change of the control plane may begin', () => {
       view([cp1], { members: [member('cp-1'), unstarted('cp-9')] }),
       ['EtcdMembersMatchMachines', 'EtcdTargetHealthy', 'EtcdAcceptsMember'],
     ],
-    [
-      'adding a newer etcd',
-      up,
-      { ...view(running(1), { members: [member('cp-1', { version: '3.5.26' })] }), joining: { version: 'v1.34.4' } },
-      [],
-    ],
-    [
-      'adding a newer etcd beside a member that is too old for it',
-      up,
-      { ...view(running(1), { members: [member('cp-1', { version: '3.5.25' })] }), joining: { version: 'v1.34.4' } },
-      ['EtcdUpgradeSafe'],
-    ],
-    [
-      'adding a newer etcd beside a member of unknown version',
-      up,
-      { ...view(running(1), { members: [member('cp-1')] }), joining: { version: 'v1.34.4' } },
-      ['EtcdUpgradeSafe'],
-    ],
-    [
-      'adding the same etcd version',
-      up,
-      { ...view(running(1), { members: [member('cp-1', { version: '3.5.24' })] }), joining: { version: 'v1.34.4', imageTag: '3.5.24-0' } },
-      [],
-    ],
+    ['adding a newer etcd', up, upgrading('3.5.26'), []],
+    ['adding a newer etcd beside a member that is too old for it', up, upgrading('3.5.25'), ['EtcdUpgradeSafe']],
+    ['adding a newer etcd beside a member of unknown version', up, upgrading(), ['EtcdUpgradeSafe']],
+    ['adding the same etcd version', up, upgrading('3.5.24', '3.5.24-0'), []],
     [
       'resuming a join whose own member has not started',
       up,
@@ -181,20 +158,10 @@ describe('whether a change of the control plane may begin', () => {
       view([cp1, cp2, cp3], { members: [member('cp-1'), member('cp-2'), learner('cp-3')] }),
       ['EtcdMemberHealthy', 'EtcdTargetHealthy'],
     ],
-    [
-      'shrinking while another member fails',
-      down,
-      view(running(3), { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
-      ['EtcdMemberHealthy', 'EtcdTargetHealthy'],
-    ],
+    ['shrinking while another member fails', down, withDead('cp-3'), ['EtcdMemberHealthy', 'EtcdTargetHealthy']],
 
-    ['removing a dead Machine', remediate, view(running(3), { members: [member('cp-1'), dead('cp-2'), member('cp-3')] }), []],
-    [
-      'removing a Machine although another is dead',
-      remediate,
-      view(running(3), { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
-      ['EtcdTargetHealthy'],
-    ],
+    ['removing a dead Machine', remediate, withDead('cp-2'), []],
+    ['removing a Machine although another is dead', remediate, withDead('cp-3'), ['EtcdTargetHealthy']],
     ['removing the only Machine', remediate, view([cp2]), ['MoreThanOneReplica', 'ControlPlaneOperational', 'EtcdTargetHealthy']],
     [
       'removing the only Machine that serves',

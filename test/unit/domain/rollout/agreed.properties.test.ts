@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hasRolloutLeft } from '../../../../domain/commands/change-cluster.ts';
 import { defined } from '../../../../api/defined.ts';
-import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { unfinishedOperations } from '../../../../domain/state/operations-of.ts';
 import { scale } from '../../../../domain/commands/scale.ts';
 import { restart } from '../../../../domain/commands/restart.ts';
@@ -14,7 +14,7 @@ import { factsOf, worldOf, type World } from './support/world.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted } from '../support/clusters.ts';
 import { howMany } from '../../../how-many.ts';
-import { followNewest, projectNewest } from '../support/newest-operation.ts';
+import { newestOperation, followNewest, projectNewest } from '../support/newest-operation.ts';
 
 /** Events during an upgrade whose plan a person has agreed to: commands, failures and the end of steps. */
 
@@ -62,11 +62,6 @@ function settle(world: World): World {
   return after.state.version === world.state.version ? after : settle(next);
 }
 
-function agreeTo(state: ClusterState, plan: NonNullable<ReturnType<typeof currentOperation>>['plan']): ClusterState {
-  const operation = currentOperation(state);
-  return operation === undefined || plan === undefined ? state : withOperation(state, { ...operation, plan });
-}
-
 /** Returns `state` with the plan that the user approved for each operation copied from the second state. */
 function keepAgreed(state: ClusterState, { operations }: ClusterState): ClusterState {
   return {
@@ -81,7 +76,8 @@ function keepAgreed(state: ClusterState, { operations }: ClusterState): ClusterS
 function upgrading(etcd: string | undefined): World {
   const world = happen(worldOf(wanted(3, [{ replicas: 3 }]), etcd), { kind: 'want', what: 'upgrade', desired: upgraded });
   const { steps } = projectNewest(world.state, factsOf(world));
-  return settle({ ...world, state: agreeTo(world.state, { ...orderOf(world.state.desired, steps), checked: true }) });
+  const plan = { ...orderOf(world.state.desired, steps), checked: true } as const;
+  return settle({ ...world, state: withOperation(world.state, { ...newestOperation(world.state), plan }) });
 }
 
 const steps = (count: number): readonly Event[] => Array.from({ length: count }, () => ({ kind: 'step', pick: 0 }));

@@ -6,15 +6,12 @@ import { resolveAmounts } from '../../../../domain/state/resolve-amount.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
 import { machine, now } from '../support/clusters.ts';
 import { image, newer, older, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
+import { defined } from '../../../../api/defined.ts';
 
 describe('maxSurge and maxUnavailable', () => {
-  const rows: readonly (readonly [
-    replicas: number,
-    maxSurge: Amount | undefined,
-    maxUnavailable: Amount | undefined,
-    surge: number,
-    unavailable: number,
-  ])[] = [
+  type Given = Amount | undefined;
+  type Row = readonly [replicas: number, maxSurge: Given, maxUnavailable: Given, surge: number, unavailable: number];
+  const rows: readonly Row[] = [
     [3, undefined, undefined, 1, 0],
     [3, 2, 1, 2, 1],
     [10, '25%', '25%', 3, 2],
@@ -28,8 +25,7 @@ describe('maxSurge and maxUnavailable', () => {
   test.each(rows)(
     'for %s replicas, maxSurge %s and maxUnavailable %s are %s and %s Machines',
     (replicas, maxSurge, maxUnavailable, surge, unavailable) => {
-      const amounts = { ...(maxSurge === undefined ? {} : { maxSurge }), ...(maxUnavailable === undefined ? {} : { maxUnavailable }) };
-      expect(resolveAmounts(replicas, amounts)).toEqual({ maxSurge: surge, maxUnavailable: unavailable });
+      expect(resolveAmounts(replicas, defined({ maxSurge, maxUnavailable }))).toEqual({ maxSurge: surge, maxUnavailable: unavailable });
     },
   );
 });

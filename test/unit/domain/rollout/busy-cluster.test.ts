@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { formatPath } from '../../../../api/validation/hidden.ts';
-import { apply } from '../../../../domain/commands/apply.ts';
 import { publishedBefore, wantedPublished } from '../../../../domain/rollout/published.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../../../../domain/rollout/rollout-turn.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
@@ -12,6 +11,9 @@ import { bare, makeManifest } from '../../api/support/small-manifest.ts';
 import { isFull } from '../../../how-many.ts';
 import { happen, runningSteps, settle, type Happening } from './support/happenings.ts';
 import { worldOf, type World } from './support/world.ts';
+import { withPools, want } from './support/desired-changes.ts';
+import { findDesired } from '../../../../domain/state/owner.ts';
+import { applying } from '../support/commands.ts';
 
 type Change = { readonly before: DesiredCluster; readonly after: DesiredCluster };
 
@@ -34,16 +36,7 @@ function changeOf(field: FieldExample): Change {
 const others: Readonly<Record<string, Happening>> = {
   'a control plane is replaced': { kind: 'replace', pick: 0 },
   'a worker is replaced': { kind: 'replace', pick: 3 },
-  'a pool is scaled': {
-    kind: 'want',
-    what: 'one more',
-    desired: (before) => ({
-      ...before,
-      machineDeployments: before.machineDeployments.map((deployment) =>
-        deployment.name === 'demo-other' ? { ...deployment, replicas: 3 } : deployment,
-      ),
-    }),
-  },
+  'a pool is scaled': want('one more', withPools({ replicas: 3 }, 'demo-other')),
 };
 
 /** Returns which parts of the specification Machines, Nodes and the cluster's ConfigMaps do not have yet. */
@@ -65,9 +58,8 @@ function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore
   let world: World = settle(happen(worldOf(before), other));
   for (let count = 0; count < stepsBefore; count += 1) world = settle(happen(world, { kind: 'step', pick: 0 }));
   if (runningSteps(world).length === 0) return undefined;
-  const merged = { ...after, machineDeployments: after.machineDeployments.map((deployment) => keepReplicas(deployment, world)) };
-  const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
-  const decision = apply(world.state, { desired: merged, placement, actor: 'ada@laptop', onFailure: 'block' }, world.now);
+  const { replicas = 0 } = findDesired(world.state.desired, { role: 'worker', name: 'demo-other' }) ?? {};
+  const decision = applying(world.state, withPools({ replicas }, 'demo-other')(after), {}, world.now);
   // Skips a change for which the apply starts no operation, such as one of an immutable field.
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return undefined;
   world = { ...world, state: decision.state };
@@ -78,11 +70,6 @@ function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore
     world = happen({ ...world, now: world.now + 10_000 }, { kind: 'step', pick: count });
   }
   throw new Error(`it never ends: ${JSON.stringify(unfinishedOperations(world.state))}`);
-}
-
-function keepReplicas<T extends { readonly name: string; readonly replicas: number }>(deployment: T, { state }: World): T {
-  const now = state.desired.machineDeployments.find(({ name }) => name === deployment.name);
-  return deployment.name === 'demo-other' && now !== undefined ? { ...deployment, replicas: now.replicas } : deployment;
 }
 
 /** Numbers of steps that the running operation completes before the test applies its changed manifest. */

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { APPROVE_BEFORE_ANNOTATION } from '../../../../api/approval-gates.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';
@@ -23,11 +22,14 @@ import { publishedBefore, recordPublished, wantedPublished } from '../../../../d
 import { outdatedControlPlanes, outdatedWorkers, turnReasons } from '../../../../domain/rollout/rollout-turn.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
 import { withheldMachines } from '../../../../domain/rollout/withheld-machines.ts';
-import { step } from '../support/clusters.ts';
+import { countingUids, withMachine, without, machine as sampleMachine, step } from '../support/clusters.ts';
 import { newestOperation } from '../support/newest-operation.ts';
 import { happen, runningSteps, settle, type Happening, type Look } from './support/happenings.ts';
-import { controlPlane, image, newer, older, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
+import { want, controlPlane, image, newer, older, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { factsOf, worldOf, type World } from './support/world.ts';
+import { asking } from './support/rolling.ts';
+import { withMember, starts } from '../support/steps.ts';
+import { mapObserved } from '../../../../domain/state/observation.ts';
 
 const surge0 = { rollout: { maxSurge: 0 } } as const;
 
@@ -43,32 +45,12 @@ function unseen(facts: Parameters<typeof wanted>[2] = {}, change = upgraded, etc
 
 const also = (state: ClusterState, ...happenings: readonly Happening[]): ClusterState =>
   happenings.reduce((world, happening) => happen(world, happening), { ...worldOf(state.desired), state }).state;
-const change = (state: ClusterState, name: string, facts: Partial<Machine>): ClusterState => ({
-  ...state,
-  machines: state.machines.map((machine) => (machine.name === name ? { ...machine, ...facts } : machine)),
-});
-const without = (state: ClusterState, ...names: readonly string[]): ClusterState => ({
-  ...state,
-  machines: state.machines.filter(({ name }) => !names.includes(name)),
-});
 
 /** Adds a control-plane Machine made from the current template. */
 function joined(state: ClusterState, name: string, phase: Machine['phase'] = 'Running'): ClusterState {
-  const [first] = state.machines;
-  if (first === undefined) throw new Error('no Machine');
-  const { version, hash } = wantedTemplates(state).controlPlane;
-  const machine: Machine = {
-    ...first,
-    role: 'control-plane',
-    owner: controlPlane,
-    name,
-    version,
-    template: hash,
-    phase,
-    address: `172.30.9.${name.slice(3)}`,
-    createdAt: state.createdAt + 9_000_000,
-  };
-  return { ...state, machines: [...state.machines, machine] };
+  const { version, hash: template } = wantedTemplates(state).controlPlane;
+  const facts = { version, template, address: `172.30.9.${name.slice(3)}`, createdAt: state.createdAt + 9_000_000 };
+  return { ...state, machines: [...state.machines, sampleMachine(name, phase, facts)] };
 }
 
 /** All three control planes have been replaced. */
@@ -76,6 +58,10 @@ const replaced = (state: ClusterState): ClusterState =>
   joined(joined(joined(without(state, 'cp-1', 'cp-2', 'cp-3'), 'cp-4'), 'cp-5'), 'cp-6');
 const uploaded = (state: ClusterState): ClusterState =>
   recordPublished(state, { kind: 'UploadConfig', brings: wantedPublished(state.desired, state.desired.controlPlane).config });
+const withBackup = (state: ClusterState): ClusterState => ({
+  ...state,
+  steps: [...state.steps, step('TakeBackup', { operation: newestOperation(state).id, state: 'Done' })],
+});
 const counts = (state: ClusterState) => {
   const rollout = controlPlaneRollout(state);
   return { target: targetReplicas(state, rollout), surge: planSurge(state, rollout)?.count ?? 0 };
@@ -98,12 +84,9 @@ const tagged =
       },
     })(before);
 const deletion = { actor: 'ada@laptop', at: 0 };
-/** Gives a Machine another name if an earlier one in the list has the same. */
-const renamed = (machine: Machine, index: number, all: readonly Machine[]): Machine =>
-  all.findIndex(({ name }) => name === machine.name) === index ? machine : { ...machine, name: `${machine.name}0`, uid: `${machine.uid}0` };
 /** Marks a control plane as being removed; `removal` is the state of its removal step. */
 const leaving = (state: ClusterState, removal: Step['state'] = 'Running', name = 'cp-1'): ClusterState => ({
-  ...change(state, name, { phase: 'Deleting' }),
+  ...withMachine(state, name, { phase: 'Deleting' }),
   steps: [step('RemoveMachine', { machine: name, state: removal })],
 });
 
@@ -121,14 +104,14 @@ describe('number of control planes during a rollout', () => {
     ['includes the next new one while it waits to join', joined(leaving(joined(up, 'cp-4')), 'cp-5', 'Provisioned'), 4, 0],
     ['does not grow while the last old one is being removed', leaving(joined(replaced(up), 'cp-7'), 'Running', 'cp-4'), 3, 0],
     ['grows again when the old one is gone', without(joined(up, 'cp-4'), 'cp-1'), 3, 1],
-    ['does not grow until a requested removal is done', change(up, 'cp-1', { deletion }), 3, 0],
-    ['does not grow while the rollout is paused', also(up, { kind: 'pause', owner: controlPlane }), 3, 0],
+    ['does not grow until a requested removal is done', withMachine(up, 'cp-1', { deletion }), 3, 0],
+    ['does not grow while the rollout is paused', paused(up), 3, 0],
     ['shrinks by one first without surge', none, 2, 0],
-    ['stays reduced without surge while the old one is being removed', change(none, 'cp-1', { phase: 'Deleting' }), 2, 0],
+    ['stays reduced without surge while the old one is being removed', withMachine(none, 'cp-1', { phase: 'Deleting' }), 2, 0],
     ['is restored without surge while the successor joins', joined(without(none, 'cp-1'), 'cp-4', 'Provisioned'), 3, 0],
     ['shrinks again without surge when the successor has joined', joined(without(none, 'cp-1'), 'cp-4'), 2, 0],
-    ['shrinks first without surge for a requested removal, even if none is outdated', change(rest, 'cp-1', { deletion }), 2, 0],
-    ['stays as it is without surge while the rollout is paused', also(none, { kind: 'pause', owner: controlPlane }), 3, 0],
+    ['shrinks first without surge for a requested removal, even if none is outdated', withMachine(rest, 'cp-1', { deletion }), 2, 0],
+    ['stays as it is without surge while the rollout is paused', paused(none), 3, 0],
   ])('%s', (_moment, state, target, surge) => {
     expect(counts(state)).toEqual({ target, surge });
   });
@@ -136,10 +119,7 @@ describe('number of control planes during a rollout', () => {
 
 const scaled = (state: ClusterState): ClusterState =>
   also(state, { kind: 'want', what: 'one', desired: withControlPlane({ replicas: 1 }) });
-const behindGate = (state: ClusterState): ClusterState => ({
-  ...state,
-  desired: { ...state.desired, metadata: { labels: {}, annotations: { [APPROVE_BEFORE_ANNOTATION]: 'control-plane' } } },
-});
+
 const worldAt = (state: ClusterState): World => ({
   ...worldOf(state.desired),
   state,
@@ -164,25 +144,21 @@ describe('scaling a control plane whose rollout is paused', () => {
   test.each<readonly [string, ClusterState, readonly string[]]>([
     ['keeps the last Machine of the older minor version', paused(twoNew), ['cp-4', 'cp-5']],
     ['removes other Machines of the older version by age', paused(oneNew), ['cp-2', 'cp-4']],
-    ['keeps the last old Machine while the rollout waits for approval', behindGate(twoNew), ['cp-4', 'cp-5']],
+    ['keeps the last old Machine while the rollout waits for approval', asking(twoNew, 'control-plane'), ['cp-4', 'cp-5']],
     [
       'keeps the last old Machine even if it is marked to be removed first',
-      change(paused(twoNew), 'cp-3', { annotations: { 'cluster.x-k8s.io/delete-machine': '' } }),
+      withMachine(paused(twoNew), 'cp-3', { annotations: { 'cluster.x-k8s.io/delete-machine': '' } }),
       ['cp-4', 'cp-5'],
     ],
-    ['removes the last old Machine if a user deletes it by name', change(paused(twoNew), 'cp-3', { deletion }), ['cp-3', 'cp-4']],
+    ['removes the last old Machine if a user deletes it by name', withMachine(paused(twoNew), 'cp-3', { deletion }), ['cp-3', 'cp-4']],
   ])('%s', (_moment, state, names) => {
     expect(shrink(scaled(state))).toEqual(names);
   });
 
   test('a scale waits for an etcd member that does not answer, until a person gives its Machine up', () => {
-    const facts = factsOf(worldAt(twoNew));
-    const etcd = facts.etcd.known
-      ? { ...facts.etcd, value: facts.etcd.value.map((member) => (member.name === 'cp-3' ? { ...member, healthy: false } : member)) }
-      : facts.etcd;
-    const next = (state: ClusterState) => planSteps(state, { ...facts, etcd }).start.map(({ kind, machine }) => `${kind} ${machine}`);
+    const next = (state: ClusterState) => starts(state, withMember(factsOf(worldAt(twoNew)), 'cp-3', { healthy: false }));
     expect(next(scaled(paused(twoNew)))).toEqual([]);
-    expect(next(change(scaled(paused(twoNew)), 'cp-3', { deletion }))).toEqual(['RemoveMachine cp-3']);
+    expect(next(withMachine(scaled(paused(twoNew)), 'cp-3', { deletion }))).toEqual(['RemoveMachine cp-3']);
   });
 });
 
@@ -194,17 +170,9 @@ const startedIn = (state: ClusterState): readonly string[] => {
 
 describe('while an old control plane is being removed', () => {
   const state = uploaded(leaving(joined(upgrading(), 'cp-4')));
-  const backedUp = {
-    ...state,
-    steps: [...state.steps, step('TakeBackup', { operation: currentOperation(state)?.id ?? '', state: 'Done' })],
-  };
+  const backedUp = withBackup(state);
   const facts = factsOf(worldAt(backedUp));
-  const unhealthy = (name: string): PlanFacts => ({
-    ...facts,
-    etcd: facts.etcd.known
-      ? { ...facts.etcd, value: facts.etcd.value.map((member) => (member.name === name ? { ...member, healthy: false } : member)) }
-      : facts.etcd,
-  });
+  const unhealthy = (name: string) => withMember(facts, name, { healthy: false });
 
   test.each<readonly [string, PlanFacts, boolean]>([
     ['the next new one is created', facts, true],
@@ -226,16 +194,10 @@ describe('while an old control plane is being removed', () => {
 });
 
 test('the member of a Machine that is gone is removed first, because etcd accepts no new member beside it', () => {
-  const state = uploaded(upgrading());
-  const backedUp = { ...state, steps: [step('TakeBackup', { operation: currentOperation(state)?.id ?? '', state: 'Done' })] };
+  const backedUp = withBackup(uploaded(upgrading()));
   const facts = factsOf(worldAt(backedUp));
-  const infrastructure = facts.infrastructure.known
-    ? { ...facts.infrastructure, value: facts.infrastructure.value.filter(({ name }) => name !== 'cp-3') }
-    : facts.infrastructure;
-  const etcd = facts.etcd.known
-    ? { ...facts.etcd, value: facts.etcd.value.map((member) => ({ ...member, healthy: member.name !== 'cp-3' })) }
-    : facts.etcd;
-  expect(planSteps(backedUp, { ...facts, infrastructure, etcd }).start).toMatchObject([{ kind: 'RemoveMachine', machine: 'cp-3' }]);
+  const infrastructure = mapObserved(facts.infrastructure, (all) => all.filter(({ name }) => name !== 'cp-3'));
+  expect(starts(backedUp, withMember({ ...facts, infrastructure }, 'cp-3', { healthy: false }))).toEqual(['RemoveMachine cp-3']);
 });
 
 describe('before a control plane with a newer etcd joins', () => {
@@ -262,11 +224,7 @@ describe('before a control plane with a newer etcd joins', () => {
       needsFacts: true,
       heldUp: { reasons: expect.arrayContaining([expect.stringContaining('the etcd version of cp-1 is unknown')]) },
     });
-    expect([planBackup(state, newestOperation(state), rollout), upload(state), planSurge(state, rollout)]).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ]);
+    expect(planBackup(state, newestOperation(state), rollout) ?? upload(state) ?? planSurge(state, rollout)).toBeUndefined();
     expect(planSteps(state).action).toBe('observe');
     const silent: PlanFacts = { ...factsOf(unseen()), etcd: { known: false, reason: 'no answer', at: 0 } };
     expect(planSteps(state, silent)).toMatchObject({
@@ -282,7 +240,7 @@ describe('before a control plane with a newer etcd joins', () => {
     const world = unseen({}, upgraded, '3.5.21');
     const state = recordEtcdVersions(world.state, factsOf(world).etcd);
     expect(wantedTemplates(state).controlPlane).toMatchObject({ version: older, olderEtcd: true });
-    const failed = change(joined(without(state, 'cp-1'), 'cp-4'), 'cp-4', { etcd: '3.5.24', createdAt: world.now });
+    const failed = withMachine(joined(without(state, 'cp-1'), 'cp-4'), 'cp-4', { etcd: '3.5.24', createdAt: world.now });
     expect(planSteps(failed, factsOf({ ...world, state: failed }))).toMatchObject({
       action: 'stuck',
       reasons: [
@@ -318,7 +276,7 @@ describe('configuration stored in the cluster', () => {
   });
 
   test('a paused rollout uploads no configuration until a repair needs it', () => {
-    const held = also(up, { kind: 'pause', owner: controlPlane });
+    const held = paused(up);
     expect(upload(held)).toBeUndefined();
     expect(upload(joined(without(held, 'cp-1'), 'cp-4', 'Provisioned'))).toBe('UploadConfig');
   });
@@ -327,20 +285,12 @@ describe('configuration stored in the cluster', () => {
     expect(planUpgradeAddons(up)).toBeUndefined();
     expect(planUpgradeAddons(uploaded(without(joined(up, 'cp-4'), 'cp-1')))).toBeUndefined();
     const done = uploaded(replaced(up));
-    expect(planUpgradeAddons(change(done, 'cp-4', { phase: 'Bootstrapping' }))).toBeUndefined();
-    expect(
-      planUpgradeAddons({
-        ...done,
-        machines: [...done.machines, ...change(up, 'cp-3', { phase: 'Deleting' }).machines.filter(({ phase }) => phase === 'Deleting')],
-      }),
-    ).toBeUndefined();
+    expect(planUpgradeAddons(withMachine(done, 'cp-4', { phase: 'Bootstrapping' }))).toBeUndefined();
+    const removing = withMachine(joined(done, 'cp-3'), 'cp-3', { phase: 'Deleting', version: older });
+    expect(planUpgradeAddons(removing)).toBeUndefined();
     const planned = planUpgradeAddons(done);
     expect(planned?.kind).toBe('UpgradeAddons');
-    expect(
-      planUpgradeAddons(
-        recordPublished(done, { kind: 'UpgradeAddons', ...(planned?.brings === undefined ? {} : { brings: planned.brings }) }),
-      ),
-    ).toBeUndefined();
+    expect(planUpgradeAddons(recordPublished(done, planned ?? { kind: 'UpgradeAddons' }))).toBeUndefined();
   });
 
   test('a new Machine gets the images of the old add-ons until they are upgraded, also while their upgrade waits for its join', () => {
@@ -372,12 +322,9 @@ describe('configuration stored in the cluster', () => {
     // Removes `detector` from the record of the cluster's published configuration, as in the state of an older release.
     const { detector: _absent, ...published } = publishedBefore(asked);
     const state = { ...asked, published };
-    expect(planInPlace(state, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector' }]);
-    const [planned] = planInPlace(state, newestOperation(state)).start;
-    const done = recordPublished(state, {
-      kind: 'ConfigureDetector',
-      ...(planned?.brings === undefined ? {} : { brings: planned.brings }),
-    });
+    const { start } = planInPlace(state, newestOperation(state));
+    expect(start).toMatchObject([{ kind: 'ConfigureDetector' }]);
+    const done = start.reduce<ClusterState>((before, planned) => recordPublished(before, planned), state);
     expect(planInPlace(done, newestOperation(done))).toEqual({ start: [], waiting: [] });
     const { remediation: _off, ...desired } = done.desired;
     expect(planInPlace({ ...done, desired }, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector', brings: 'none' }]);
@@ -398,7 +345,7 @@ describe('order of a rollout, pauses and gates', () => {
     ['the control plane goes first', up, ['control plane demo-control-plane is replaced first']],
     [
       'pools still wait while the last old control plane is being removed',
-      leaving(change(joined(replaced(up), 'cp-1'), 'cp-1', { version: older })),
+      leaving(withMachine(joined(replaced(up), 'cp-1'), 'cp-1', { version: older })),
       ['control plane demo-control-plane is replaced first'],
     ],
     ['pools follow the control plane', uploaded(replaced(up)), []],
@@ -415,12 +362,10 @@ describe('order of a rollout, pauses and gates', () => {
   test('creates new workers while the add-ons are upgraded, and removes old ones afterwards', () => {
     const upgradingAddons = uploaded(replaced(up));
     expect(startedIn(upgradingAddons)).toEqual(['UpgradeAddons', `new ${pool}`]);
-    const template = wantedTemplates(upgradingAddons).workers.get(pool);
-    const withNew = change({ ...upgradingAddons, steps: [step('UpgradeAddons')] }, 'w-1', {
-      version: newer,
-      ...(template === undefined ? {} : { template: template.hash }),
-    });
-    const oneMore = { ...withNew, machines: [...withNew.machines, ...up.machines.filter(({ name }) => name === 'w-1')].map(renamed) };
+    const template = wantedTemplates(upgradingAddons).workers.get(pool)?.hash ?? '';
+    const withNew = withMachine({ ...upgradingAddons, steps: [step('UpgradeAddons')] }, 'w-1', { version: newer, template });
+    const old = up.machines.filter(({ name }) => name === 'w-1').map((each) => ({ ...each, name: 'w-10', uid: 'uid-w-10' }));
+    const oneMore = { ...withNew, machines: [...withNew.machines, ...old] };
     expect(startedIn(oneMore)).toEqual([]);
     const { addons } = wantedPublished(up.desired, up.desired.controlPlane);
     expect(startedIn({ ...recordPublished(oneMore, { kind: 'UpgradeAddons', brings: addons }), steps: [] })).toEqual([
@@ -437,8 +382,7 @@ describe('order of a rollout, pauses and gates', () => {
   });
 
   test('an approval gate lets only the approved change pass', () => {
-    const metadata = { labels: {}, annotations: { [APPROVE_BEFORE_ANNOTATION]: 'control-plane' } };
-    const gated: ClusterState = { ...up, desired: { ...up.desired, metadata } };
+    const gated = asking(up, 'control-plane');
     expect(gateReasons(up, 'control-plane')).toEqual([]);
     expect(gateReasons(gated, 'control-plane')).toEqual([expect.stringContaining('slipway approve cluster/demo --gate control-plane')]);
     expect(gateReasons(gated, 'after-canary')).toEqual([]);
@@ -460,7 +404,7 @@ describe('order of a rollout, pauses and gates', () => {
 
 describe('joins that are not repeated', () => {
   const rolled = upgrading({}, withPools(image('b')));
-  const withCanary = (phase: Machine['phase']): ClusterState => change(rolled, 'w-2', { phase });
+  const withCanary = (phase: Machine['phase']): ClusterState => withMachine(rolled, 'w-2', { phase });
 
   test('does not repeat the join of an outdated worker, and lets unjoined workers wait until Nodes were checked', () => {
     expect(withheld(withCanary('Joined'), false)).toEqual(['w-2']);
@@ -471,31 +415,21 @@ describe('joins that are not repeated', () => {
 
   test('repeats joins of outdated workers if the strategy is OnDelete', () => {
     const byHand = { ...rolled, desired: withPools({ rollout: { strategy: 'OnDelete' } })(rolled.desired) };
-    expect(withheld(change(byHand, 'w-2', { phase: 'Joined' }), false)).toEqual([]);
+    expect(withheld(withMachine(byHand, 'w-2', { phase: 'Joined' }), false)).toEqual([]);
   });
 
   test('no surplus worker joins before it is decided which ones are removed', () => {
     const fewer = upgrading({}, withPools({ replicas: 1 }));
-    expect(withheld(change(fewer, 'w-2', { phase: 'Provisioned' }), true)).toEqual(['w-2']);
+    expect(withheld(withMachine(fewer, 'w-2', { phase: 'Provisioned' }), true)).toEqual(['w-2']);
   });
 });
 
 test('a rollout chooses the failure domain of a new control plane as if the outdated ones were already gone', () => {
   const failureDomains = ['a', 'b', 'c'].map((name) => ({ name, controlPlane: true }));
-  const start = happen(worldOf({ ...wanted(3, []), failureDomains }), {
-    kind: 'want',
-    what: '',
-    desired: withControlPlane(image('b')),
-  }).state;
+  const start = happen(worldOf({ ...wanted(3, []), failureDomains }), want('', withControlPlane(image('b')))).state;
   // cp-4 has replaced cp-1 in failure domain a, so the next one goes to b, although a, b and c have one each.
-  const state = change(joined(without(start, 'cp-1'), 'cp-4'), 'cp-4', { failureDomain: 'a' });
-  let count = 0;
-  const newUid = (): string => String((count += 1)).padStart(32, '0');
-  const request = {
-    desired: state.desired,
-    existing: state.machines,
-    surge: [{ owner: controlPlane, role: 'control-plane' as const, count: 1 }],
-    newUid,
-  };
+  const state = withMachine(joined(without(start, 'cp-1'), 'cp-4'), 'cp-4', { failureDomain: 'a' });
+  const surge = [{ owner: controlPlane, role: 'control-plane' as const, count: 1 }];
+  const request = { desired: state.desired, existing: state.machines, surge, newUid: countingUids() };
   expect(nameMissingMachines({ ...request, outdated: outdatedControlPlanes(state) })).toMatchObject([{ failureDomain: 'b' }]);
 });

@@ -3,15 +3,15 @@ import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { currentOperation } from '../../../../domain/state/cluster-state.ts';
 import { beginDue, nextDue } from '../../../../domain/rollout/decide-due.ts';
 import { outdatedControlPlanes } from '../../../../domain/rollout/rollout-turn.ts';
-import { clusterWith, machine, now } from '../support/clusters.ts';
+import { withOperations, clusterWith, machine, now } from '../support/clusters.ts';
+import { withPools, withControlPlane } from './support/desired-changes.ts';
 
 const day = 24 * 60 * 60 * 1000;
 
 /** A cluster at rest with these rollout settings of its control plane. */
 function resting(rollout: NonNullable<ClusterState['desired']['controlPlane']['rollout']>): ClusterState {
   const state = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')], { phase: 'Provisioned' });
-  const operations = state.operations.map((operation) => ({ ...operation, phase: 'Succeeded' as const }));
-  return { ...state, operations, desired: { ...state.desired, controlPlane: { ...state.desired.controlPlane, rollout } } };
+  return { ...withOperations(state, { phase: 'Succeeded' }), desired: withControlPlane({ rollout })(state.desired) };
 }
 
 describe('rollouts that begin at a set time', () => {
@@ -38,7 +38,7 @@ describe('rollouts that begin at a set time', () => {
 
   test('no timed rollout begins during another operation or while the cluster is paused', () => {
     const state = resting({ after: now + day });
-    const open = { ...state, operations: state.operations.map((operation) => ({ ...operation, phase: 'Running' as const })) };
+    const open = withOperations(state, { phase: 'Running' });
     const paused = { ...state, paused: { actor: 'ada', at: now } };
     for (const held of [open, paused]) {
       expect(beginDue(held, now + day)).toBe(held);
@@ -49,17 +49,9 @@ describe('rollouts that begin at a set time', () => {
 
   test("if a pool has the control plane's name, only the owner whose time has come is rolled out", () => {
     const state = resting({ after: now + day });
-    const { controlPlane, machineDeployments } = state.desired;
-    const machines = state.machines.map((one) => ({
-      ...one,
-      owner: controlPlane.name,
-      ...(one.role === 'control-plane' ? { createdAt: now + 2 * day } : {}),
-    }));
-    const twins = {
-      ...state,
-      machines,
-      desired: { ...state.desired, machineDeployments: machineDeployments.map((pool) => ({ ...pool, name: controlPlane.name })) },
-    };
+    const { name } = state.desired.controlPlane;
+    const machines = [machine('cp-1', 'Running', { createdAt: now + 2 * day }), machine('w-1', 'Running', { owner: name })];
+    const twins = { ...state, machines, desired: withPools({ name })(state.desired) };
     expect(nextDue(twins, now)).toBeUndefined();
   });
 });

@@ -13,9 +13,11 @@ import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, now } from '../support/clusters.ts';
 import { happen } from './support/happenings.ts';
-import { image, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
+import { want, image, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { worldOf } from './support/world.ts';
-import { projectNewest } from '../support/newest-operation.ts';
+import { newestOperation, projectNewest } from '../support/newest-operation.ts';
+import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
+import { rolloutPaused } from '../support/commands.ts';
 
 /** A KubeadmControlPlane and a MachineDeployment may have the same name, because they are different kinds. */
 
@@ -26,33 +28,28 @@ const pool: Owner = { role: 'worker', name };
 /** A cluster of one control plane and two workers, all of which have to be replaced. */
 function rolling(): ClusterState {
   const desired = withPools({ name })(withControlPlane({ name })(wanted(1, [{ replicas: 2 }])));
-  return happen(worldOf(desired), {
-    kind: 'want',
-    what: '',
-    desired: (before) => withPools(image('b'))(withControlPlane(image('b'))(before)),
-  }).state;
+  const images = (before: DesiredCluster) => withPools(image('b'))(withControlPlane(image('b'))(before));
+  return happen(worldOf(desired), want('', images)).state;
 }
 
 /** Copies a value through JSON and gives it the type of the first argument, to simulate state that an older release has stored. */
 const asStored = <Value>(_now: Value, value: unknown): Value => JSON.parse(JSON.stringify(value));
-const pause = (state: ClusterState, owner: Owner): ClusterState =>
-  accepted(pauseRollout(state, { owner, paused: true, actor: 'ada@laptop' }, now));
 const waitsOf = (state: ClusterState): readonly string[] =>
   planSteps(state, healthyFacts(state.machines)).waiting.map(({ role, reasons }) => `${role}: ${reasons.join()}`);
 
 describe('a control plane and a pool with the same name', () => {
   test('are paused and resumed separately', () => {
-    const held = pause(rolling(), pool);
+    const held = rolloutPaused(rolling(), pool);
     expect(resultOf(pauseRollout(held, { owner: controlPlane, paused: true, actor: 'ada@laptop' }, now))).toBe('started');
     expect(planSteps(held, healthyFacts(held.machines)).start.map(({ kind }) => kind)).toEqual(['TakeBackup']);
-    const both = pause(held, controlPlane);
+    const both = rolloutPaused(held, controlPlane);
     expect(waitsOf(both)).toEqual(['control-plane: its rollout is paused by ada@laptop', 'worker: its rollout is paused by ada@laptop']);
     const one = accepted(pauseRollout(both, { owner: controlPlane, paused: false, actor: 'ada@laptop' }, now));
     expect(one.rollouts?.paused?.map(({ role }) => role)).toEqual(['worker']);
   });
 
   test('get surge Machines separately', () => {
-    const { surge = [] } = planSteps(pause(rolling(), controlPlane), healthyFacts(rolling().machines));
+    const { surge = [] } = planSteps(rolloutPaused(rolling(), controlPlane), healthyFacts(rolling().machines));
     expect(surge.map(({ owner, role }) => `${role}/${owner}`)).toEqual(['worker/demo']);
   });
 
@@ -69,8 +66,8 @@ describe('a control plane and a pool with the same name', () => {
   });
 
   test('show separate reasons for what holds them up', () => {
-    const paused = pause(rolling(), pool);
-    const held = recordHoldUps(paused, planSteps(pause(paused, controlPlane), healthyFacts(paused.machines)), now);
+    const paused = rolloutPaused(rolling(), pool);
+    const held = recordHoldUps(paused, planSteps(rolloutPaused(paused, controlPlane), healthyFacts(paused.machines)), now);
     const conditions = rolloutStatus(held, { known: true, value: [], at: now }).owners.map((owner) =>
       rolloutConditions(held, owner).map(({ type, reason }) => `${type} ${reason}`),
     );
@@ -100,9 +97,7 @@ describe('state that an earlier release stored with names of control planes and 
       { kind: 'RemoveMachine', machine: 'w-1', owner: 'demo-md-0', role: 'worker', from: 'v1.33.13/a', reasons: [], round: 2 },
     ]);
     const lanes = { 'demo-control-plane': ['UploadConfig'], 'demo-md-0': ['RemoveMachine v1.33.13/a → none'] };
-    const operation = currentOperation(state);
-    if (operation === undefined) throw new Error('an operation runs');
-    const old = { ...state, desired, operations: [{ ...operation, plan: asStored(order, { hash: 'of before', lanes }) }] };
+    const old = { ...state, desired, operations: [{ ...newestOperation(state), plan: asStored(order, { hash: 'of before', lanes }) }] };
     expect(currentOperation(upgradeState(old))?.plan).toEqual(order);
   });
 

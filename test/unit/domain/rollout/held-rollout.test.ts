@@ -1,13 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
-import { type Happening, rest } from './support/happenings.ts';
-import { controlPlane, image, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
+import { rest } from './support/happenings.ts';
+import { want, controlPlane, image, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { worldOf, type World } from './support/world.ts';
 
 /** A paused rollout delays no unrelated operation, and continues when the pause ends. */
-
-const want = (desired: Extract<Happening, { kind: 'want' }>['desired']): Happening => ({ kind: 'want', what: '', desired });
 
 const stands = ({ state }: World): readonly string[] => state.operations.map(({ verb, phase }) => `${verb} ${phase}`);
 /** Returns the names of the Machines that have the current template. */
@@ -21,7 +19,7 @@ describe.each([
   ['the control plane', controlPlane, withControlPlane(image('b'))],
   ['the control plane, whose version the pool waits for', controlPlane, upgraded],
 ])('while the rollout of %s is paused', (_name, owner, change) => {
-  const paused = rest(worldOf(wanted(3, [{ replicas: 3 }])), { kind: 'pause', owner }, want(change));
+  const paused = rest(worldOf(wanted(3, [{ replicas: 3 }])), { kind: 'pause', owner }, want('', change));
 
   test('a replaced Machine gets the old template, and the replacement succeeds', () => {
     expect(stands(paused)).toEqual(['create Succeeded', 'apply Running']);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { scale as scaleOwner } from '../../../../domain/commands/scale.ts';
-import { accepted } from '../support/clusters.ts';
 import { happen, settle, rest } from './support/happenings.ts';
-import { controlPlane, newer, older, pool, upgraded, wanted } from './support/desired-changes.ts';
+import { controlPlane, newer, older, upgraded, wanted } from './support/desired-changes.ts';
 import { worldOf, type World } from './support/world.ts';
+import { scaled } from '../support/commands.ts';
+import { poolOwner } from './support/rolling.ts';
 
 /** A cluster whose upgrade is unfinished: the control plane's rollout is paused, and the upgrade's operation was superseded. */
 function leftBehind(): World {
@@ -13,22 +13,21 @@ function leftBehind(): World {
   return { ...paused, state: { ...paused.state, desired: upgraded(paused.state.desired), holdUps } };
 }
 
-function scale(world: World, { name, replicas }: { readonly name: string; readonly replicas: number }): World {
-  const owner = { role: 'worker', name } as const;
-  return settle({ ...world, state: accepted(scaleOwner(world.state, { owner, replicas, actor: 'ada@laptop' }, world.now)) });
+function scale(world: World, replicas: number): World {
+  return settle({ ...world, state: scaled(world.state, poolOwner, replicas, world.now) });
 }
 
 const operations = ({ state }: World): readonly string[] => state.operations.map(({ verb, phase }) => `${verb} ${phase}`);
 const versions = ({ state }: World): readonly string[] => state.machines.map(({ version }) => version);
 
 test('a scale succeeds with the old version while the upgrade waits for a paused control plane', () => {
-  const scaled = rest(scale(leftBehind(), { name: pool, replicas: 2 }));
-  expect(operations(scaled)).toEqual(['create Succeeded', 'scale Succeeded']);
-  expect(versions(scaled)).toEqual([older, older, older, older]);
+  const grown = rest(scale(leftBehind(), 2));
+  expect(operations(grown)).toEqual(['create Succeeded', 'scale Succeeded']);
+  expect(versions(grown)).toEqual([older, older, older, older]);
 });
 
 test('resuming the control plane also upgrades the workers that wait for it, during other operations too', () => {
-  const scaling = scale(leftBehind(), { name: pool, replicas: 2 });
+  const scaling = scale(leftBehind(), 2);
   const done = rest(settle(happen(scaling, { kind: 'unpause', owner: controlPlane })));
   expect(operations(done).toSorted()).toEqual(['apply Succeeded', 'create Succeeded', 'scale Succeeded']);
   expect(versions(done)).toEqual([newer, newer, newer, newer]);

@@ -2,24 +2,21 @@ import { describe, expect, test } from 'vitest';
 import { clusterConditions } from '../../../../domain/status/cluster-conditions.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { unknownObservation, type ClusterObservation } from '../../../../domain/state/observation.ts';
-import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { rolloutStatus, type OwnerRollout } from '../../../../domain/rollout/rollout-status.ts';
 import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { accepted, machine, now } from '../support/clusters.ts';
+import { withOperations, withMachine, machine, now } from '../support/clusters.ts';
 import { asking, controlPlaneOwner, madeFrom, poolOwner, rollTo, wholeCluster, withVersion } from './support/rolling.ts';
+import { withNode } from '../support/steps.ts';
+import { image, withPools } from './support/desired-changes.ts';
+import { rolloutPaused } from '../support/commands.ts';
 
 const older = wholeCluster(3, 2, 'v1.33.13');
 const newer = withVersion(older.desired, 'v1.34.4');
 const nodesOf = (state: ClusterState, notReady: readonly string[] = []) => {
-  const { nodes } = healthyFacts(state.machines);
-  if (!nodes.known) throw new Error('these facts are known');
-  return {
-    ...nodes,
-    at: now,
-    value: nodes.value.map((node) => (notReady.includes(node.name) ? { ...node, ready: 'False' as const } : node)),
-  };
+  const { nodes } = notReady.reduce((facts, name) => withNode(facts, name, { ready: 'False' }), healthyFacts(state.machines));
+  return { ...nodes, at: now };
 };
 const ownerOf = (state: ClusterState, name: string, notReady: readonly string[] = []): OwnerRollout => {
   const found = rolloutStatus(state, nodesOf(state, notReady)).owners.find((owner) => owner.name === name);
@@ -29,46 +26,20 @@ const ownerOf = (state: ClusterState, name: string, notReady: readonly string[] 
 
 describe('the status of a rollout', () => {
   test('a rollout is complete when every Machine has the current template and is available', () => {
+    const whole = { version: 'v1.33.13', outdated: 0, complete: true, waitsFor: [] };
     expect(rolloutStatus(older, nodesOf(older))).toEqual({
       complete: true,
       waitsFor: [],
       owners: [
-        {
-          kind: 'KubeadmControlPlane',
-          name: 'demo-control-plane',
-          version: 'v1.33.13',
-          replicas: 3,
-          updated: 3,
-          outdated: 0,
-          ready: 3,
-          available: 3,
-          complete: true,
-          waitsFor: [],
-        },
-        {
-          kind: 'MachineDeployment',
-          name: 'demo-md-0',
-          version: 'v1.33.13',
-          replicas: 2,
-          updated: 2,
-          outdated: 0,
-          ready: 2,
-          available: 2,
-          complete: true,
-          waitsFor: [],
-        },
+        { ...whole, kind: 'KubeadmControlPlane', name: 'demo-control-plane', replicas: 3, updated: 3, ready: 3, available: 3 },
+        { ...whole, kind: 'MachineDeployment', name: 'demo-md-0', replicas: 2, updated: 2, ready: 2, available: 2 },
       ],
     });
   });
 
   test.each([
     ['a Node is not Ready', older, ['w-2'], ['w-2: its Node is not available']],
-    [
-      'a Machine is being removed',
-      { ...older, machines: older.machines.map((each) => (each.name === 'w-2' ? { ...each, phase: 'Deleting' as const } : each)) },
-      [],
-      ['w-2 is Deleting'],
-    ],
+    ['a Machine is being removed', withMachine(older, 'w-2', { phase: 'Deleting' }), [], ['w-2 is Deleting']],
     [
       'a Machine is one too many',
       { ...older, machines: [...older.machines, ...madeFrom(older.desired, [machine('w-3', 'Bootstrapping')])] },
@@ -94,12 +65,7 @@ describe('the status of a rollout', () => {
       outdated: 2,
       waitsFor: ['control plane demo-control-plane is replaced first'],
     });
-    const [pool] = older.desired.machineDeployments;
-    if (pool === undefined) throw new Error('the sample has no pool');
-    const desired = {
-      ...older.desired,
-      machineDeployments: [{ ...pool, minReadySeconds: 60, infrastructure: { ...pool.infrastructure, customImage: 'other:1' } }],
-    };
+    const desired = withPools({ minReadySeconds: 60, ...image('other:1') })(older.desired);
     const state = rollTo(older, desired);
     const canary = { ...state, machines: [...state.machines, ...madeFrom(desired, [machine('w-3', 'Running')])] };
     expect(ownerOf(canary, 'demo-md-0', ['w-3'])).toMatchObject({ canary: 'w-3', updated: 1, outdated: 2, ready: 2, available: 2 });
@@ -116,7 +82,7 @@ describe('the status of a rollout', () => {
         expect.stringContaining('labels and taints'),
       ],
     });
-    const blocked = { ...older, operations: older.operations.map((operation) => ({ ...operation, phase: 'Blocked' as const })) };
+    const blocked = withOperations(older, { phase: 'Blocked' });
     expect(rolloutStatus(blocked, nodesOf(blocked)).waitsFor).toEqual(['operation demo-create-1 is Blocked']);
     const paused = { ...older, paused: { actor: 'ada', at: now, reason: 'maintenance' } };
     expect(rolloutStatus(paused, nodesOf(paused)).waitsFor).toEqual(['cluster demo is paused by ada: maintenance']);
@@ -139,16 +105,11 @@ describe('the conditions of a rollout', () => {
     ['it is running', rolling, 'controlPlane', ['RollingOut True RollingOut']],
     [
       'a person has paused it',
-      accepted(pauseRollout(rolling, { owner: controlPlaneOwner, paused: true, actor: 'ada' }, now)),
+      rolloutPaused(rolling, controlPlaneOwner),
       'controlPlane',
       ['RollingOut True RolloutPaused', 'RolloutPaused True Paused'],
     ],
-    [
-      'it is paused before anything is outdated',
-      accepted(pauseRollout(older, { owner: poolOwner, paused: true, actor: 'ada' }, now)),
-      'pool',
-      ['RolloutPaused True Paused'],
-    ],
+    ['it is paused before anything is outdated', rolloutPaused(older, poolOwner), 'pool', ['RolloutPaused True Paused']],
     [
       'it waits for approval',
       held(rollTo(asking(older, 'control-plane'), asking(rolling, 'control-plane').desired)),
@@ -166,7 +127,7 @@ describe('the conditions of a rollout', () => {
   });
 
   test('a paused rollout does not change whether its control plane or pool is Available', () => {
-    const paused = accepted(pauseRollout(rolling, { owner: controlPlaneOwner, paused: true, actor: 'ada' }, now));
+    const paused = rolloutPaused(rolling, controlPlaneOwner);
     expect(clusterConditions(paused, observe(paused)).controlPlane.conditions[0]).toEqual(
       clusterConditions(older, observe(older)).controlPlane.conditions[0],
     );

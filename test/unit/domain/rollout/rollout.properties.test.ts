@@ -8,6 +8,7 @@ import { etcdMinorOf, membersTooOld } from '../../../../domain/version/etcd-upgr
 import { finish, happen, mayHappen, settle, type Happening, type Look } from './support/happenings.ts';
 import { ofEachLook } from './support/rules.ts';
 import {
+  want,
   clusterOf,
   clusters,
   controlPlane,
@@ -90,11 +91,7 @@ describe('in random rollouts, after each reconciliation', () => {
 const isPlain = (event: Happening): boolean =>
   event.kind !== 'want' || !event.what.startsWith('image') || !event.what.endsWith(controlPlane);
 
-const scaleTo = (count: number): Happening => ({
-  kind: 'want',
-  what: `${count} of demo-md-0`,
-  desired: withPools({ replicas: count }, 'demo-md-0'),
-});
+const scaleTo = (replicas: number): Happening => want(`${replicas} of demo-md-0`, withPools({ replicas }, 'demo-md-0'));
 const imageA = (name: string): Happening => ({ kind: 'want', what: `image a of ${name}`, desired: withPools(image('a'), name) });
 const ends = (...picks: readonly number[]): readonly Happening[] => picks.map((pick) => ({ kind: 'step', pick }));
 

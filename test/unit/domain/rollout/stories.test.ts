@@ -2,9 +2,9 @@ import { knownReleases, newestRelease } from '../../../../api/kubernetes-release
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { APPROVE_BEFORE_ANNOTATION } from '../../../../api/approval-gates.ts';
-import type { Happening } from './support/happenings.ts';
 import { tell, type Story } from './support/tell.ts';
 import {
+  want,
   controlPlane,
   image,
   newer,
@@ -15,10 +15,10 @@ import {
   withPools,
   type PoolOptions,
 } from './support/desired-changes.ts';
+import { withVersion } from './support/rolling.ts';
 
 /** Writes whole rollouts as readable logs, and compares them with golden files. The seed decides the order in which steps end. */
 
-const want = (what: string, desired: (before: DesiredCluster) => DesiredCluster): Happening => ({ kind: 'want', what, desired });
 /**
  * `oldest` is four minor versions below the newest Kubernetes release, one more than a kubelet may lag; `later` is the release after it.
  */
@@ -134,9 +134,7 @@ const stories: Readonly<Record<string, Story>> = {
   },
   'workers-follow-half-way': {
     cluster: withPools({ version: oldest })(withControlPlane({ version: later })(wanted(1, [{ replicas: 1 }]))),
-    first: want(`version ${newestRelease}`, (before) =>
-      withPools({ version: newestRelease })(withControlPlane({ version: newestRelease })(before)),
-    ),
+    first: want(`version ${newestRelease}`, (before) => withVersion(before, newestRelease)),
     seed: 25,
   },
   'control-plane-template-alone': {

@@ -1,18 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { defined } from '../../../../api/defined.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../../../api/desired-cluster.ts';
-import { apply } from '../../../../domain/commands/apply.ts';
 import { remediate } from '../../../../domain/commands/remediate.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
-import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
 import { nothingObserved, type PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { projectFacts } from '../../../../domain/plan/project-facts.ts';
 import { versionsOnTheWay } from '../../../../domain/plan/project-step.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
-import { applyReport } from '../../../../domain/progress/apply-report.ts';
-import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { findHold } from '../../../../domain/remediation/find-hold.ts';
 import { recordEtcdVersions } from '../../../../domain/rollout/etcd-versions.ts';
@@ -22,12 +17,14 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import type { Machine } from '../../../../domain/state/machine.ts';
 import { describeOwner, ownersIn } from '../../../../domain/state/owner.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
-import type { StepOutcome } from '../../../../domain/state/step.ts';
+import type { StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
 import { accepted, now } from '../support/clusters.ts';
+import { pass as onePass } from '../support/lifecycle.ts';
 import { madeFrom, poolOwner, wholeCluster, withVersion } from './support/rolling.ts';
+import { actor, scaled, applying } from '../support/commands.ts';
+import { withNode, withMember, endSteps } from '../support/steps.ts';
 
 const [oldest, from, to] = ['v1.35.12', 'v1.36.8', 'v1.37.3'];
-const actor = 'ada@laptop';
 const day = 24 * 60 * 60 * 1000;
 const later = now + 350 * day;
 
@@ -64,9 +61,8 @@ function changed(desired: DesiredCluster, { controlPlane, pool }: Pick<Shape, 'c
   return { ...desired, controlPlane: { ...desired.controlPlane, ...controlPlane }, machineDeployments };
 }
 
-const applying = (state: ClusterState, desired: DesiredCluster) =>
-  apply(state, { desired, placement: { ...state.identity, host: state.host }, actor, onFailure: 'block' }, later);
-const upgraded = (state: ClusterState, change: Shape = {}) => accepted(applying(state, changed(withVersion(state.desired, to), change)));
+const upgraded = (state: ClusterState, change: Shape = {}) =>
+  accepted(applying(state, changed(withVersion(state.desired, to), change), {}, later));
 
 /** The planner's observations of a healthy cluster with this many free hosts. */
 function factsOf(state: ClusterState, free = 0): PlanFacts {
@@ -83,25 +79,11 @@ function planOf(state: ClusterState, free = 0) {
 
 /** Starts the next steps as the cluster workflow does. */
 function pass(before: ClusterState, facts = factsOf(before)): ClusterState {
-  const state = recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts.freeHosts);
-  const plan = planSteps(state, facts);
-  return concludeOperations(
-    plan.start.reduce((each, planned) => recordStarted(each, planned, later), state),
-    plan,
-    later,
-  );
+  return onePass(recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts.freeHosts), later, facts).state;
 }
 
-function end(state: ClusterState, outcome: StepOutcome, phases: readonly string[] = []): ClusterState {
-  const report = {
-    outcome,
-    phases: phases.map((name) => ({ name, startedAt: later, ...(name === 'uncordon' ? { failed: true as const } : {}) })),
-  };
-  return runningSteps(state).reduce(
-    (each, { id: stepId, generation }) => applyReport(each, { stepId, generation, ...report }, later),
-    state,
-  );
-}
+const end = (state: ClusterState, outcome: StepOutcome, phases: readonly (string | PhaseRecord)[] = []) =>
+  endSteps(state, outcome, phases, later);
 
 /** Lets all steps succeed until `count` Machines have begun their in-place upgrade. */
 function untilUpgrade(start: ClusterState, count = 1): ClusterState {
@@ -216,20 +198,16 @@ describe('the order of an upgrade in place', () => {
   test('waits while another member of etcd does not answer', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3 }))), { kind: 'done' });
     const facts = factsOf(state);
-    const value = facts.etcd.known ? facts.etcd.value.map((member, index) => ({ ...member, healthy: index < 2 })) : [];
-    const plan = planSteps(recordEtcdVersions(state, facts.etcd), { ...facts, etcd: { known: true, value, at: later } });
+    const silent = withMember(facts, 'demo-control-plane-ddddd', { healthy: false });
+    const plan = planSteps(recordEtcdVersions(state, facts.etcd), silent);
     expect(plan).toMatchObject({ action: 'wait', start: [] });
     expect(plan.waiting[0]?.reasons.join()).toContain('ddddd: its etcd member does not answer');
   });
 
   test('upgrades no worker while another one is not Ready', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ workers: 3 })), 2), { kind: 'done' });
-    const facts = factsOf(state);
-    const sick = state.machines.findLast(({ version }) => version === from)?.name;
-    const value = facts.nodes.known
-      ? facts.nodes.value.map((node) => (node.name === sick ? { ...node, ready: 'False' as const } : node))
-      : [];
-    const plan = planSteps(state, { ...facts, nodes: { known: true, value, at: later } });
+    const sick = state.machines.findLast(({ version }) => version === from)?.name ?? '';
+    const plan = planSteps(state, withNode(factsOf(state), sick, { ready: 'False' }));
     expect(plan).toMatchObject({
       action: 'wait',
       start: [],
@@ -239,7 +217,7 @@ describe('the order of an upgrade in place', () => {
 
   test('removes the surplus of a scale-down instead of upgrading it', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ workers: 3 })), 2), { kind: 'done' });
-    const steps = planOf(accepted(scale(state, { owner: poolOwner, replicas: 2, actor }, later)));
+    const steps = planOf(scaled(state, poolOwner, 2, later));
     expect(steps.map(({ kind }) => kind).toSorted()).toEqual(['RemoveMachine', 'UpgradeMachine']);
   });
 });
@@ -273,7 +251,9 @@ describe('the record of a Machine that is upgraded in place', () => {
   });
 
   test('leads to an UncordonNode step if the upgrade step could not uncordon the Node itself', () => {
-    expect(planSteps(end(running, blocked, [...beforeKubeadm, 'uncordon'])).start).toMatchObject([{ kind: 'UncordonNode' }]);
+    expect(planSteps(end(running, blocked, [...beforeKubeadm, { name: 'uncordon', startedAt: later, failed: true }])).start).toMatchObject([
+      { kind: 'UncordonNode' },
+    ]);
   });
 });
 

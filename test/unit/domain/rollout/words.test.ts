@@ -10,6 +10,7 @@ import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, now } from '../support/clusters.ts';
 import { asking, poolOwner, rollTo, wholeCluster, withVersion } from './support/rolling.ts';
+import { withPools } from './support/desired-changes.ts';
 
 const whole = wholeCluster(3, 2, 'v1.33.13');
 const decidePause = (state: ClusterState, paused: boolean, reason = 'it is Friday') =>
@@ -64,10 +65,8 @@ describe('journal entries of rollout commands', () => {
 
 describe('approval of a gate', () => {
   const request = { gate: 'control-plane', reason: 'seen on staging', actor: 'bob@laptop' } as const;
-  const rolling = asking(
-    rollTo(asking(whole, 'control-plane, after-canary'), withVersion(asking(whole, 'control-plane, after-canary').desired, 'v1.34.4')),
-    'control-plane, after-canary',
-  );
+  const gated = asking(whole, 'control-plane, after-canary');
+  const rolling = rollTo(gated, withVersion(gated.desired, 'v1.34.4'));
   const waiting = recordHoldUps(rolling, planSteps(rolling, healthyFacts(rolling.machines)), now);
 
   test('refuses an approval if the manifest has no such gate or no rollout waits there', () => {
@@ -110,10 +109,7 @@ describe('approval of a gate', () => {
 
   test('an approval still counts if only replicas change', () => {
     const approved = accepted(approve(waiting, request, now + 90_000));
-    const grown = {
-      ...waiting.desired,
-      machineDeployments: waiting.desired.machineDeployments.map((deployment) => ({ ...deployment, replicas: 4 })),
-    };
+    const grown = withPools({ replicas: 4 })(waiting.desired);
     expect(gateReasons(rollTo(approved, grown), 'control-plane')).toEqual([]);
   });
 });

@@ -6,10 +6,11 @@ import { selectControlPlaneVictim, selectControlPlaneVictims } from '../../../..
 import { selectWorkerVictims, type DeletePolicy, type WorkerMachine } from '../../../../domain/scale/select-worker-victims.ts';
 import { components, controlPlane, dead, member, running, unstarted, view } from '../quorum/support/control-plane.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { wholeCluster } from '../rollout/support/rolling.ts';
+import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { machine, now } from '../support/clusters.ts';
+import { scaled } from '../support/commands.ts';
+import { starts, withNode } from '../support/steps.ts';
+import { mapObserved } from '../../../../domain/state/observation.ts';
 
 const domains = ['a', 'b', 'c'];
 const marked = { deleteFirst: true };
@@ -203,23 +204,11 @@ describe('which workers a scale-down removes', () => {
   );
 
   test('scaling down removes dead workers and keeps healthy ones', () => {
-    const { desired, ...whole } = wholeCluster(1, 5);
-    const state: ClusterState = {
-      ...whole,
-      desired: { ...desired, machineDeployments: desired.machineDeployments.map((pool) => ({ ...pool, replicas: 2 })) },
-      operations: [{ id: 'demo-scale-2', verb: 'scale', phase: 'Running', actor: 'ada@laptop', onFailure: 'block', startedAt: now }],
-      health: { lost: [], nodes: [{ machine: 'w-4', signal: 'ReadonlyFilesystem=True', message: '', since: now }] },
-    };
-    const seen = healthyFacts(state.machines);
-    const nodes = (seen.nodes.known ? seen.nodes.value : [])
-      .filter(({ name }) => name !== 'w-5')
-      .map((node) => (node.name === 'w-2' ? { ...node, ready: 'Unknown' as const } : node));
-    const plan = planSteps(state, { ...seen, nodes: { known: true, value: nodes, at: now } });
-    expect(plan.start.map(({ kind, machine: name }) => `${kind} ${name}`).toSorted()).toEqual([
-      'RemoveMachine w-2',
-      'RemoveMachine w-4',
-      'RemoveMachine w-5',
-    ]);
+    const health = { lost: [], nodes: [{ machine: 'w-4', signal: 'ReadonlyFilesystem=True', message: '', since: now }] };
+    const state = { ...scaled(wholeCluster(1, 5), poolOwner, 2), health };
+    const seen = withNode(healthyFacts(state.machines), 'w-2', { ready: 'Unknown' });
+    const nodes = mapObserved(seen.nodes, (all) => all.filter(({ name }) => name !== 'w-5'));
+    expect(starts(state, { ...seen, nodes }).toSorted()).toEqual(['RemoveMachine w-2', 'RemoveMachine w-4', 'RemoveMachine w-5']);
   });
 
   test.each([

@@ -1,15 +1,17 @@
 import { generateManifest } from '../../../../api/generate/manifest.ts';
-import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
+import type { DesiredCluster, DesiredMachineDeployment } from '../../../../api/desired-cluster.ts';
 import { parseManifest } from '../../../../api/read/parse-manifest.ts';
 import type { Decision } from '../../../../domain/commands/command.ts';
 import { newCluster, startOperation } from '../../../../domain/state/accept-command.ts';
-import { addMachines } from '../../../../domain/state/update-state.ts';
+import { changeMachine, addMachines } from '../../../../domain/state/update-state.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine, MachinePhase, MachineRole } from '../../../../domain/state/machine.ts';
-import type { OnFailure } from '../../../../domain/state/operation.ts';
+import type { OnFailure, Operation } from '../../../../domain/state/operation.ts';
 import { stepId, type Step, type StepKind } from '../../../../domain/state/step.ts';
 
 export const now = Date.UTC(2026, 10, 20, 12);
+
+export const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
 
 const small = parseManifest(
   generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 }),
@@ -60,7 +62,6 @@ export function acceptedCluster(
   options: { readonly controlPlanes?: number; readonly workers?: number; readonly onFailure?: OnFailure } = {},
 ): ClusterState {
   const { controlPlanes = 1, workers = 1, onFailure = 'block' } = options;
-  const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
   const state = newCluster({ placement, desired: desired(controlPlanes, workers), now });
   return addMachines(
     startOperation(state, { verb: 'create', actor: 'ada@laptop', onFailure, now }),
@@ -72,6 +73,35 @@ export function acceptedCluster(
 export function clusterWith(machines: readonly Machine[], facts: Partial<ClusterState> = {}): ClusterState {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane').length;
   return { ...acceptedCluster({ controlPlanes, workers: machines.length - controlPlanes }), infrastructureReady: true, machines, ...facts };
+}
+
+/** Machines with these names and phases. */
+export function machinesIn(phases: Readonly<Record<string, MachinePhase>>): readonly Machine[] {
+  return Object.entries(phases).map(([name, phase]) => machine(name, phase));
+}
+
+export function withMachine(state: ClusterState, name: string, facts: Partial<Machine>): ClusterState {
+  return changeMachine(state, name, (before) => ({ ...before, ...facts }));
+}
+
+export function without(state: ClusterState, ...names: readonly string[]): ClusterState {
+  return { ...state, machines: state.machines.filter(({ name }) => !names.includes(name)) };
+}
+
+/** Changes all operations of a cluster. */
+export function withOperations(state: ClusterState, facts: Partial<Operation>): ClusterState {
+  return { ...state, operations: state.operations.map((operation) => ({ ...operation, ...facts })) };
+}
+
+export function firstPool({ machineDeployments: [pool] }: DesiredCluster): DesiredMachineDeployment {
+  if (pool === undefined) throw new Error('the sample has no MachineDeployment');
+  return pool;
+}
+
+/** Returns a generator of UIDs for `nameMissingMachines`, which reads their first ten digits. */
+export function countingUids(): () => string {
+  let count = 0;
+  return () => `${String((count += 1)).padStart(10, '0')}${'0'.repeat(22)}`;
 }
 
 /**

@@ -10,6 +10,8 @@ import { isOpen, type OnFailure } from '../../../../domain/state/operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../../../domain/plan/step-plan.ts';
 import type { Step, StepOutcome } from '../../../../domain/state/step.ts';
+import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import { placement } from './clusters.ts';
 
 /** One event in a cluster's workflow. `pick` chooses among the running steps, modulo their number. */
 export type Happening =
@@ -23,8 +25,8 @@ export type Passed = { readonly state: ClusterState; readonly plan: StepPlan };
 const evidence: Evidence = { at: 'somewhere', error: 'KubeadmFailedError', message: 'kubeadm exited with 1', attempts: 3 };
 
 /** Runs one pass of the workflow's loop without its effects: plan, start, conclude. */
-export function pass(before: ClusterState, now: number): Passed {
-  const plan = planSteps(before);
+export function pass(before: ClusterState, now: number, facts?: PlanFacts): Passed {
+  const plan = planSteps(before, facts);
   const started = plan.start.reduce((state, planned) => recordStarted(state, planned, now), before);
   return { plan, state: concludeOperations(started, plan, now) };
 }
@@ -94,7 +96,6 @@ export function running(state: ClusterState): readonly Step[] {
 }
 
 function apply(state: ClusterState, onFailure: OnFailure, now: number): ClusterState {
-  const placement = { ...state.identity, host: state.host };
   const decision = applyManifest(state, { desired: state.desired, placement, actor: 'ada@laptop', onFailure }, now);
   return decision.action === 'accept' ? decision.state : state;
 }

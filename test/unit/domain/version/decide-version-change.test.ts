@@ -4,6 +4,7 @@ import { decideClusterVersions } from '../../../../domain/version/decide-cluster
 import { decideVersionChange, type VersionChange } from '../../../../domain/version/decide-version-change.ts';
 import { isKnown, newestOf, type KnownVersions } from '../../../../domain/version/known-versions.ts';
 import { desired, machine } from '../support/clusters.ts';
+import { mapOwners } from '../../../../domain/state/owner.ts';
 
 const REAL = ['v1.33.13', 'v1.34.4'] as const;
 
@@ -91,13 +92,12 @@ const cluster = (
   workers: string,
   image: { readonly customImage?: string; readonly inMemory?: object } = {},
 ): DesiredCluster => {
-  const base = desired(3, 2);
-  const infrastructure = { ...base.controlPlane.infrastructure, ...image };
-  return {
-    ...base,
-    controlPlane: { ...base.controlPlane, version: controlPlane, infrastructure },
-    machineDeployments: base.machineDeployments.map((deployment) => ({ ...deployment, version: workers, infrastructure })),
-  };
+  const infrastructure = { extraMounts: [], ...image };
+  return mapOwners(desired(3, 2), (wanted, { role }) => ({
+    ...wanted,
+    infrastructure,
+    version: role === 'worker' ? workers : controlPlane,
+  }));
 };
 const machines = (versions: Readonly<Record<string, string>>) =>
   Object.entries(versions).map(([name, version]) => machine(name, 'Running', { version }));

@@ -6,21 +6,23 @@ import { controlPlaneVersion, type VersionFacts } from '../../../../domain/versi
 import type { KnownVersions } from '../../../../domain/version/known-versions.ts';
 import { minorsBetween, readVersion } from '../../../../domain/version/minors.ts';
 import { newestVersion, oldestVersion } from '../../../../domain/version/oldest-version.ts';
-import { desired, machine } from '../support/clusters.ts';
+import { firstPool, desired, machine } from '../support/clusters.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
 import { withVersion } from '../rollout/support/rolling.ts';
+import { withControlPlane } from '../rollout/support/desired-changes.ts';
 
 /** A simulated cluster, which may have any version. */
 const cluster = (controlPlane: string, ...pools: readonly string[]): DesiredCluster => {
   const base = desired(3, 2);
-  const [deployment] = base.machineDeployments;
-  if (deployment === undefined) throw new Error('The cluster has a MachineDeployment');
   return {
     ...base,
     controlPlane: { ...base.controlPlane, version: controlPlane, infrastructure: { extraMounts: [], inMemory: {} } },
-    machineDeployments: pools.map((version, index) => ({ ...deployment, name: `md-${index}`, version })),
+    machineDeployments: pools.map((version, index) => ({ ...firstPool(base), name: `md-${index}`, version })),
   };
 };
+
+/** A cluster whose control plane and only pool are to have this version. */
+const to = (version: string): DesiredCluster => cluster(version, version);
 
 /** Makes Machines from a list of versions such as "1.33.13 1.34.4". */
 const list = (names: 'cp' | 'w', versions: string): VersionFacts['machines'] =>
@@ -37,35 +39,20 @@ const facts = (wanted: DesiredCluster, controlPlanes: string, workers: string, k
 
 const withEtcd = (before: DesiredCluster, image: { readonly imageTag?: string; readonly imageRepository?: string }): DesiredCluster => {
   const { clusterConfiguration } = before.controlPlane;
-  return {
-    ...before,
-    controlPlane: {
-      ...before.controlPlane,
-      clusterConfiguration: { ...clusterConfiguration, etcd: { ...clusterConfiguration.etcd, ...image } },
-    },
-  };
+  return withControlPlane({ clusterConfiguration: { ...clusterConfiguration, etcd: { ...clusterConfiguration.etcd, ...image } } })(before);
 };
 
-const withImage = (before: DesiredCluster, customImage: string): DesiredCluster => ({
-  ...before,
-  controlPlane: { ...before.controlPlane, infrastructure: { extraMounts: [], customImage } },
-});
+const withImage = (before: DesiredCluster, customImage: string) =>
+  withControlPlane({ infrastructure: { extraMounts: [], customImage } })(before);
 
 describe('the Kubernetes version of new Machines', () => {
-  type Row = readonly [
-    name: string,
-    wanted: DesiredCluster,
-    controlPlanes: string,
-    workers: string,
-    controlPlane: string,
-    pools: readonly string[],
-  ];
+  type Row = readonly [name: string, wanted: DesiredCluster, controlPlanes: string, workers: string, next: string, pools: string[]];
   test.for<Row>([
     ['in a new cluster', cluster('v1.34.4', 'v1.33.13'), '', '', 'v1.34.4', ['v1.33.13']],
-    ['in a cluster without changes', cluster('v1.34.4', 'v1.34.4'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.34.4']],
-    ['when an upgrade begins', cluster('v1.34.4', 'v1.34.4'), '1.33.13 1.33.13 1.33.13', '1.33.13', 'v1.34.4', ['v1.33.13']],
-    ['while one old control plane is left', cluster('v1.34.4', 'v1.34.4'), '1.33.13 1.34.4 1.34.4', '1.33.13', 'v1.34.4', ['v1.33.13']],
-    ['when all control planes are new', cluster('v1.34.4', 'v1.34.4'), '1.34.4 1.34.4 1.34.4', '1.33.13', 'v1.34.4', ['v1.34.4']],
+    ['in a cluster without changes', to('v1.34.4'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.34.4']],
+    ['when an upgrade begins', to('v1.34.4'), '1.33.13 1.33.13 1.33.13', '1.33.13', 'v1.34.4', ['v1.33.13']],
+    ['while one old control plane is left', to('v1.34.4'), '1.33.13 1.34.4 1.34.4', '1.33.13', 'v1.34.4', ['v1.33.13']],
+    ['when all control planes are new', to('v1.34.4'), '1.34.4 1.34.4 1.34.4', '1.33.13', 'v1.34.4', ['v1.34.4']],
     [
       'when the manifest keeps workers at an older version',
       cluster('v1.34.4', 'v1.33.9', 'v1.34.4'),
@@ -74,66 +61,17 @@ describe('the Kubernetes version of new Machines', () => {
       'v1.34.4',
       ['v1.33.9', 'v1.33.13'],
     ],
-    ['during a patch upgrade', cluster('v1.34.5', 'v1.34.5'), '1.34.4 1.34.5', '1.34.4', 'v1.34.5', ['v1.34.4']],
-    [
-      'during the first step of an upgrade over several minor versions',
-      cluster('v1.36.1', 'v1.36.1'),
-      '1.33.13 1.33.13',
-      '1.33.13',
-      'v1.34.4',
-      ['v1.33.13'],
-    ],
-    [
-      'during the second step of an upgrade over several minor versions',
-      cluster('v1.36.1', 'v1.36.1'),
-      '1.34.4 1.34.4',
-      '1.33.13',
-      'v1.35.12',
-      ['v1.34.4'],
-    ],
-    [
-      'between two steps of an upgrade over several minor versions',
-      cluster('v1.36.1', 'v1.36.1'),
-      '1.34.4 1.35.12',
-      '1.33.13',
-      'v1.35.12',
-      ['v1.34.4'],
-    ],
-    [
-      'during the last step of an upgrade over several minor versions',
-      cluster('v1.36.1', 'v1.36.1'),
-      '1.35.12 1.36.1',
-      '1.33.13',
-      'v1.36.1',
-      ['v1.35.12'],
-    ],
-    [
-      'when workers would fall four minor versions behind',
-      cluster('v1.37.0', 'v1.37.0'),
-      '1.36.0 1.36.0',
-      '1.36.0 1.33.13',
-      'v1.36.0',
-      ['v1.36.0'],
-    ],
-    [
-      'when workers that were behind have caught up',
-      cluster('v1.37.0', 'v1.37.0'),
-      '1.36.0 1.36.0',
-      '1.36.0 1.34.0',
-      'v1.37.0',
-      ['v1.36.0'],
-    ],
-    [
-      'when an old worker joined after the next minor upgrade had begun',
-      cluster('v1.37.0', 'v1.37.0'),
-      '1.36.0 1.37.0',
-      '1.33.13',
-      'v1.37.0',
-      ['v1.36.0'],
-    ],
-    ['when an upgrade is undone half way', cluster('v1.33.13', 'v1.33.13'), '1.33.13 1.34.4', '1.33.13', 'v1.33.13', ['v1.33.13']],
-    ['when a patch is undone', cluster('v1.34.4', 'v1.34.4'), '1.34.5 1.34.5', '1.34.5', 'v1.34.4', ['v1.34.4']],
-    ['when workers have to go back first', cluster('v1.33.13', 'v1.33.13'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.33.13']],
+    ['during a patch upgrade', to('v1.34.5'), '1.34.4 1.34.5', '1.34.4', 'v1.34.5', ['v1.34.4']],
+    ['in the first of three minor upgrades', to('v1.36.1'), '1.33.13 1.33.13', '1.33.13', 'v1.34.4', ['v1.33.13']],
+    ['in the second of three minor upgrades', to('v1.36.1'), '1.34.4 1.34.4', '1.33.13', 'v1.35.12', ['v1.34.4']],
+    ['half-way through the second of three', to('v1.36.1'), '1.34.4 1.35.12', '1.33.13', 'v1.35.12', ['v1.34.4']],
+    ['in the last of three minor upgrades', to('v1.36.1'), '1.35.12 1.36.1', '1.33.13', 'v1.36.1', ['v1.35.12']],
+    ['when workers would fall four minor versions behind', to('v1.37.0'), '1.36.0 1.36.0', '1.36.0 1.33.13', 'v1.36.0', ['v1.36.0']],
+    ['when workers that were behind have caught up', to('v1.37.0'), '1.36.0 1.36.0', '1.36.0 1.34.0', 'v1.37.0', ['v1.36.0']],
+    ['when an old worker joined after the next minor upgrade had begun', to('v1.37.0'), '1.36.0 1.37.0', '1.33.13', 'v1.37.0', ['v1.36.0']],
+    ['when an upgrade is undone half way', to('v1.33.13'), '1.33.13 1.34.4', '1.33.13', 'v1.33.13', ['v1.33.13']],
+    ['when a patch is undone', to('v1.34.4'), '1.34.5 1.34.5', '1.34.5', 'v1.34.4', ['v1.34.4']],
+    ['when workers have to go back first', to('v1.33.13'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.33.13']],
   ])('is chosen correctly %s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
     const versions = wantedTemplates(facts(wanted, controlPlanes, workers));
     expect(versions.controlPlane.version).toBe(controlPlane);
@@ -150,14 +88,14 @@ describe('the Kubernetes version of new Machines', () => {
   });
 
   test('names the worker whose old version holds the control plane back', () => {
-    const held = facts(cluster('v1.37.0', 'v1.37.0'), '1.36.0', '1.33.13 1.36.0');
+    const held = facts(to('v1.37.0'), '1.36.0', '1.33.13 1.36.0');
     expect(controlPlaneVersion(held)).toEqual({
       version: 'v1.36.0',
       reasons: ['w-1 is at v1.33.13: with a control plane of v1.37.0 it would be 4 minor versions behind, and at most 3 are allowed'],
       held: true,
     });
     expect(wantedTemplates(held).workers.get('md-0')?.version).toBe('v1.36.0');
-    const back = controlPlaneVersion(facts(cluster('v1.33.13', 'v1.33.13'), '1.34.4', '1.34.4'));
+    const back = controlPlaneVersion(facts(to('v1.33.13'), '1.34.4', '1.34.4'));
     expect(back.reasons).toEqual(['w-1 is at v1.34.4: workers must be downgraded before the control plane goes back to v1.33.13']);
   });
 
@@ -271,12 +209,12 @@ const upgrades = fc
       fc.record({ behind: fc.integer({ min: 0, max: 3 }), count: fc.integer({ min: 1, max: 3 }), stays: fc.integer({ min: 0, max: 3 }) }),
       { minLength: 1, maxLength: 3 },
     ),
-    to: versionOf(fc.integer({ min: 30, max: 39 })),
+    target: versionOf(fc.integer({ min: 30, max: 39 })),
     choices: fc.infiniteStream(fc.nat(1000)),
   })
-  .map(({ from, patch, controlPlanes, pools, to, choices }) => {
+  .map(({ from, patch, controlPlanes, pools, target, choices }) => {
     const start = `v1.${from}.${patch}`;
-    const wanted = compareVersions(readVersion(to), readVersion(start)) < 0 ? start : to;
+    const wanted = compareVersions(readVersion(target), readVersion(start)) < 0 ? start : target;
     const had = pools.map(({ behind }) => worker(behind, start));
     // The generated target version of a MachineDeployment is never older than its current one.
     const asked = pools.map(({ stays }, index) => {

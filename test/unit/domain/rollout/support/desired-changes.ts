@@ -1,8 +1,10 @@
 import * as fc from 'fast-check';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../../../../api/desired-cluster.ts';
 import type { Amount } from '../../../../../api/rollout-settings.ts';
-import { desired } from '../../support/clusters.ts';
+import { firstPool, desired } from '../../support/clusters.ts';
 import type { Happening } from './happenings.ts';
+import { defined } from '../../../../../api/defined.ts';
+import { withVersion } from './rolling.ts';
 
 export const [older, newer] = ['v1.33.13', 'v1.34.4'];
 export const pool = 'demo-md-0';
@@ -13,17 +15,15 @@ export type PoolOptions = Partial<DesiredMachineDeployment> & { readonly maxSurg
 /** Returns the specification of a cluster with these control planes and pools, at the Kubernetes version before the upgrade. */
 export function wanted(controlPlanes: number, pools: readonly PoolOptions[], facts: Partial<DesiredControlPlane> = {}): DesiredCluster {
   const base = desired(controlPlanes, 1);
-  const [template] = base.machineDeployments;
-  if (template === undefined) throw new Error('no MachineDeployment was generated');
   return {
     ...base,
     controlPlane: { ...base.controlPlane, version: older, ...facts },
     machineDeployments: pools.map(({ maxSurge, maxUnavailable, rollout, ...options }, index) => ({
-      ...template,
+      ...firstPool(base),
       name: `demo-md-${index}`,
       version: older,
       ...options,
-      rollout: { ...rollout, ...(maxSurge === undefined ? {} : { maxSurge }), ...(maxUnavailable === undefined ? {} : { maxUnavailable }) },
+      rollout: { ...rollout, ...defined({ maxSurge, maxUnavailable }) },
     })),
   };
 }
@@ -45,13 +45,16 @@ export function withPools(facts: Partial<DesiredMachineDeployment>, name?: strin
   });
 }
 
-export const upgraded = (before: DesiredCluster): DesiredCluster =>
-  withPools({ version: newer })(withControlPlane({ version: newer })(before));
+export const upgraded = (before: DesiredCluster): DesiredCluster => withVersion(before, newer);
 export const image = (customImage: string) => ({ infrastructure: { extraMounts: [], customImage } });
 
 const pick = fc.nat({ max: 20 });
 const owner = fc.constantFrom(controlPlane, pool, 'demo-md-1');
-const want = (what: string, change: (before: DesiredCluster) => DesiredCluster): Happening => ({ kind: 'want', what, desired: change });
+export const want = (what: string, change: (before: DesiredCluster) => DesiredCluster): Happening => ({
+  kind: 'want',
+  what,
+  desired: change,
+});
 
 const changeRequests: fc.Arbitrary<Happening> = fc.oneof(
   fc.constant(want('upgrade', upgraded)),

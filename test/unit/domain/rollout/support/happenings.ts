@@ -3,8 +3,6 @@ import type { ApprovalGate } from '../../../../../api/approval-gates.ts';
 import { applyReport } from '../../../../../domain/progress/apply-report.ts';
 import { recordStarted } from '../../../../../domain/progress/record-started.ts';
 import { stepsToStop } from '../../../../../domain/progress/steps-to-stop.ts';
-import { apply } from '../../../../../domain/commands/apply.ts';
-import { replace } from '../../../../../domain/commands/replace.ts';
 import { bump, withOperation } from '../../../../../domain/state/update-state.ts';
 import { changeDesired } from '../../../../../domain/commands/change-cluster.ts';
 import type { ClusterState } from '../../../../../domain/state/cluster-state.ts';
@@ -22,6 +20,9 @@ import { unfinishedOperations } from '../../../../../domain/state/operations-of.
 import type { Step } from '../../../../../domain/state/step.ts';
 import { accepted } from '../../support/clusters.ts';
 import { factsOf, nameMachines, type World } from './world.ts';
+import { applying, replaced, actor } from '../../support/commands.ts';
+import type { Owner } from '../../../../../domain/state/owner.ts';
+import { withRolloutPause } from '../../../../../domain/commands/pause-rollout.ts';
 
 /** An event between two passes of the cluster's workflow. `pick` chooses a Machine, step or operation, modulo their number. */
 export type Happening =
@@ -42,7 +43,8 @@ export type Happening =
 /** One pass of the workflow: the state before it, its plan, and the state after it. */
 export type Look = { readonly before: World; readonly plan: StepPlan; readonly after: World };
 
-const who = { actor: 'ada@laptop', onFailure: 'block' as const, changes: [] };
+const who = { actor, onFailure: 'block' as const, changes: [] };
+const notReady = { phase: 'Node ready', error: 'NodeNotReadyError', message: 'its Node did not become Ready', attempts: 1 };
 
 /** Runs one pass of the workflow's loop without its effects. */
 export function look(world: World): Look {
@@ -97,42 +99,28 @@ export function happen(world: World, happening: Happening): World {
     case 'replace': {
       const machines = state.machines.filter(isStaying);
       const machine = machines[happening.pick % Math.max(1, machines.length)];
-      return machine === undefined
-        ? world
-        : { ...world, state: accepted(replace(state, { machine: machine.name, actor: who.actor }, now)) };
+      return machine === undefined ? world : { ...world, state: replaced(state, machine.name, now) };
     }
     case 'pause':
     case 'unpause': {
-      const paused = (state.rollouts?.paused ?? []).filter(({ owner }) => owner !== happening.owner);
-      const more =
-        happening.kind === 'pause'
-          ? [
-              {
-                owner: happening.owner,
-                role: happening.owner === state.desired.controlPlane.name ? ('control-plane' as const) : ('worker' as const),
-                actor: 'ada@laptop',
-                at: now,
-              },
-            ]
-          : [];
-      const said = bump({ ...state, rollouts: { ...state.rollouts, paused: [...paused, ...more] } });
+      const owner: Owner = {
+        role: happening.owner === state.desired.controlPlane.name ? 'control-plane' : 'worker',
+        name: happening.owner,
+      };
+      const said = withRolloutPause(state, { owner, paused: happening.kind === 'pause', actor }, now);
       return { ...world, state: happening.kind === 'pause' ? said : goOn(said, { ...who, changes: ['it goes on'], now }) };
     }
     case 'approve': {
-      const approval = { gate: happening.gate, rollout: rolloutId(state.desired), actor: 'ada@laptop', at: now, reason: 'looked at it' };
+      const approval = { gate: happening.gate, rollout: rolloutId(state.desired), actor, at: now, reason: 'looked at it' };
       const approved = bump({ ...state, rollouts: { ...state.rollouts, approvals: [...(state.rollouts?.approvals ?? []), approval] } });
       return { ...world, state: goOn(approved, { ...who, changes: ['it goes on'], now }) };
     }
     case 'cancel':
       return { ...world, state: cancel(state, happening.pick, now) };
-    case 'retry':
-      return {
-        ...world,
-        state: blocked(state).reduce(
-          (before, operation) => continueOperation(before, operation, { at: now, actor: 'ada@laptop', how: 'retry' }),
-          state,
-        ),
-      };
+    case 'retry': {
+      const decision = { at: now, actor, how: 'retry' } as const;
+      return { ...world, state: blocked(state).reduce((before, operation) => continueOperation(before, operation, decision), state) };
+    }
   }
 }
 
@@ -151,8 +139,7 @@ export function mayHappen({ state }: World, { kind }: Happening): boolean {
 export function finish(world: World, luck: number, onLook: (done: Look) => void = () => undefined): World {
   const going = goOn({ ...world.state, rollouts: {} }, { ...who, now: world.now });
   const isCancelled = unfinishedOperations(going).some(({ phase }) => phase === 'Cancelled');
-  const placement = { installation: '', uid: '', host: '' };
-  const resumed = isCancelled ? accepted(apply(going, { ...who, desired: going.desired, placement }, world.now)) : going;
+  const resumed = isCancelled ? accepted(applying(going, going.desired, {}, world.now)) : going;
   const free = { ...world, badImages: [], state: resumed };
   let current = settle(happen(free, { kind: 'retry' }), onLook);
   for (let count = 0; count < 2000; count += 1) {
@@ -209,15 +196,7 @@ function endStep(world: World, { kind, pick }: { readonly kind: 'step' | 'blocke
   }
   const isBad = isJoin && machine !== undefined && world.badImages.includes(machine.infrastructure.customImage ?? '');
   if (kind === 'blocked' || isBad) {
-    const evidence = {
-      at: step.id,
-      step: step.id,
-      phase: 'Node ready',
-      error: 'NodeNotReadyError',
-      message: 'its Node did not become Ready',
-      attempts: 1,
-    };
-    return { ...world, state: report({ kind: 'blocked', evidence }) };
+    return { ...world, state: report({ kind: 'blocked', evidence: { ...notReady, at: step.id, step: step.id } }) };
   }
   const state = report({ kind: 'done' });
   if (machine !== undefined && isJoin) return { ...world, state, nodes: { ...world.nodes, [machine.name]: { ready: true, since } } };

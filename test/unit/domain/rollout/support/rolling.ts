@@ -4,7 +4,8 @@ import { setFields } from '../../../../../domain/commands/change-cluster.ts';
 import type { ClusterState } from '../../../../../domain/state/cluster-state.ts';
 import type { Machine } from '../../../../../domain/state/machine.ts';
 import { wantedTemplates } from '../../../../../domain/rollout/wanted-templates.ts';
-import { clusterWith, machine, now } from '../../support/clusters.ts';
+import { withOperations, pendingMachines, clusterWith, machine, now } from '../../support/clusters.ts';
+import { mapOwners } from '../../../../../domain/state/owner.ts';
 
 /** Owner references of the sample cluster. */
 export const controlPlaneOwner = { role: 'control-plane', name: 'demo-control-plane' } as const;
@@ -12,19 +13,14 @@ export const poolOwner = { role: 'worker', name: 'demo-md-0' } as const;
 
 /** A cluster at rest with Machines cp-1 … and w-1 …, all made from the current templates. */
 export function wholeCluster(controlPlanes = 3, workers = 2, version = 'v1.34.4'): ClusterState {
-  const names = [...numbered('cp', controlPlanes), ...numbered('w', workers)];
-  const state = clusterWith(names.map((name) => machine(name, 'Running')));
+  const state = clusterWith(pendingMachines(controlPlanes, workers).map(({ name }) => machine(name, 'Running')));
   const desired = withVersion(state.desired, version);
-  const operations = state.operations.map((operation) => ({ ...operation, phase: 'Succeeded' as const, endedAt: now }));
+  const { operations } = withOperations(state, { phase: 'Succeeded', endedAt: now });
   return { ...state, desired, operations, phase: 'Provisioned', addonsReady: true, machines: madeFrom(desired, state.machines) };
 }
 
 export function withVersion(desired: DesiredCluster, version: string): DesiredCluster {
-  return {
-    ...desired,
-    controlPlane: { ...desired.controlPlane, version },
-    machineDeployments: desired.machineDeployments.map((deployment) => ({ ...deployment, version })),
-  };
+  return mapOwners(desired, (wanted) => ({ ...wanted, version }));
 }
 
 /** Returns the Machines as if they had been made from the templates of `desired`. */
@@ -51,8 +47,4 @@ export function asking(state: ClusterState, gates: string): ClusterState {
     ...state,
     desired: { ...state.desired, metadata: { ...metadata, annotations: { ...metadata.annotations, [APPROVE_BEFORE_ANNOTATION]: gates } } },
   };
-}
-
-function numbered(prefix: string, count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => `${prefix}-${index + 1}`);
 }

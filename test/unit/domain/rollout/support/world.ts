@@ -1,17 +1,18 @@
 import type { DesiredCluster } from '../../../../../api/desired-cluster.ts';
 import { newCluster, startOperation } from '../../../../../domain/state/accept-command.ts';
-import { addMachines, withOperation } from '../../../../../domain/state/update-state.ts';
-import { currentOperation, type ClusterState } from '../../../../../domain/state/cluster-state.ts';
+import { addMachines } from '../../../../../domain/state/update-state.ts';
+import type { ClusterState } from '../../../../../domain/state/cluster-state.ts';
 import { hasJoined, type Machine } from '../../../../../domain/state/machine.ts';
 import { nameMissingMachines } from '../../../../../domain/plan/name-machines.ts';
 import { replicasToName } from '../../../../../domain/plan/beside-blocked.ts';
 import type { PlanFacts } from '../../../../../domain/plan/plan-facts.ts';
 import type { PlannedSurge } from '../../../../../domain/state/plan-parts.ts';
-import type { EtcdMember } from '../../../../../domain/quorum/etcd-member.ts';
 import { outdatedControlPlanes } from '../../../../../domain/rollout/rollout-turn.ts';
 import { etcdOf } from '../../../../../domain/version/etcd-upgrade.ts';
 import { healthyFacts } from '../../../../healthy-facts.ts';
-import { now } from '../../support/clusters.ts';
+import { countingUids, withOperations, placement, now } from '../../support/clusters.ts';
+import type { ObservedNode } from '../../../../../domain/state/observation.ts';
+import { defined } from '../../../../../api/defined.ts';
 
 /**
  * The parts of a cluster that matter to a rollout: the workflow's state, running steps and which Nodes are Ready. Time
@@ -38,14 +39,12 @@ const hour = 3_600_000;
  * @param etcd version of every control plane; undefined: the one of its Kubernetes version
  */
 export function worldOf(desired: DesiredCluster, etcd?: string): World {
-  const placement = { installation: 'inst-1', uid: 'uid-demo', host: 'local' };
   const created = startOperation(newCluster({ placement, desired, now }), { verb: 'create', actor: 'ada@laptop', onFailure: 'block', now });
   const empty: World = { state: { ...created, infrastructureReady: true, addonsReady: true }, now, made: {}, nodes: {}, badImages: [] };
   const { state, made } = nameMachines(empty);
   const machines = state.machines.map((machine, index) => ({ ...machine, phase: 'Running' as const, createdAt: now - hour + index }));
   const members =
     etcd === undefined ? [] : machines.filter(({ role }) => role === 'control-plane').map(({ name }) => [name, etcd] as const);
-  const operation = currentOperation(state);
   const whole: ClusterState = { ...state, machines, phase: 'Provisioned' };
   return {
     ...empty,
@@ -53,25 +52,20 @@ export function worldOf(desired: DesiredCluster, etcd?: string): World {
     etcd: Object.fromEntries(members),
     nodes: Object.fromEntries(machines.map(({ name }) => [name, { ready: true, since: now - hour }])),
     now: now + hour,
-    state: operation === undefined ? whole : withOperation(whole, { ...operation, phase: 'Succeeded', endedAt: now }),
+    state: withOperations(whole, { phase: 'Succeeded', endedAt: now }),
   };
 }
 
 /** Creates the missing Machines as the workflow does, but with readable names instead of random ones. */
 export function nameMachines(world: World, surge: readonly PlannedSurge[] = []): World {
   const { state } = world;
-  let uid = state.machines.length + Object.values(world.made).reduce((sum, count) => sum + count, 0);
-  const newUid = (): string =>
-    String((uid += 1))
-      .padStart(10, '0')
-      .padEnd(32, '0');
   const made: Record<string, number> = { ...world.made };
   const named = nameMissingMachines({
     desired: replicasToName(state, 'Running'),
     existing: state.machines,
     outdated: outdatedControlPlanes(state),
     surge,
-    newUid,
+    newUid: countingUids(),
   }).map((machine): Machine => {
     const letter = letterOf(state.desired, machine.owner);
     const count = (made[letter] = (made[letter] ?? 0) + 1);
@@ -104,19 +98,10 @@ export function factsOf({ state, nodes, now: at, etcd: others = {} }: World): Pl
   const healthy = healthyFacts(
     machines.filter((machine) => hasJoined(machine) || (machine.phase === 'Deleting' && nodes[machine.name] !== undefined)),
   );
-  const known = machines.flatMap(({ name, version }) => {
+  const known = machines.flatMap(({ name, version }): readonly ObservedNode[] => {
     const node = nodes[name];
     if (node === undefined) return [];
-    return [
-      {
-        name,
-        ready: node.ready ? ('True' as const) : ('False' as const),
-        reason: 'Seen',
-        message: '',
-        kubeletVersion: version,
-        readySince: node.since,
-      },
-    ];
+    return [{ name, ready: node.ready ? 'True' : 'False', reason: 'Seen', message: '', kubeletVersion: version, readySince: node.since }];
   });
   const etcd = new Map(machines.map(({ name, version }) => [name, others[name] ?? etcdOf({ version })]));
   const members = healthy.etcd.known ? healthy.etcd.value : [];
@@ -124,7 +109,7 @@ export function factsOf({ state, nodes, now: at, etcd: others = {} }: World): Pl
   const components = healthy.components.known ? healthy.components.value : [];
   return {
     ...healthy,
-    etcd: { known: true, value: members.map((member) => withVersion(member, etcd.get(member.name))), at },
+    etcd: { known: true, value: members.map((member) => ({ ...member, ...defined({ version: etcd.get(member.name) }) })), at },
     components: {
       known: true,
       value: components.map((seen) => (starting.includes(seen.machine) ? { ...seen, healthy: false, message: 'it starts' } : seen)),
@@ -137,10 +122,6 @@ export function factsOf({ state, nodes, now: at, etcd: others = {} }: World): Pl
       at,
     },
   };
-}
-
-function withVersion(member: EtcdMember, version: string | undefined): EtcdMember {
-  return version === undefined ? member : { ...member, version };
 }
 
 /** True if the Machine's Node has been Ready for minReadySeconds. */

@@ -1,0 +1,42 @@
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { healthyFacts } from '../../../healthy-facts.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import type { StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
+import { now } from './clusters.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
+import { runningSteps } from '../../../../domain/state/plan-parts.ts';
+import { applyReport } from '../../../../domain/progress/apply-report.ts';
+import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
+import { mapObserved, type ObservedNode } from '../../../../domain/state/observation.ts';
+
+/** Returns the steps that the planner starts, such as "JoinWorker w-1". */
+export function starts(state: ClusterState, facts = healthyFacts(state.machines)): readonly string[] {
+  return planSteps(state, facts).start.map(({ kind, machine = '' }) => `${kind} ${machine}`.trim());
+}
+
+export function startStep(state: ClusterState, kind: StepKind, machine: string, at = now): ClusterState {
+  return recordStarted(state, { kind, machine, reasons: [] }, at);
+}
+
+/** Lets all running steps report this outcome. A phase that is given by its name has ended without an error. */
+export function endSteps(
+  state: ClusterState,
+  outcome: StepOutcome,
+  passed: readonly (string | PhaseRecord)[] = [],
+  at = now,
+): ClusterState {
+  const phases = passed.map((phase) => (typeof phase === 'string' ? { name: phase, startedAt: at, endedAt: at } : phase));
+  return runningSteps(state).reduce(
+    (before, { id, generation }) => applyReport(before, { stepId: id, generation, outcome, phases }, at),
+    state,
+  );
+}
+
+export function withMember(facts: PlanFacts, name: string, change: Partial<EtcdMember>): PlanFacts {
+  return { ...facts, etcd: mapObserved(facts.etcd, (all) => all.map((each) => (each.name === name ? { ...each, ...change } : each))) };
+}
+
+export function withNode(facts: PlanFacts, name: string, change: Partial<ObservedNode>): PlanFacts {
+  return { ...facts, nodes: mapObserved(facts.nodes, (all) => all.map((each) => (each.name === name ? { ...each, ...change } : each))) };
+}
