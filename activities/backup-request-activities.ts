@@ -6,7 +6,7 @@ import type { BackupFacts } from '../domain/backup/backup-health.ts';
 import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../domain/backup/backup-view.ts';
 import { findBackupRefusal } from '../domain/backup/admit-backup.ts';
 import { leavingMachines } from '../domain/backup/choose-member.ts';
-import { decideRetention } from '../domain/backup/retention.ts';
+import { backupsToRemove } from '../domain/backup/retention.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { damageKeyOf, writeDamage } from './backup/damage-marks.ts';
@@ -175,7 +175,7 @@ export function createBackupRequestActivities(
     async pruneBackups(request: { cluster: ClusterIdentity; keep: BackupRetention }): Promise<readonly string[]> {
       const signal = cancellationSignal();
       const { backups } = await catalog.list(request.cluster, signal);
-      const { remove } = decideRetention(backups, request.keep);
+      const remove = backupsToRemove(backups, request.keep);
       for (const { id } of remove) {
         reportProgress({ phase: `removing backup ${id}` });
         const { key } = await catalog.find(request.cluster.name, id, signal);

@@ -4,7 +4,7 @@ import { collectSecrets } from '../api/secrets/map-secrets.ts';
 import { apiAddress, describeAddress } from '../domain/network/reach.ts';
 import type { ClusterPlacement } from '../domain/state/identity.ts';
 import { pendingRecovery, type RecoveryKeys } from '../domain/state/recovery.ts';
-import type { CheckedSource } from '../domain/recovery/checked-source.ts';
+import type { CheckedSource } from '../domain/recovery/checked-backup.ts';
 import { atVersions } from '../domain/recovery/recovered-cluster.ts';
 import { renameCluster } from '../domain/recovery/rename-cluster.ts';
 import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSource } from '../domain/recovery/checked-source.ts';
+import type { CheckedSource } from '../domain/recovery/checked-backup.ts';
 import type { RecoverySource } from '../domain/state/recovery.ts';
 import { clusterEndpoint } from '../domain/network/reach.ts';
 import { scrub } from '../domain/secrets/scrub.ts';

@@ -102,8 +102,7 @@ export function createBackupSchedules({
         if (await startsAs(handleOf(cluster.name), { input, taskQueue: start.taskQueue })) return;
         await handleOf(cluster.name).update((before) => {
           const last = readInput(before);
-          const stays =
-            last?.uid === cluster.uid && isPauseOfPerson({ last: last.schedule, wanted: schedule, pausedNow: before.state.paused });
+          const stays = last?.uid === cluster.uid && isPauseOfPerson(last.schedule, schedule, before.state.paused);
           return { ...wanted, state: { ...before.state, ...(stays ? {} : state) }, typedSearchAttributes };
         });
       }

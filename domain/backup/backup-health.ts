@@ -36,7 +36,7 @@ export type BackupFacts = {
  * Age in milliseconds from which the newest backup of a cluster without a schedule counts as too old. It is longer than
  * for scheduled backups.
  */
-export const UNSCHEDULED_MAX_AGE_MS = 24 * 3_600_000;
+const UNSCHEDULED_MAX_AGE_MS = 24 * 3_600_000;
 
 /**
  * Returns the condition BackupsHealthy: whether the cluster can be recovered from its backups without losing more data
@@ -75,11 +75,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   }
   if (keyProblem !== undefined) return condition(type, 'False', keyProblem);
   if (schedule?.paused === true) {
-    return condition(type, 'True', {
-      reason: 'SchedulePaused',
-      message: `the schedule is paused; the newest is ${newest.id}`,
-      since: newest.createdAt,
-    });
+    const message = `the schedule is paused; the newest backup is ${newest.id}`;
+    return condition(type, 'True', { reason: 'SchedulePaused', message, since: newest.createdAt });
   }
   const planned = schedule === undefined ? '' : `; the schedule is ${describeTime(schedule)}`;
   const message = `${facts.count === 1 ? '1 backup' : `${facts.count} backups, the newest`} ${newest.id}, ${minutes(age)} old${planned}${failed}`;

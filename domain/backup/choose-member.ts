@@ -27,21 +27,18 @@ export function chooseSnapshotMember<M extends SnapshotMachine>(request: {
   });
   const good = judged.filter(({ refusal }) => refusal === undefined);
   const chosen = good.find(({ member }) => member?.leader !== true) ?? good[0];
-  if (chosen === undefined) {
-    const reasons = judged.map(({ machine, refusal }) => `${machine.name} ${refusal ?? ''}`);
-    return { action: 'refuse', reasons: reasons.length === 0 ? ['there is no control-plane Machine'] : reasons };
-  }
-  const others = judged.flatMap(({ machine, refusal }) => (refusal === undefined ? [] : [`${machine.name} ${refusal}`]));
+  const refusals = judged.flatMap(({ machine, refusal }) => (refusal === undefined ? [] : [`${machine.name} ${refusal}`]));
+  if (chosen === undefined) return { action: 'refuse', reasons: refusals.length === 0 ? ['there is no control-plane Machine'] : refusals };
   const why =
     chosen.member?.leader === true ? 'the only healthy member that is not being removed' : 'healthy, not being removed, and not the leader';
-  return { action: 'snapshot', machine: chosen.machine, reasons: [why, ...others] };
+  return { action: 'snapshot', machine: chosen.machine, reasons: [why, ...refusals] };
 }
 
 function refusalOf(machine: SnapshotMachine, member: EtcdMember | undefined, leaving: readonly string[]): string | undefined {
-  if (!isStaying(machine) || leaving.includes(machine.name)) return 'is about to go';
+  if (!isStaying(machine) || leaving.includes(machine.name)) return 'is being removed';
   if (!hasJoined(machine)) return 'has not joined yet';
-  if (member === undefined) return 'has no member';
-  if (member.learner) return 'is a learner still';
+  if (member === undefined) return 'has no etcd member';
+  if (member.learner) return 'has an etcd member that does not vote yet';
   if (!member.healthy) return `does not answer (${describeMember(member)})`;
   return (member.alarms ?? []).includes('CORRUPT') ? 'has data that etcd reports as corrupt' : undefined;
 }

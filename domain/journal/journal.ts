@@ -64,32 +64,13 @@ function commandEntries(state: ClusterState, operation: Operation): readonly Jou
   };
   const changes = operation.changes === undefined ? {} : { changes: operation.changes.slice(0, keptChanges) };
   const accepted: JournalEntry = { ...common, ...changes, id: `${operation.id}/accepted`, at: operation.startedAt, outcome: 'accepted' };
-  const { cancelled } = operation;
-  const cancel: JournalEntry[] =
-    cancelled === undefined
-      ? []
-      : [
-          {
-            ...common,
-            id: `${operation.id}/cancel`,
-            at: cancelled.at,
-            actor: cancelled.actor,
-            action: 'cancel',
-            reason: cancelled.reason ?? '',
-            startedAt: cancelled.at,
-            outcome: 'accepted',
-          },
-        ];
-  const decisions = (operation.decisions ?? []).map((decision, index): JournalEntry => ({
-    ...common,
-    id: `${operation.id}/decision-${index + 1}`,
-    at: decision.at,
-    actor: decision.actor,
-    action: `resume --${decision.how}`,
-    reason: decision.reason ?? '',
-    startedAt: decision.at,
-    outcome: 'accepted',
-  }));
+  const later = (id: string, action: string, { at, actor, reason = '' }: NonNullable<Operation['cancelled']>): JournalEntry => {
+    return { ...common, id: `${operation.id}/${id}`, at, actor, action, reason, startedAt: at, outcome: 'accepted' };
+  };
+  const decisions = (operation.decisions ?? []).map((decision, index) =>
+    later(`decision-${index + 1}`, `resume --${decision.how}`, decision),
+  );
+  const cancel = operation.cancelled === undefined ? [] : [later('cancel', 'cancel', operation.cancelled)];
   if (isOpen(operation) || operation.endedAt === undefined) return [accepted, ...decisions, ...cancel];
   const evidence = operation.evidence === undefined ? {} : { evidence: operation.evidence.message };
   const ended: JournalEntry = {
@@ -125,12 +106,10 @@ const overtaken: readonly string[] = ['Superseded', 'Cancelled'];
  * Returns the error text for a step's journal entry. A step stores only the beginning of the text, so for the step that blocked its
  * operation this uses the operation's full text.
  */
-function evidenceOf(state: ClusterState, step: Step): Pick<JournalEntry, 'evidence'> {
-  if (step.state !== 'Blocked') return step.evidence === undefined ? {} : { evidence: step.evidence };
-  const evidence = state.operations.find(({ id }) => id === step.operation)?.evidence;
-  const isOfStep = evidence?.at === step.id || evidence?.at.startsWith(`${step.id}: `) === true;
-  if (evidence !== undefined && isOfStep) return { evidence: evidence.message };
-  return step.evidence === undefined ? {} : { evidence: step.evidence };
+function evidenceOf(state: ClusterState, step: Step): string | undefined {
+  const evidence = step.state === 'Blocked' ? state.operations.find(({ id }) => id === step.operation)?.evidence : undefined;
+  const isOfStep = evidence !== undefined && (evidence.at === step.id || evidence.at.startsWith(`${step.id}: `));
+  return isOfStep ? evidence.message : step.evidence;
 }
 
 /**
@@ -164,7 +143,7 @@ function stepEntry(state: ClusterState, step: Step): JournalEntry {
     startedAt: step.startedAt,
     ...defined({ endedAt: step.endedAt, attempts: step.attempts }),
     outcome: outcome[step.state],
-    ...evidenceOf(state, step),
+    ...defined({ evidence: evidenceOf(state, step) }),
     ...(step.phases.length === 0 ? {} : { phases: step.phases.slice(-keptPhases) }),
   };
 }

@@ -6,11 +6,7 @@ export function imagesToCarry({
   there,
   here,
   repositories,
-}: {
-  readonly there: readonly string[];
-  readonly here: readonly string[];
-  readonly repositories: readonly string[];
-}): readonly string[] {
+}: Record<'there' | 'here' | 'repositories', readonly string[]>): readonly string[] {
   return there.filter((image) => !here.includes(image) && repositories.includes(repositoryOf(image)));
 }
 

@@ -3,7 +3,7 @@ import type { ExtendedResources } from '../../api/extended-resources.ts';
 import type { Drift } from '../plan/find-drift.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { decideCapacity, nodeMetadata, nodeTaints } from './node-labels.ts';
-import { decideNodeUpdate, type NodeState, type NodeTaint } from './node-update.ts';
+import { decideNodeUpdate, type NodeState, type NodeTaint, type NodeUpdate } from './node-update.ts';
 
 export type NamedNode = NodeState & {
   readonly name: string;
@@ -22,39 +22,30 @@ export function findNodeDrift(desired: DesiredCluster, machines: readonly Machin
       const node = nodes.find(({ name }) => name === machine.name);
       if (node === undefined) return [];
       const wanted = { ...nodeMetadata(desired, machine), taints: nodeTaints(desired, machine) };
-      const update = decideNodeUpdate(node, wanted) ?? { labels: {}, annotations: {} };
+      const update: NodeUpdate = decideNodeUpdate(node, wanted) ?? { labels: {}, annotations: {} };
       const capacity = node.capacity === undefined ? {} : decideCapacity({ ...node, capacity: node.capacity }, wanted);
-      const resources = Object.keys(capacity);
       const labels = Object.entries(update.labels).map(([name, value]) => (value === null ? `${name}-` : `${name}=${value}`));
-      const taints =
-        update.taints === undefined
-          ? []
-          : [
-              ...without(update.taints, node.taints).map(write),
-              ...without(node.taints, update.taints).map(({ key, effect }) => `${key}:${effect}-`),
-            ];
-      if (labels.length + taints.length + resources.length === 0) return [];
-      return [
-        {
-          subject: `Node/${node.name}`,
-          reasons: [
-            ...(labels.length === 0 ? [] : [`labels differ from the manifest: ${labels.join(', ')}`]),
-            ...(taints.length === 0 ? [] : [`taints differ from the manifest: ${taints.join(', ')}`]),
-            ...(resources.length === 0 ? [] : [`extended resources differ from the manifest: ${resources.join(', ')}`]),
-          ],
-          next: [
-            ...(labels.length === 0 ? [] : [`kubectl label node ${node.name} --overwrite ${labels.join(' ')}`]),
-            ...(taints.length === 0 ? [] : [`kubectl taint node ${node.name} --overwrite ${taints.join(' ')}`]),
-            ...(resources.length === 0
-              ? []
-              : [`kubectl patch node ${node.name} --subresource=status --type=merge -p '${JSON.stringify({ status: { capacity } })}'`]),
-          ],
-        },
+      const { taints: after = node.taints } = update;
+      const taints = [
+        ...without(after, node.taints).map(write),
+        ...without(node.taints, after).map(({ key, effect }) => `${key}:${effect}-`),
       ];
+      const patch = JSON.stringify({ status: { capacity } });
+      const differing = [
+        { what: 'labels', names: labels, command: `kubectl label node ${node.name} --overwrite ${labels.join(' ')}` },
+        { what: 'taints', names: taints, command: `kubectl taint node ${node.name} --overwrite ${taints.join(' ')}` },
+        {
+          what: 'extended resources',
+          names: Object.keys(capacity),
+          command: `kubectl patch node ${node.name} --subresource=status --type=merge -p '${patch}'`,
+        },
+      ].filter(({ names }) => names.length > 0);
+      const reasons = differing.map(({ what, names }) => `${what} differ from the manifest: ${names.join(', ')}`);
+      return differing.length === 0 ? [] : [{ subject: `Node/${node.name}`, reasons, next: differing.map(({ command }) => command) }];
     });
 }
 
-function without<T extends NodeTaint>(all: readonly T[], others: readonly NodeTaint[]): readonly T[] {
+function without(all: readonly NodeTaint[], others: readonly NodeTaint[]): readonly NodeTaint[] {
   return all.filter((taint) => !others.some((other) => write(other) === write(taint)));
 }
 

@@ -20,7 +20,7 @@ export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMet
   const labels = { ...machine.ordered?.labels, ...selectNodeLabels(owner?.machineMetadata.labels ?? {}) };
   const annotations = selectNodeAnnotations(owner?.machineMetadata.annotations ?? {});
   const resources = owner?.machineMetadata.annotations[EXTENDED_RESOURCES_ANNOTATION];
-  const always = nodeTaints(desired, machine);
+  const taints = nodeTaints(desired, machine).map(({ key, effect }) => `${key}:${effect}`);
   return {
     labels,
     annotations: {
@@ -33,14 +33,9 @@ export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMet
       'cluster.x-k8s.io/owner-name': machine.owner,
       'cluster.x-k8s.io/labels-from-machine': Object.keys(labels).toSorted().join(','),
       'cluster.x-k8s.io/annotations-from-machine': Object.keys(annotations).toSorted().join(','),
-      ...(owner?.taints === undefined && always.length === 0
+      ...(owner?.taints === undefined && taints.length === 0
         ? {}
-        : {
-            'cluster.x-k8s.io/taints-from-machine': always
-              .map(({ key, effect }) => `${key}:${effect}`)
-              .toSorted()
-              .join(','),
-          }),
+        : { 'cluster.x-k8s.io/taints-from-machine': taints.toSorted().join(',') }),
     },
   };
 }

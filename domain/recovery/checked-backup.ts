@@ -9,3 +9,23 @@ export type CheckedBackup = Restorable & {
   /** IDs of newer backups that are damaged and were skipped. */
   readonly passedOver?: readonly string[];
 };
+
+/** An intact backup, with the facts that decide whether a new cluster may be created from it. */
+export type CheckedSource = {
+  readonly backup: CheckedBackup;
+  /** The cluster that the backup was taken from: its addresses and its identity. */
+  readonly source: {
+    /** Address of the API of the cluster in the backup, for example "https://172.30.4.2:6443". */
+    readonly endpoint: string;
+    /** Address at which its provider host reached the API, for example "127.0.0.1:22000". */
+    readonly hostAddress: string;
+    /** PEM certificate of the authority that signed its API server's certificate. */
+    readonly caCertificate: string;
+    /** State of the backed-up cluster's workflow in this installation; 'unknown' if there is no such workflow. */
+    readonly standing: 'unknown' | 'managed' | 'recovering';
+  };
+  /** Provider host for the new cluster. */
+  readonly host: string;
+  /** Why the name of the new cluster is not available. Undefined: it is. */
+  readonly taken?: string;
+};

@@ -1,4 +1,4 @@
-import type { CheckedSource } from './checked-source.ts';
+import type { CheckedSource } from './checked-backup.ts';
 import { lostWrites } from './accept-recovery.ts';
 import type { RecoveryKeys } from '../state/recovery.ts';
 import { nameProblems } from './rename-cluster.ts';
@@ -61,18 +61,15 @@ function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest):
     allowClone
       ? `certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of ${other} do not work for ${name}, nor the other way round`
       : `certificate authorities and service-account keys are those of ${other}, which must never run again: its credentials also work for ${name}`,
-    standing(checked, { answers, other }),
+    answers
+      ? `${other} answers at ${source.endpoint}, and is not touched`
+      : `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`,
     `a backup contains no volumes; the PersistentVolumes of ${name} still point to those of ${other}`,
     ...(allowClone ? [`the workloads of ${name} use the same external systems (DNS, load balancers, databases, mail)`] : []),
     ...(source.standing === 'unknown' || allowClone
       ? []
       : [`${other} is still managed here, unchanged: slipway delete cluster ${backup.cluster.name} removes its remains`]),
   ];
-}
-
-function standing({ source }: CheckedSource, { answers, other }: { readonly answers: boolean; readonly other: string }): string {
-  if (answers) return `${other} answers at ${source.endpoint}, and is not touched`;
-  return `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`;
 }
 
 function refuse(refusal: 'Conflict' | 'Invalid', reason: string): RecoverOntoDecision {

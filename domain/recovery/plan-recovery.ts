@@ -63,16 +63,12 @@ export function strandedWorkers(
   if (recovery?.restored !== true) return [];
   const candidates = staying.filter((machine) => hasJoined(machine) && machine.createdAt < recovery.acceptedAt);
   return candidates.flatMap((machine) => {
-    const why = whyStranded(machine, { nodes, controlPlane: desired.controlPlane.version });
+    const why = whyStranded(machine, nodes, desired.controlPlane.version);
     return why === undefined ? [] : [{ kind: 'RemoveMachine' as const, machine: machine.name, reasons: [why] }];
   });
 }
 
-function whyStranded(
-  { name, version }: Machine,
-  seen: { readonly nodes: readonly ObservedNode[]; readonly controlPlane: string },
-): string | undefined {
-  const { nodes, controlPlane } = seen;
+function whyStranded({ name, version }: Machine, nodes: readonly ObservedNode[], controlPlane: string): string | undefined {
   const [kubelet, server] = [parseVersion(version), parseVersion(controlPlane)];
   if (kubelet !== undefined && server !== undefined && compareVersions(kubelet, server) > 0) {
     return `its kubelet ${version} is newer than the restored control plane`;

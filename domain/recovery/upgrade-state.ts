@@ -96,14 +96,8 @@ function ownersOf(name: string, desired: DesiredCluster): readonly Owner[] {
 function upgradeOperation(operation: Operation, desired: DesiredCluster): Operation {
   const { plan } = operation;
   const stored: StoredLanes = plan?.lanes ?? {};
-  if (
-    plan === undefined ||
-    Object.values(stored)
-      .flat()
-      .every((step) => typeof step !== 'string')
-  ) {
-    return operation;
-  }
+  const hasTexts = Object.values(stored).some((steps) => steps.some((step) => typeof step === 'string'));
+  if (plan === undefined || !hasTexts) return operation;
   const lanes: Record<string, readonly AgreedStep[]> = {};
   for (const [name, steps] of Object.entries(stored)) {
     const [owner = { role: 'worker' as const, name }] = ownersOf(name, desired);

@@ -8,22 +8,17 @@ const END = /-----END [A-Z0-9 ]*PRIVATE KEY-----/;
 const BODY_BEFORE = /(?<![A-Za-z0-9+/= ])(?:\\+[nr]|[A-Za-z0-9+/= ])+$/;
 const BODY_AFTER = /^(?:\\+[nr]|[A-Za-z0-9+/= ])+/;
 
-/**
- * Removes PEM private keys from text, line by line. Output is often cut to its last lines, so a block without its BEGIN or END
- * line also counts as a key.
- */
-export type PrivateKeyFilter = {
-  /** Returns the line without key material; undefined if the whole line is inside a key. */
-  readonly filter: (line: string) => string | undefined;
-};
-
 /** True for a line of a key's body, with or without a log prefix. Any other line ends a block that has no END line. */
 function isKeyBody(line: string): boolean {
   const text = line.trim();
   return /^[A-Za-z0-9+/=]*$/.test(text) || /[A-Za-z0-9+/=]{20}/.test(text) || /^(?:Proc-Type|DEK-Info):/.test(text);
 }
 
-export function createPrivateKeyFilter(): PrivateKeyFilter {
+/**
+ * Returns a function that removes PEM private keys from text, line by line; it returns undefined for a line inside a key. Output is
+ * often cut to its last lines, so a block without its BEGIN or END line also counts as a key.
+ */
+export function createPrivateKeyFilter(): (line: string) => string | undefined {
   let inside = false;
 
   const filter = (line: string): string | undefined => {
@@ -34,9 +29,7 @@ export function createPrivateKeyFilter(): PrivateKeyFilter {
         const rest = line.slice(end.index + end[0].length);
         return rest === '' ? undefined : filter(rest);
       }
-      if (isKeyBody(line)) {
-        return undefined;
-      }
+      if (isKeyBody(line)) return undefined;
       inside = false;
     }
     const begin = BEGIN.exec(line);
@@ -45,9 +38,7 @@ export function createPrivateKeyFilter(): PrivateKeyFilter {
       const before = line.slice(0, end.index).replace(BODY_BEFORE, '');
       return `${before}${REMOVED}${filter(line.slice(end.index + end[0].length)) ?? ''}`;
     }
-    if (begin === null) {
-      return line;
-    }
+    if (begin === null) return line;
     const before = line.slice(0, begin.index);
     const after = line.slice(begin.index + begin[0].length);
     if (END.test(after)) {
@@ -60,12 +51,12 @@ export function createPrivateKeyFilter(): PrivateKeyFilter {
     return `${before}${REMOVED}${rest}`;
   };
 
-  return { filter };
+  return filter;
 }
 
 /** Returns the text without private keys, including keys whose BEGIN or END line is missing. */
 export function removePrivateKeys(text: string): string {
-  const { filter } = createPrivateKeyFilter();
+  const filter = createPrivateKeyFilter();
   const kept: string[] = [];
   for (const line of text.split('\n')) {
     if (END.test(line) && !BEGIN.test(line)) {
@@ -75,9 +66,7 @@ export function removePrivateKeys(text: string): string {
       }
     }
     const shown = filter(line);
-    if (shown !== undefined) {
-      kept.push(shown);
-    }
+    if (shown !== undefined) kept.push(shown);
   }
   return kept.join('\n');
 }

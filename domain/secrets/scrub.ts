@@ -69,7 +69,7 @@ export function scrub(text: string): string {
  * that must not be shown.
  */
 export function createLineScrubber(): (line: string) => string | undefined {
-  const { filter } = createPrivateKeyFilter();
+  const filter = createPrivateKeyFilter();
   return (line) => {
     const shown = filter(line);
     return shown === undefined ? undefined : applyRules(shown);

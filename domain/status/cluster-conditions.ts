@@ -64,22 +64,9 @@ function ownerConditions(state: ClusterState, observation: ClusterObservation, f
   const parts = [...own, machinesReady(machines, { desired, ready }), ...(ready < desired ? [] : machinesSettling(state, rollout))];
   const rolling = rollout === undefined ? [] : rolloutConditions(state, rollout);
   const preflight = state.holdUps?.find((each) => concerns(each, { role, name }))?.checks ?? [];
-  return {
-    kind,
-    name,
-    desired,
-    ready,
-    machines,
-    preflight,
-    conditions: [
-      summarize('Available', parts),
-      ...parts,
-      ...rolling,
-      ...(role === 'control-plane'
-        ? [...expiryConditions(state), ...supportConditions(state.desired.controlPlane.version, observation.nodes.at)]
-        : []),
-    ],
-  };
+  const ending =
+    role === 'worker' ? [] : [...expiryConditions(state), ...supportConditions(state.desired.controlPlane.version, observation.nodes.at)];
+  return { kind, name, desired, ready, machines, preflight, conditions: [summarize('Available', parts), ...parts, ...rolling, ...ending] };
 }
 
 function machinesReady(machines: readonly MachineConditions[], counts: { readonly desired: number; readonly ready: number }): Condition {
@@ -108,12 +95,8 @@ function machinesSettling({ desired }: ClusterState, rollout: OwnerRollout | und
   const { minReadySeconds } =
     desired.machineDeployments.find(({ name }) => rollout.kind === 'MachineDeployment' && name === rollout.name) ?? {};
   const long = minReadySeconds === undefined ? '' : ` (minReadySeconds ${minReadySeconds})`;
-  return [
-    condition('MachinesAvailable', 'False', {
-      reason: 'NotAvailable',
-      message: `${rollout.available} of ${rollout.replicas} Machines are available${long}`,
-    }),
-  ];
+  const message = `${rollout.available} of ${rollout.replicas} Machines are available${long}`;
+  return [condition('MachinesAvailable', 'False', { reason: 'NotAvailable', message })];
 }
 
 function newest(conditions: readonly Condition[]): number | undefined {

@@ -36,17 +36,10 @@ export function heldRemediations(state: ClusterState, now: number): readonly Wai
     const reasons = [...why, waitsFor].map((reason) => reason.replaceAll(machine.name, ''));
     return JSON.stringify([describeOwner(ownerOf(machine)), reasons, until]);
   });
-  return [...alike.values()].flatMap((group) => {
-    const [first] = group;
-    return first === undefined ? [] : [toWaiting(state, { ...first, group }, now)];
-  });
+  return [...alike.values()].flatMap((group) => group.slice(0, 1).map((first) => toWaiting(state, first, group, now)));
 }
 
-function toWaiting(
-  state: ClusterState,
-  { machine, why, waitsFor, person, until, group }: Held & { readonly group: readonly Held[] },
-  now: number,
-): Waiting {
+function toWaiting(state: ClusterState, { machine, why, waitsFor, person, until }: Held, group: readonly Held[], now: number): Waiting {
   const since = Math.min(...group.map((each) => each.since));
   const names = group.map((each) => each.machine.name);
   const more = names.length > namedAtMost ? ` and ${names.length - namedAtMost} more` : '';

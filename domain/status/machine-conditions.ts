@@ -3,6 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, summarize, type Condition } from '../state/conditions.ts';
 import { isMade, mayHaveJoined, type Machine } from '../state/machine.ts';
 import type { ClusterObservation } from '../state/observation.ts';
+import { describeDown } from './machines-down.ts';
 
 export type MachineConditions = { readonly machine: Machine; readonly conditions: readonly Condition[] };
 
@@ -19,17 +20,9 @@ export function describeMachineConditions(state: ClusterState, machine: Machine,
 export function machineConditions(machine: Machine, observation: ClusterObservation): MachineConditions {
   const parts = [infrastructureReady(machine, observation), nodeReady(machine, observation)];
   if (machine.role === 'control-plane' && mayHaveJoined(machine)) parts.push(apiServerReady(machine, observation));
-  const deleting = condition('Deleting', 'True', {
-    reason: 'Deleting',
-    message: 'the Machine is being removed',
-    since: machine.phaseSince,
-  });
-  if (machine.phase === 'Deleting') return { machine, conditions: [summarizeDeleting(machine), deleting, ...parts] };
-  return { machine, conditions: [summarize('Ready', parts), ...parts] };
-}
-
-function summarizeDeleting(machine: Machine): Condition {
-  return condition('Ready', 'False', { reason: 'Deleting', message: 'the Machine is being removed', since: machine.phaseSince });
+  if (machine.phase !== 'Deleting') return { machine, conditions: [summarize('Ready', parts), ...parts] };
+  const deleting = { reason: 'Deleting', message: 'the Machine is being removed', since: machine.phaseSince };
+  return { machine, conditions: [condition('Ready', 'False', deleting), condition('Deleting', 'True', deleting), ...parts] };
 }
 
 function infrastructureReady(machine: Machine, { machines }: ClusterObservation): Condition {
@@ -40,14 +33,8 @@ function infrastructureReady(machine: Machine, { machines }: ClusterObservation)
   if (!machines.known) return condition(type, 'Unknown', { reason: 'NotObserved', message: machines.reason });
   const { state = 'absent', unknown } = machines.value.find(({ name }) => name === machine.name) ?? {};
   if (unknown !== undefined) return condition(type, 'Unknown', { reason: 'NotObserved', message: unknown });
-  switch (state) {
-    case 'running':
-      return condition(type, 'True', { reason: 'Running' });
-    case 'stopped':
-      return condition(type, 'False', { reason: 'Stopped', message: 'the machine exists, but is not running' });
-    case 'absent':
-      return condition(type, 'False', { reason: 'Absent', message: 'the machine is gone' });
-  }
+  if (state === 'running') return condition(type, 'True', { reason: 'Running' });
+  return condition(type, 'False', { reason: state === 'stopped' ? 'Stopped' : 'Absent', message: describeDown({ state }) });
 }
 
 function nodeReady(machine: Machine, { nodes }: ClusterObservation): Condition {

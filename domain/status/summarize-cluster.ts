@@ -20,12 +20,8 @@ export type ClusterSummary = {
 };
 
 export function summarizeCluster(state: ClusterState): ClusterSummary {
-  const {
-    identity: { name },
-    operations,
-    remediations,
-    breakfix,
-  } = state;
+  const { operations, remediations, breakfix } = state;
+  const { name } = state.identity;
   return {
     cluster: viewCluster(state),
     machines: viewMachines(state),

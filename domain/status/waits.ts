@@ -1,3 +1,4 @@
+import { defined } from '../../api/defined.ts';
 import { APPROVAL_GATES } from '../../api/approval-gates.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { breakfix, breakfixEnds } from '../commands/breakfix.ts';
@@ -134,17 +135,8 @@ function waitsForPerson({ steps }: ClusterState, { verb, onFailure }: Operation)
 function pauseWaits({ identity, paused }: ClusterState): readonly Waiting[] {
   if (paused === undefined) return [];
   const next = [`slipway resume cluster ${identity.name}   (resumes it)`];
-  return [
-    {
-      kind: 'Paused',
-      subject: identity.name,
-      what: 'all new steps of the cluster',
-      why: [describePause(paused)],
-      person: true,
-      since: paused.at,
-      next,
-    },
-  ];
+  const why = [describePause(paused)];
+  return [{ kind: 'Paused', subject: identity.name, what: 'all new steps of the cluster', why, person: true, since: paused.at, next }];
 }
 
 function failureWaits(state: ClusterState): readonly Waiting[] {
@@ -247,15 +239,7 @@ function cancelledWaits(state: ClusterState): readonly Waiting[] {
       const why = [
         `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; the specification still asks for the rest of the change`,
       ];
-      const since = at === undefined ? {} : { since: at };
-      return {
-        kind: 'Cancelled',
-        subject: id,
-        what: `operation ${id}`,
-        why,
-        person: true,
-        ...since,
-        next: nextForCancelled(state, operation),
-      };
+      const next = nextForCancelled(state, operation);
+      return { kind: 'Cancelled', subject: id, what: `operation ${id}`, why, person: true, ...defined({ since: at }), next };
     });
 }

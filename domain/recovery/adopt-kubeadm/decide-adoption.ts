@@ -1,4 +1,3 @@
-import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { isReachedAtMachine } from '../../../api/own-endpoint.ts';
 import { describeCluster } from './manifest.ts';
@@ -33,23 +32,18 @@ export function decideAdoption(facts: KubeadmFacts, { name, ...installation }: I
   const reasons = findObstacles(facts, installation);
   const endpoint = cluster === undefined ? undefined : endpointOf({ cluster, hosts });
   if (cluster === undefined || endpoint === undefined) return { action: 'refuse', reasons, differences: [] };
-  const { documents, owners } = describeCluster({ name, cluster, hosts, endpoint });
+  const { documents, owners } = describeCluster(name, cluster, hosts, endpoint);
   const settled = settleManifest(documents);
-  const { unsaid, isFixed } =
-    'problems' in settled ? { unsaid: [], isFixed: false } : { unsaid: settled.unsaid, isFixed: isReachedAtMachine(settled.desired) };
-  const differences = findDifferences({ cluster, hosts, owners, unsaid, isFixed });
   if (!('problems' in settled)) {
-    return {
-      action: reasons.length === 0 ? 'adopt' : 'refuse',
-      reasons,
-      differences,
-      ...defined({ described: { manifest: settled.text, desired: settled.desired, owners } }),
-    };
+    const { text: manifest, desired, unsaid } = settled;
+    const differences = [...findDifferences(cluster, hosts, { owners, unsaid, isFixed: isReachedAtMachine(desired) })];
+    return { action: reasons.length === 0 ? 'adopt' : 'refuse', reasons, differences, described: { manifest, desired, owners } };
   }
+  const differences = [...findDifferences(cluster, hosts, { owners, unsaid: [], isFixed: false })];
   // Obstacles in the cluster itself are reported first, because they explain the problem better than errors in the
   // generated manifest.
   const refused = settled.problems.map(({ path, message, expected }) => ({
-    message: `no manifest can describe it: ${path}: ${message}`,
+    message: `no manifest can describe the cluster: ${path}: ${message}`,
     next: `In a manifest: ${expected}.`,
   }));
   return { action: 'refuse', reasons: reasons.length === 0 ? refused : reasons, differences };

@@ -12,80 +12,62 @@ export type Difference = { readonly message: string; readonly next: string };
 /** Matches folders that static Pods may mount without harm to an adoption: every Machine has them, or creates them when needed. */
 const everywhere = /^\/(etc\/(ssl|pki|ca-certificates|localtime|kubernetes\/pki)|usr\/(local\/)?share\/ca-certificates|var\/log)(\/|$)/;
 
-export function findDifferences({
-  cluster,
-  hosts,
-  owners,
-  unsaid,
-  isFixed,
-}: {
-  readonly cluster: KubeadmCluster;
-  readonly hosts: readonly KubeadmHost[];
+type Described = {
   readonly owners: ReadonlyMap<string, NodeGroup>;
   readonly unsaid: readonly ManifestProblem[];
   /** True if the API is reached at the address of the only control plane. */
   readonly isFixed: boolean;
-}): readonly Difference[] {
-  const { configuration, kubelet, nodes } = cluster;
-  const [byHand, files, settings] = [flagsByHand(cluster, hosts), listHostFiles(configuration), ownKubeletSettings(kubelet).others];
-  const runtimes = nodes.filter(({ runtime }) => !runtime.startsWith('containerd://'));
-  return [
-    ...(isFixed
-      ? [
-          {
-            message:
-              'its endpoint is the address of its only control plane, which therefore can never be replaced, upgraded or joined by others',
-            next: "To avoid this, set kubeadm's controlPlaneEndpoint before you take the cluster over.",
-          },
-        ]
-      : []),
-    ...unsaid.map(({ path, value, message, expected }) => ({
+};
+
+export function* findDifferences(cluster: KubeadmCluster, hosts: readonly KubeadmHost[], described: Described): Iterable<Difference> {
+  if (described.isFixed) {
+    yield {
+      message:
+        "the cluster's endpoint is the address of its only control plane, which therefore can never be replaced, upgraded or joined by others",
+      next: "To avoid this, set kubeadm's controlPlaneEndpoint before you take the cluster over.",
+    };
+  }
+  for (const { path, value, message, expected } of described.unsaid) {
+    yield {
       message: `${path.replace(/^.*?kubeadmConfigSpec\./, '')}${value === undefined ? '' : ` (${value})`} cannot be expressed in a manifest: ${message}`,
       next: `The setting stays until the control plane is upgraded. Instead: ${expected}`,
-    })),
-    ...(byHand.length === 0
-      ? []
-      : [
-          {
-            message: `flags that are not in kubeadm's configuration, so a new control plane would lack them: ${byHand.join('; ')}`,
-            next: 'Add them to extraArgs of the KubeadmControlPlane.',
-          },
-        ]),
-    ...(files.length === 0
-      ? []
-      : [
-          {
-            message: `files on the control planes that a new control plane would lack: ${files.join(', ')}`,
-            next: 'Add them to files of the KubeadmControlPlane before you scale or upgrade it; otherwise a new API server cannot start.',
-          },
-        ]),
-    ...(settings.length === 0
-      ? []
-      : [
-          {
-            message: `kubelet settings that last only until the control plane is upgraded: ${settings.join(', ')}`,
-            next: 'If new Machines need these settings, set them with files and postKubeadmCommands in the manifest.',
-          },
-        ]),
-    ...[...owners].flatMap(([name, { single }]) =>
-      single.length === 0
-        ? []
-        : [
-            {
-              message: `not all Machines of ${name} have these, and new ones will not: ${single.join(', ')}`,
-              next: 'No action is needed, unless Pods select Nodes by these labels.',
-            },
-          ],
-    ),
-    ...(runtimes.length === 0
-      ? []
-      : [
-          {
-            message: `${runtimes.map(({ name, runtime }) => `${name} runs ${runtime}`).join(', ')}: new Machines have containerd`,
-            next: 'No action is needed, unless Pods depend on the other container runtime.',
-          },
-        ]),
-  ];
+    };
+  }
+  const byHand = flagsByHand(cluster, hosts);
+  if (byHand.length > 0) {
+    yield {
+      message: `flags that are not in kubeadm's configuration, so a new control plane would lack them: ${byHand.join('; ')}`,
+      next: 'Add them to extraArgs of the KubeadmControlPlane.',
+    };
+  }
+  const files = listHostFiles(cluster.configuration);
+  if (files.length > 0) {
+    yield {
+      message: `files on the control planes that a new control plane would lack: ${files.join(', ')}`,
+      next: 'Add them to files of the KubeadmControlPlane before you scale or upgrade it; otherwise a new API server cannot start.',
+    };
+  }
+  const settings = ownKubeletSettings(cluster.kubelet).others;
+  if (settings.length > 0) {
+    yield {
+      message: `kubelet settings that last only until the control plane is upgraded: ${settings.join(', ')}`,
+      next: 'If new Machines need these settings, set them with files and postKubeadmCommands in the manifest.',
+    };
+  }
+  for (const [name, { single }] of described.owners) {
+    if (single.length === 0) continue;
+    yield {
+      message: `not all Machines of ${name} have these, and new ones will not: ${single.join(', ')}`,
+      next: 'No action is needed, unless Pods select Nodes by these labels.',
+    };
+  }
+  const runtimes = cluster.nodes.filter(({ runtime }) => !runtime.startsWith('containerd://'));
+  if (runtimes.length > 0) {
+    yield {
+      message: `${runtimes.map(({ name, runtime }) => `${name} runs ${runtime}`).join(', ')}: new Machines have containerd`,
+      next: 'No action is needed, unless Pods depend on the other container runtime.',
+    };
+  }
 }
 
 /** Returns files on the control planes that their static Pods mount, apart from kubeadm's own. */

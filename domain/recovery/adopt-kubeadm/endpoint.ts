@@ -1,6 +1,6 @@
 import { isMap } from '../../../api/read/manifest-document.ts';
 import type { HostAndPort } from '../../network/reach.ts';
-import type { KubeadmCluster, KubeadmFacts, KubeadmHost } from './facts.ts';
+import { examined, type KubeadmCluster, type KubeadmFacts, type KubeadmHost } from './facts.ts';
 
 type Seen = Pick<KubeadmFacts, 'hosts'> & { readonly cluster: KubeadmCluster };
 
@@ -29,7 +29,7 @@ function soleControlPlane({ cluster, hosts }: Seen): HostAndPort | undefined {
 
 /** Returns the port that the API servers listen on. */
 export function apiServerPort(hosts: readonly KubeadmHost[]): number {
-  const ports = hosts.flatMap(({ seen }) => ('failure' in seen ? [] : (seen.controlPlane?.flags['kube-apiserver']?.['secure-port'] ?? [])));
+  const ports = examined(hosts).flatMap(({ controlPlane }) => controlPlane?.flags['kube-apiserver']?.['secure-port'] ?? []);
   return Number(ports[0] ?? usualPort);
 }
 

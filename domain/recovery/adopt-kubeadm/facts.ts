@@ -41,6 +41,11 @@ export type SeenHost = {
   readonly controlPlane?: SeenControlPlane;
 };
 
+/** Returns the hosts that could be examined, each with what was found on it. */
+export function examined(hosts: readonly KubeadmHost[]): readonly (SeenHost & { readonly name: string })[] {
+  return hosts.flatMap(({ name, seen }) => ('failure' in seen ? [] : [{ name, ...seen }]));
+}
+
 /** Flags of a program by name, without the leading dashes. */
 export type Flags = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 import { isMap } from '../../../api/read/manifest-document.ts';
 import { partOf } from './endpoint.ts';
-import type { Flags, KubeadmCluster, KubeadmHost } from './facts.ts';
+import { examined, type Flags, type KubeadmCluster, type KubeadmHost } from './facts.ts';
 
 /** Flags that kubeadm itself sets for each component, in all versions that can be adopted. */
 const ofKubeadm: Readonly<Record<string, string>> = {
@@ -31,12 +31,11 @@ const places: Readonly<Record<string, (configuration: KubeadmCluster['configurat
  * --oidc-issuer-url on rack-1".
  */
 export function flagsByHand({ configuration }: Pick<KubeadmCluster, 'configuration'>, hosts: readonly KubeadmHost[]): readonly string[] {
-  const found = hosts.flatMap(({ name, seen }) => {
-    const flags = 'failure' in seen ? {} : (seen.controlPlane?.flags ?? {});
-    return Object.entries(flags).flatMap(([component, own]) =>
+  const found = examined(hosts).flatMap(({ name, controlPlane }) =>
+    Object.entries(controlPlane?.flags ?? {}).flatMap(([component, own]) =>
       strangers(own, component, configuration).map((flag) => ({ flag: `${component} --${flag}`, name })),
-    );
-  });
+    ),
+  );
   return [...Map.groupBy(found, ({ flag }) => flag)].map(([flag, own]) => `${flag} on ${own.map(({ name }) => name).join(', ')}`);
 }
 

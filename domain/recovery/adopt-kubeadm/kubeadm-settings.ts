@@ -12,45 +12,23 @@ const dayMs = 24 * 60 * 60 * 1000;
  * the manifest contain. Manifest validation decides later which of the settings are allowed.
  */
 export function toManifestSettings(configuration: Fields, endpoint: HostAndPort): Fields {
-  const {
-    apiServer,
-    controllerManager,
-    scheduler,
-    etcd,
-    dns,
-    featureGates,
-    imageRepository,
-    encryptionAlgorithm,
-    certificateValidityPeriod,
-  } = configuration;
-  const local = partOf(partOf(configuration, 'etcd'), 'local');
-  const { dataDir: _folder, ...member } = toComponent(local);
-  const { disabled: _coreDns, ...ownDns } = partOf(configuration, 'dns');
-  const known = [
-    'apiServer',
-    'controllerManager',
-    'scheduler',
-    'etcd',
-    'dns',
-    'featureGates',
-    'imageRepository',
-    'encryptionAlgorithm',
-    'certificateValidityPeriod',
-    ...saidElsewhere,
-  ];
-  const others = Object.entries(configuration).filter(([name]) => !known.includes(name));
-  return withoutEmpty({
-    apiServer: withoutEmpty(toApiServer(partOf({ apiServer }, 'apiServer'), endpoint)),
-    controllerManager: toComponent(partOf({ controllerManager }, 'controllerManager')),
-    scheduler: toComponent(partOf({ scheduler }, 'scheduler')),
-    etcd: etcd === undefined ? undefined : withoutEmpty({ local: member }),
-    dns: dns === undefined ? undefined : withoutEmpty(ownDns),
+  const { featureGates, imageRepository, encryptionAlgorithm, certificateValidityPeriod } = configuration;
+  const { dataDir: _folder, ...member } = toComponent(partOf(partOf(configuration, 'etcd'), 'local'));
+  const { disabled: _coreDns, ...dns } = partOf(configuration, 'dns');
+  const converted = {
+    apiServer: withoutEmpty(toApiServer(partOf(configuration, 'apiServer'), endpoint)),
+    controllerManager: toComponent(partOf(configuration, 'controllerManager')),
+    scheduler: toComponent(partOf(configuration, 'scheduler')),
+    etcd: withoutEmpty({ local: member }),
+    dns: withoutEmpty(dns),
     featureGates,
     imageRepository: imageRepository === 'registry.k8s.io' ? undefined : imageRepository,
     encryptionAlgorithm: encryptionAlgorithm === 'RSA-2048' ? undefined : encryptionAlgorithm,
     certificateValidityPeriodDays: toDays(certificateValidityPeriod),
-    ...Object.fromEntries(others),
-  });
+  };
+  const known = [...Object.keys(converted), 'certificateValidityPeriod', ...saidElsewhere];
+  const others = Object.entries(configuration).filter(([name]) => !known.includes(name));
+  return withoutEmpty({ ...converted, ...Object.fromEntries(others) });
 }
 
 /**

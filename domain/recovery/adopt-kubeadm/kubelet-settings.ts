@@ -78,16 +78,10 @@ function toFlag(name: string, value: unknown): string {
     : String(value);
 }
 
+const unset: readonly unknown[] = [undefined, null, '', 0, '0', '0s'];
+
 /** True for empty values, which Go writes for settings that are not set. */
 function saysNothing(value: unknown): boolean {
   if (isMap(value)) return Object.values(value).every(saysNothing);
-  return (
-    value === undefined ||
-    value === null ||
-    value === '' ||
-    value === 0 ||
-    value === '0' ||
-    value === '0s' ||
-    (Array.isArray(value) && value.length === 0)
-  );
+  return Array.isArray(value) ? value.length === 0 : unset.includes(value);
 }

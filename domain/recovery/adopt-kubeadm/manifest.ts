@@ -19,17 +19,12 @@ export type DescribedCluster = {
 const controlPlaneTaint = 'node-role.kubernetes.io/control-plane:NoSchedule';
 
 /** Describes an existing cluster as a manifest, as far as its settings can be expressed there. */
-export function describeCluster({
-  name,
-  cluster,
-  hosts,
-  endpoint,
-}: {
-  readonly name: string;
-  readonly cluster: KubeadmCluster;
-  readonly hosts: readonly KubeadmHost[];
-  readonly endpoint: HostAndPort;
-}): DescribedCluster {
+export function describeCluster(
+  name: string,
+  cluster: KubeadmCluster,
+  hosts: readonly KubeadmHost[],
+  endpoint: HostAndPort,
+): DescribedCluster {
   const { configuration, nodes, kubelet } = cluster;
   const controlPlane = describeGroup({ nodes: nodes.filter(({ isControlPlane }) => isControlPlane), kubelet }, hosts);
   const workers = groupWorkers(cluster, hosts).map((group, index) => ({ name: `${name}-md-${index}`, group }));
@@ -61,7 +56,7 @@ export function describeCluster({
         joinConfiguration: withoutEmpty(registration),
       }),
     }),
-    ...workers.flatMap(({ name: own, group }) => describeWorkers({ cluster: name, name: own, group })),
+    ...workers.flatMap(({ name: own, group }) => describeWorkers(name, own, group)),
   ];
   return {
     documents,
@@ -71,15 +66,7 @@ export function describeCluster({
 
 const anyHost = { template: { spec: {} } };
 
-function describeWorkers({
-  cluster,
-  name,
-  group,
-}: {
-  readonly cluster: string;
-  readonly name: string;
-  readonly group: NodeGroup;
-}): readonly Fields[] {
+function describeWorkers(cluster: string, name: string, group: NodeGroup): readonly Fields[] {
   const { nodes, version, taints } = group;
   const registration = withoutEmpty({ nodeRegistration: withoutEmpty({ ...toRegistration(group), taints }) });
   return [
@@ -120,8 +107,7 @@ function toRange(subnets: unknown): Fields | undefined {
 }
 
 function make(kind: Kind, name: string, spec: Fields | undefined, annotations: Fields = {}): Fields {
-  const versions: readonly string[] = KINDS[kind].versions;
-  const version = KINDS[kind].versions.find((known) => known === versions.at(-1));
+  const version = KINDS[kind].versions.at(-1);
   return { apiVersion: apiVersionOf(kind, version), kind, metadata: withoutEmpty({ name, annotations }), ...defined({ spec }) };
 }
 

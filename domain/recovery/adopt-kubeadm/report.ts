@@ -1,7 +1,7 @@
 import type { KubeadmAdoption } from './decide-adoption.ts';
 import type { Difference } from './differences.ts';
 import { endpointOf } from './endpoint.ts';
-import type { KubeadmCluster, KubeadmFacts, Workload } from './facts.ts';
+import { examined, type KubeadmCluster, type KubeadmFacts, type Workload } from './facts.ts';
 import type { Obstacle } from './obstacles.ts';
 import { describeAddress } from '../../network/reach.ts';
 
@@ -56,9 +56,8 @@ export function reportAdoption(
 
 function reportNodes({ nodes, members }: KubeadmCluster, hosts: KubeadmFacts['hosts']): readonly ReportedNode[] {
   const reported = nodes.map(({ name, isControlPlane, version, address, isReady }): ReportedNode => {
-    const host = hosts.find(({ seen }) => !('failure' in seen) && seen.node === name);
+    const host = examined(hosts).find(({ node }) => node === name);
     const member = members.find((candidate) => candidate.name === name);
-    const controlPlane = host === undefined || 'failure' in host.seen ? undefined : host.seen.controlPlane;
     return {
       name,
       role: isControlPlane ? 'control-plane' : 'worker',
@@ -67,7 +66,7 @@ function reportNodes({ nodes, members }: KubeadmCluster, hosts: KubeadmFacts['ho
       ready: isReady,
       host: host?.name ?? null,
       etcd: member === undefined ? null : { version: member.version ?? null, healthy: member.healthy },
-      certificates: (controlPlane?.certificates ?? [])
+      certificates: (host?.controlPlane?.certificates ?? [])
         .toSorted((a, b) => a.expiresAt - b.expiresAt)
         .map((certificate) => ({ name: certificate.name, expiresAt: new Date(certificate.expiresAt).toISOString() })),
     };

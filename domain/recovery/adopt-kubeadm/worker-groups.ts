@@ -1,5 +1,5 @@
 import type { Taint } from '../../../api/taint.ts';
-import type { Flags, KubeadmCluster, KubeadmHost, KubeadmNode } from './facts.ts';
+import { examined, type Flags, type KubeadmCluster, type KubeadmHost, type KubeadmNode } from './facts.ts';
 import { ownKubeletSettings } from './kubelet-settings.ts';
 
 /** Nodes that will belong to one KubeadmControlPlane or MachineDeployment. Its new Machines get the settings that they all share. */
@@ -61,7 +61,7 @@ function lastingTaints({ taints }: KubeadmNode): readonly Taint[] {
 }
 
 function flagsOf(node: string, hosts: readonly KubeadmHost[]): Flags {
-  return hosts.flatMap(({ seen }) => ('failure' in seen || seen.node !== node ? [] : [seen.kubeletFlags]))[0] ?? {};
+  return examined(hosts).find((host) => host.node === node)?.kubeletFlags ?? {};
 }
 
 function without(values: Flags, isLeftOut: (key: string) => boolean): Flags {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { findBackupRefusal } from '../../../../domain/backup/admit-backup.ts';
-import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { withOperation } from '../../../../domain/state/update-state.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { acceptedCluster, machine, now } from '../support/clusters.ts';
+import { inPhase } from '../support/newest-operation.ts';
 
 const running: ClusterState = {
   ...acceptedCluster(),
@@ -13,10 +13,7 @@ const running: ClusterState = {
 };
 
 function recovering(phase: OperationPhase): ClusterState {
-  const begun = startOperation(running, { verb: 'recover', actor: 'tester', onFailure: 'block', changes: [], now });
-  const operation = currentOperation(begun);
-  if (operation === undefined) throw new Error('there is no operation');
-  return withOperation(begun, { ...operation, phase });
+  return inPhase(startOperation(running, { verb: 'recover', actor: 'tester', onFailure: 'block', changes: [], now }), phase);
 }
 
 test('a cluster can be backed up while it runs, also before its create has finished', () => {

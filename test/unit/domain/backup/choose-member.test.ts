@@ -70,7 +70,7 @@ describe('choosing the etcd member to take a snapshot from', () => {
     ];
     expect(chooseSnapshotMember({ machines, members: [member('c', { healthy: false })], leaving: [] })).toEqual({
       action: 'refuse',
-      reasons: ['a is about to go', 'b has not joined yet', 'c does not answer (member c)'],
+      reasons: ['a is being removed', 'b has not joined yet', 'c does not answer (member c)'],
     });
     expect(chooseSnapshotMember({ machines: [], members: [], leaving: [] })).toEqual({
       action: 'refuse',

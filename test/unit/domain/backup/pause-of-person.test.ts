@@ -10,5 +10,5 @@ test.for([
   ['a manifest that newly pauses the schedule overrides it', running, paused, false, false],
   ['a manifest that no longer pauses the schedule overrides it', paused, running, true, false],
 ] as const)("a user's pause of a backup schedule: %s", ([, last, wanted, pausedNow, expected]) => {
-  expect(isPauseOfPerson({ last, wanted, pausedNow })).toBe(expected);
+  expect(isPauseOfPerson(last, wanted, pausedNow)).toBe(expected);
 });

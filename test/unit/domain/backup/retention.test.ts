@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { decideRetention, type KeptBackup } from '../../../../domain/backup/retention.ts';
+import { backupsToRemove, type KeptBackup } from '../../../../domain/backup/retention.ts';
 import { isBackupId, makeBackupId } from '../../../../domain/backup/backup-id.ts';
+import type { BackupRetention } from '../../../../api/backup-schedule.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -16,50 +17,41 @@ const backup = (createdAt: number, origin: KeptBackup['origin'] = 'scheduled'): 
 /** `count` backups with this period in milliseconds between them, the newest at noon. */
 const every = (period: number, count: number): readonly KeptBackup[] =>
   Array.from({ length: count }, (_, index) => backup(noon - index * period));
-const hours = (ids: readonly { readonly id: string }[], from: readonly KeptBackup[]) =>
-  ids.map(({ id }) => (noon - (from.find((one) => one.id === id)?.createdAt ?? 0)) / HOUR);
+function keep(all: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
+  const removed = backupsToRemove(all, rule);
+  return all.filter((each) => !removed.includes(each));
+}
 
 describe('retention of backups', () => {
   const rule = { last: 4, hourly: 24, daily: 7 };
 
   test('of two weeks with a backup every ten minutes, the default rule keeps the newest 4, 24 hourly and 7 daily ones', () => {
-    const all = every(10 * MINUTE, 14 * 144);
-    const { keep, remove } = decideRetention(all, rule);
-    expect(keep.length + remove.length).toBe(all.length);
-    const kept = hours(keep, all).map((age) => Math.round(age * 6));
-    expect(kept.slice(0, 4)).toEqual([0, 1, 2, 3]);
+    const kept = keep(every(10 * MINUTE, 14 * 144), rule).map(({ createdAt }) => (noon - createdAt) / MINUTE);
     // The retention rules overlap: two of the 24 hourly backups are among the newest four. The daily backups of today and yesterday are
     // also hourly ones.
-    expect(keep).toHaveLength(4 + 22 + 5);
-    expect(keep.at(-1)?.reasons).toEqual(['the newest backup of its day']);
+    const hourly = Array.from({ length: 22 }, (_, hour) => 70 + hour * 60);
+    const daily = Array.from({ length: 5 }, (_, day) => 730 + (day + 1) * 24 * 60);
+    expect(kept).toEqual([0, 10, 20, 30, ...hourly, ...daily]);
   });
 
   test('keeps the old backups of a cluster that had no new ones for a month', () => {
     const old = every(DAY, 5).map(({ createdAt }) => backup(createdAt - 30 * DAY));
-    expect(decideRetention([...old, backup(noon)], rule).remove).toEqual([]);
+    expect(backupsToRemove([...old, backup(noon)], rule)).toEqual([]);
   });
 
   test('keeps manual backups of any age, and does not count them', () => {
-    const asked = backup(noon - 400 * DAY, 'manual');
-    const all = [asked, ...every(MINUTE, 20)];
-    const { keep } = decideRetention(all, { last: 2, hourly: 0, daily: 0 });
-    expect(keep).toEqual([
-      expect.objectContaining({ id: all[1]?.id }),
-      expect.objectContaining({ id: all[2]?.id }),
-      { id: asked.id, reasons: ['it was taken on request'] },
-    ]);
+    const all = [backup(noon - 400 * DAY, 'manual'), ...every(MINUTE, 20)];
+    expect(keep(all, { last: 2, hourly: 0, daily: 0 })).toEqual(all.slice(0, 3));
   });
 
   test('keeps as many intact backups as the rule says, in addition to damaged ones', () => {
     const all = every(MINUTE, 10).map((one, index) => (index < 3 ? { ...one, damaged: {} } : one));
-    const { keep } = decideRetention(all, { last: 2, hourly: 0, daily: 0 });
-    expect(keep.map(({ id }) => id)).toEqual([0, 1, 3, 4].map((index) => all[index]?.id));
+    expect(keep(all, { last: 2, hourly: 0, daily: 0 })).toEqual([0, 1, 3, 4].map((index) => all[index]));
   });
 
   test('removes the oldest backups first', () => {
-    const { remove } = decideRetention(every(MINUTE, 10), { last: 1, hourly: 0, daily: 0 });
-    expect(remove.map(({ id }) => id)).toEqual(remove.map(({ id }) => id).toSorted());
-    expect(remove[0]?.reasons).toEqual(['newer ones are complete, and the newest 1, 0 hourly and 0 daily are kept']);
+    const all = every(MINUTE, 10);
+    expect(backupsToRemove(all, { last: 1, hourly: 0, daily: 0 })).toEqual(all.slice(1).toReversed());
   });
 });
 
@@ -71,28 +63,15 @@ const backups = fc.uniqueArray(
 );
 const rules = fc.record({ last: fc.integer({ min: 1, max: 10 }), hourly: fc.nat(30), daily: fc.nat(10) });
 
-test('any rule decides on each backup once, keeps the newest and all manual ones, and removes only older ones', () => {
+test('any rule removes only older scheduled backups, each once, keeps no more than it says, and removes nothing the second time', () => {
   fc.assert(
     fc.property(backups, rules, (all, rule) => {
-      const { keep, remove } = decideRetention(all, rule);
-      expect([...keep, ...remove].map(({ id }) => id).toSorted()).toEqual(all.map(({ id }) => id).toSorted());
-      expect(keep.every(({ reasons }) => reasons.length > 0)).toBe(true);
-      const newest = all.toSorted((a, b) => b.createdAt - a.createdAt)[0];
-      expect(newest === undefined || keep.some(({ id }) => id === newest.id)).toBe(true);
-      const gone = all.filter(({ id }) => remove.some((one) => one.id === id));
-      expect(gone.every(({ origin, createdAt }) => origin === 'scheduled' && createdAt < (newest?.createdAt ?? 0))).toBe(true);
-      const scheduled = keep.filter(({ id }) => all.find((one) => one.id === id)?.origin === 'scheduled');
-      expect(scheduled.length).toBeLessThanOrEqual(rule.last + rule.hourly + rule.daily + 1);
-    }),
-  );
-});
-
-test('applying the same rule again to the kept backups removes nothing', () => {
-  fc.assert(
-    fc.property(backups, rules, (all, rule) => {
-      const { keep } = decideRetention(all, rule);
-      const kept = all.filter(({ id }) => keep.some((one) => one.id === id));
-      expect(decideRetention(kept, rule).remove).toEqual([]);
+      const [removed, kept] = [backupsToRemove(all, rule), keep(all, rule)];
+      const newest = Math.max(...all.map(({ createdAt }) => createdAt));
+      expect(removed.length + kept.length).toBe(all.length);
+      expect(removed.every(({ origin, createdAt }) => origin === 'scheduled' && createdAt < newest)).toBe(true);
+      expect(kept.filter(({ origin }) => origin === 'scheduled').length).toBeLessThanOrEqual(rule.last + rule.hourly + rule.daily + 1);
+      expect(backupsToRemove(kept, rule)).toEqual([]);
     }),
   );
 });
@@ -102,17 +81,7 @@ describe('IDs of backups', () => {
     const id = makeBackupId({ at: Date.UTC(2026, 10, 21, 14, 40, 55, 999), random: '7f3a-91c0-2' });
     expect(id).toBe('20261121-144055-7f3a91');
     expect(isBackupId(id)).toBe(true);
-    for (const other of [
-      '',
-      '..',
-      '../20261121-144055-7f3a91',
-      `${id}/x`,
-      `${id} `,
-      id.toUpperCase(),
-      '20261121-144055-7F3A91',
-      `${id}\n`,
-    ]) {
-      expect(isBackupId(other)).toBe(false);
-    }
+    const others = ['', '..', `../${id}`, `${id}/x`, `${id} `, id.toUpperCase(), `${id}\n`];
+    expect(others.filter(isBackupId)).toEqual([]);
   });
 });

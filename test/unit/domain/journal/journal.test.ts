@@ -5,11 +5,15 @@ import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { forgetJournaled, journalOf } from '../../../../domain/journal/journal.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { accepted as carriedOut, acceptedCluster, clusterWith, machine, now, step } from '../support/clusters.ts';
+import { accepted, acceptedCluster, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { finish } from '../support/lifecycle.ts';
-import { blockNewest } from '../support/newest-operation.ts';
+import { blockNewest, newestOperation } from '../support/newest-operation.ts';
+import { withOperation } from '../../../../domain/state/update-state.ts';
+import type { Operation } from '../../../../domain/state/operation.ts';
 
 const lines = (state: ClusterState) => journalOf(state).map(({ id, outcome }) => `${id} ${outcome}`);
+
+const changed = (state: ClusterState, change: Partial<Operation>) => withOperation(state, { ...newestOperation(state), ...change });
 
 describe('the journal of a cluster', () => {
   test('the journal of a create has its command and each step with their outcome', () => {
@@ -82,13 +86,32 @@ describe('the journal of a cluster', () => {
     expect(evidence).toEqual([`of ${ids[0]}`, `KubeadmFailedError: of ${ids[1]}`]);
   });
 
+  test.each([
+    ['cluster/demo/machine/cp-1/init', 'exited with 3'],
+    ['cluster/demo/machine/cp-1/init: kubeadm init (attempt 3 of 3)', 'exited with 3'],
+    ['cluster/demo/machine/w-1/provision', undefined],
+  ])("an operation's error at %s goes only to the entry of that step, and only if the step is blocked", (at, expected) => {
+    const machines = [machine('cp-1', 'Bootstrapping'), machine('cp-12', 'Bootstrapping'), machine('w-1', 'Provisioned')];
+    const steps = [
+      ...['cp-1', 'cp-12'].map((name) => step('InitControlPlane', { machine: name, state: 'Blocked', endedAt: now })),
+      step('ProvisionMachine', { machine: 'w-1', state: 'Done', endedAt: now }),
+    ];
+    const blocked = blockNewest(clusterWith(machines, { steps }), {
+      at,
+      error: 'KubeadmFailedError',
+      message: 'exited with 3',
+      attempts: 1,
+    });
+    expect(journalOf(blocked).flatMap(({ kind, evidence }) => (kind === 'step' ? [evidence] : []))).toEqual([
+      expected,
+      undefined,
+      undefined,
+    ]);
+  });
+
   test('the journal says who cancelled an operation and why, as well as who began it', () => {
-    const accepted = acceptedCluster();
     const cancelled = { actor: 'bob@desk', at: now + 5, reason: 'wrong region' };
-    const state = {
-      ...accepted,
-      operations: accepted.operations.map((operation) => ({ ...operation, phase: 'Cancelled' as const, cancelled, endedAt: now + 9 })),
-    };
+    const state = changed(acceptedCluster(), { phase: 'Cancelled', cancelled, endedAt: now + 9 });
     expect(journalOf(state).map(({ id, actor, action, reason, outcome }) => ({ id, actor, action, reason, outcome }))).toEqual([
       { id: 'demo-create-1/accepted', actor: 'ada@laptop', action: 'create', reason: '', outcome: 'accepted' },
       { id: 'demo-create-1/cancel', actor: 'bob@desk', action: 'cancel', reason: 'wrong region', outcome: 'accepted' },
@@ -97,9 +120,8 @@ describe('the journal of a cluster', () => {
   });
 
   test("a command's entry lists the first forty changes that it made", () => {
-    const accepted = acceptedCluster();
     const changes = Array.from({ length: 45 }, (_, index) => `spec.${index}: 1 → 3`);
-    const [entry] = journalOf({ ...accepted, operations: accepted.operations.map((operation) => ({ ...operation, changes })) });
+    const [entry] = journalOf(changed(acceptedCluster(), { changes }));
     expect(entry?.changes).toEqual(changes.slice(0, 40));
   });
 
@@ -110,10 +132,7 @@ describe('the journal of a cluster', () => {
       message: 'no network',
       attempts: 8,
     });
-    const ended = {
-      ...blocked,
-      operations: blocked.operations.map((operation) => ({ ...operation, phase: 'Failed' as const, endedAt: now + 9 })),
-    };
+    const ended = changed(blocked, { phase: 'Failed', endedAt: now + 9 });
     expect(journalOf(ended).at(-1)).toMatchObject({ id: 'demo-create-1/ended', outcome: 'failed', evidence: 'no network', at: now + 9 });
     const resumed = startOperation(blocked, { verb: 'create', actor: 'bob@desk', onFailure: 'block', now: now + 5 });
     expect(journalOf(resumed).find(({ id }) => id === 'demo-create-1/ended')).toMatchObject({ outcome: 'blocked', evidence: 'no network' });
@@ -132,9 +151,9 @@ describe('decisions about a Blocked operation', () => {
   const blocked = blockNewest(acceptedCluster(), evidence);
 
   test('the journal records who retried or skipped, and why', () => {
-    const retried = carriedOut(resume(blocked, { actor: 'bob@desk', how: 'retry' }, now + 1));
+    const retried = accepted(resume(blocked, { actor: 'bob@desk', how: 'retry' }, now + 1));
     const again = blockNewest(retried, evidence);
-    const resumed = carriedOut(resume(again, { actor: 'eve@desk', how: 'skip', reason: 'the Pod may go' }, now + 2));
+    const resumed = accepted(resume(again, { actor: 'eve@desk', how: 'skip', reason: 'the Pod may go' }, now + 2));
     expect(journalOf(resumed).filter(({ action }) => action.startsWith('resume'))).toMatchObject([
       { id: 'demo-create-1/decision-1', actor: 'bob@desk', action: 'resume --retry', reason: '', at: now + 1 },
       { id: 'demo-create-1/decision-2', actor: 'eve@desk', action: 'resume --skip', reason: 'the Pod may go', at: now + 2 },

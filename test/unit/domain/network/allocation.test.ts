@@ -40,12 +40,13 @@ describe('subnets of clusters', () => {
       .tuple(fc.constantFrom('172.30', '172.29', '10.201', '10.220', '192.168'), fc.nat(255), fc.nat(255), fc.integer({ min: 8, max: 32 }))
       .map(([pool, third, fourth, prefix]) => `${pool}.${third}.${fourth}/${prefix}`);
     const candidates = listSubnetCandidates(seed).slice(0, 600);
+    const subnets = candidates.map((candidate) => ({ candidate, subnet: parseIpv4Network(candidate) }));
     fc.assert(
       fc.property(fc.array(network, { maxLength: 12 }), (taken) => {
         const left = withoutOverlaps(candidates, taken);
-        const overlapping = (candidate: string): boolean =>
-          taken.some((other) => networksOverlap(parseIpv4Network(candidate), parseIpv4Network(other)));
-        expect(left).toEqual(candidates.filter((candidate) => !overlapping(candidate)));
+        const networks = taken.map(parseIpv4Network);
+        const free = subnets.filter(({ subnet }) => !networks.some((other) => networksOverlap(subnet, other)));
+        expect(left).toEqual(free.map(({ candidate }) => candidate));
       }),
       { numRuns: 50 },
     );

@@ -129,12 +129,8 @@ describe("planning changes of HAProxy's backends", () => {
   });
 
   test('refuses more API servers than there are slots', () => {
-    expect(() =>
-      planBackends(
-        empty,
-        Array.from({ length: 10 }, (_, index) => machine(10 + index)),
-      ),
-    ).toThrow(/slots for 9/);
+    const ten = Array.from({ length: 10 }, (_, index) => machine(10 + index));
+    expect(() => planBackends(empty, ten)).toThrow(/slots for 9/);
   });
 
   test('reaches the wanted servers from any state, keeps their slots, and never marks an unchecked server as up (property)', () => {
@@ -145,14 +141,8 @@ describe("planning changes of HAProxy's backends", () => {
     });
     const states = fc.uniqueArray(state, { minLength: 9, maxLength: 9, selector: ({ last }) => last ?? Symbol('empty') }).map((all) =>
       all.map(({ last, health, admin }, index): SlotState => {
-        const address = last === null ? emptySlot : { address: machine(last).address, port: 6443 };
-        return {
-          slot: `cp-${index + 1}`,
-          address: address.address,
-          port: address.port,
-          health: admin === 'maintenance' ? 'down' : health,
-          admin,
-        };
+        const { address, port } = last === null ? emptySlot : machine(last);
+        return { slot: `cp-${index + 1}`, address, port, health: admin === 'maintenance' ? 'down' : health, admin };
       }),
     );
     const wanted = fc.uniqueArray(fc.integer({ min: 10, max: 22 }), { maxLength: 9 }).map((all) => all.map(machine));

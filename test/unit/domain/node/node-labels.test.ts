@@ -2,22 +2,19 @@ import { expect, test } from 'vitest';
 import { nodeMetadata } from '../../../../domain/node/node-labels.ts';
 import { desired, machine } from '../support/clusters.ts';
 
-const labels = {
-  'node-role.kubernetes.io/worker': '',
-  'node-restriction.kubernetes.io/team': 'a',
-  'zone.node-restriction.kubernetes.io/x': 'b',
-  'node.cluster.x-k8s.io/pool': 'c',
-  'gpu.node.cluster.x-k8s.io/kind': 'd',
-  'example.com/team': 'not propagated',
-  'xnode-restriction.kubernetes.io/evil': 'not propagated',
-  'node-role.kubernetes.io.example.com/x': 'not propagated',
-};
 const propagated = {
   'node-role.kubernetes.io/worker': '',
   'node-restriction.kubernetes.io/team': 'a',
   'zone.node-restriction.kubernetes.io/x': 'b',
   'node.cluster.x-k8s.io/pool': 'c',
   'gpu.node.cluster.x-k8s.io/kind': 'd',
+};
+
+const labels = {
+  ...propagated,
+  'example.com/team': 'not propagated',
+  'xnode-restriction.kubernetes.io/evil': 'not propagated',
+  'node-role.kubernetes.io.example.com/x': 'not propagated',
 };
 
 const annotations = { 'node.cluster.x-k8s.io/rack': 'r7', 'x.node.cluster.x-k8s.io/a': 'b', 'example.com/note': 'not propagated' };
@@ -27,14 +24,12 @@ const taints = [
   { key: 'example.com/a', effect: 'NoSchedule', propagation: 'Always' },
 ] as const;
 
-const cluster = (() => {
-  const plain = desired();
-  return {
-    ...plain,
-    controlPlane: { ...plain.controlPlane, machineMetadata: { labels: { 'node.cluster.x-k8s.io/pool': 'cp' }, annotations: {} } },
-    machineDeployments: plain.machineDeployments.map((deployment) => ({ ...deployment, machineMetadata: { labels, annotations }, taints })),
-  };
-})();
+const plain = desired();
+const cluster = {
+  ...plain,
+  controlPlane: { ...plain.controlPlane, machineMetadata: { labels: { 'node.cluster.x-k8s.io/pool': 'cp' }, annotations: {} } },
+  machineDeployments: plain.machineDeployments.map((deployment) => ({ ...deployment, machineMetadata: { labels, annotations }, taints })),
+};
 
 test("a Node gets its template's labels and annotations by Cluster API's rules, and annotations that name its cluster and Machine", () => {
   expect(nodeMetadata(cluster, machine('w-1'))).toEqual({

@@ -57,12 +57,8 @@ test('a wanted taint that the Node already has needs no update', () => {
 });
 
 test("a Node update that specifies no taints leaves the existing taints and Slipway's record of them", () => {
-  expect(
-    decideNodeUpdate(node, {
-      labels: same.labels,
-      annotations: brought('node.cluster.x-k8s.io/old,node.cluster.x-k8s.io/pool', 'example.com/own:NoExecute'),
-    }),
-  ).toBeUndefined();
+  const annotations = brought('node.cluster.x-k8s.io/old,node.cluster.x-k8s.io/pool', 'example.com/own:NoExecute');
+  expect(decideNodeUpdate(node, { labels: same.labels, annotations })).toBeUndefined();
 });
 
 test('a manifest without taints removes those that an earlier one has set', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckedSource } from '../../../../domain/recovery/checked-source.ts';
+import type { CheckedSource } from '../../../../domain/recovery/checked-backup.ts';
 import { decideRecoverOnto, keysFor } from '../../../../domain/recovery/decide-recover-onto.ts';
 import { desired } from '../support/clusters.ts';
 import { backup } from './recoveries.ts';
@@ -19,6 +19,8 @@ const decide = (facts: Partial<Parameters<typeof decideRecoverOnto>[0]> = {}) =>
   decideRecoverOnto({ name: 'new', checked: checked(), answers: false, allowClone: false, ...facts });
 
 describe('a new cluster from a backup is refused', () => {
+  const taken = checked('unknown', { taken: 'there is a cluster new already' });
+
   test.each<[string, Parameters<typeof decide>[0], 'Conflict' | 'Invalid', string]>([
     ['if the backup is of the same cluster', { name: 'demo' }, 'Invalid', 'belongs to cluster demo itself'],
     ['if the backup is of the same cluster, even with --allow-clone', { name: 'demo', allowClone: true }, 'Invalid', 'give another name'],
@@ -29,18 +31,8 @@ describe('a new cluster from a backup is refused', () => {
       'Invalid',
       `KubeadmControlPlane ${'n'.repeat(49)}-control-plane: has 63 characters`,
     ],
-    [
-      'if the name is taken',
-      { checked: checked('unknown', { taken: 'there is a cluster new already' }) },
-      'Conflict',
-      'there is a cluster new already',
-    ],
-    [
-      'if the name is taken, even with --allow-clone',
-      { allowClone: true, checked: checked('unknown', { taken: 'there is a cluster new already' }) },
-      'Conflict',
-      'new already',
-    ],
+    ['if the name is taken', { checked: taken }, 'Conflict', 'there is a cluster new already'],
+    ['if the name is taken, even with --allow-clone', { allowClone: true, checked: taken }, 'Conflict', 'new already'],
     ['while the old cluster answers', { answers: true }, 'Conflict', 'cluster demo (UID uid-demo) still answers'],
     ['while the old cluster answers and is managed here', { answers: true, checked: checked('managed') }, 'Conflict', '--allow-clone'],
     ['while the old cluster is being recovered', { checked: checked('recovering') }, 'Conflict', 'is being recovered in place'],

@@ -17,19 +17,10 @@ function found(name: string): FoundMachine {
 }
 
 function lost(facts: Partial<LostCluster> = {}): LostCluster {
-  const { identity, host, desired: wanted, revision, version, createdAt, machines } = running(3, 2);
-  return {
-    identity,
-    host,
-    allocation,
-    desired: wanted,
-    revision,
-    version,
-    createdAt,
-    machines,
-    found: machines.map(({ name }) => found(name)),
-    ...facts,
-  };
+  const state = running(3, 2);
+  const { identity, host, revision, version, createdAt, machines } = state;
+  const there = machines.map(({ name }) => found(name));
+  return { identity, host, allocation, desired: state.desired, revision, version, createdAt, machines, found: there, ...facts };
 }
 
 describe('the state of a lost cluster, rebuilt from its backup', () => {

@@ -11,8 +11,10 @@ import { desired, machine } from '../support/clusters.ts';
 import { running as runningSteps } from '../support/lifecycle.ts';
 import { recovering, recoveredAt, running } from './recoveries.ts';
 import { projectNewest } from '../support/newest-operation.ts';
+import type { Machine } from '../../../../domain/state/machine.ts';
+import type { Recovery } from '../../../../domain/state/recovery.ts';
 
-const at = (state: ClusterState, progress: { readonly stopped?: true; readonly restored?: true }): ClusterState =>
+const at = (state: ClusterState, progress: Partial<Recovery>): ClusterState =>
   state.recovery === undefined ? state : { ...state, recovery: { ...state.recovery, ...progress } };
 const stopped = (state: ClusterState): ClusterState => at(state, { stopped: true });
 const node = (name: string): ObservedNode => ({
@@ -41,17 +43,12 @@ test('the first control plane is restored during a recovery, and initialized oth
 describe('during a recovery, until the restored API server answers', () => {
   /** Two workers are missing, one is being removed and one waits for its Node; all of them must wait for the recovery. */
   const before = running(3, 3);
-  const busy: ClusterState = {
-    ...before,
-    machines: before.machines.map((one) =>
-      one.name === 'w-1'
-        ? { ...one, deletion: { actor: 'ada@laptop', at: 0 } }
-        : one.name === 'w-2'
-          ? { ...one, phase: 'Joined' as const }
-          : one,
-    ),
+  const changes: Readonly<Record<string, Partial<Machine>>> = {
+    'w-1': { deletion: { actor: 'ada@laptop', at: 0 } },
+    'w-2': { phase: 'Joined' },
   };
-  const state: ClusterState = { ...recovering(busy, { desired: desired(3, 5) }) };
+  const busy = { ...before, machines: before.machines.map((one) => ({ ...one, ...changes[one.name] })) };
+  const state = recovering(busy, { desired: desired(3, 5) });
   const withNew = { ...state, machines: [...state.machines, machine('cp-4', 'Provisioned', { createdAt: recoveredAt })] };
 
   test.each<[string, ClusterState, readonly string[]]>([
@@ -82,12 +79,7 @@ test('a recovery stops the old control plane, restores one Machine, removes the 
     'JoinControlPlane 1→2',
     'JoinControlPlane 2→3',
   ]);
-  expect(
-    lines
-      .filter((line) => line.startsWith('RemoveMachine'))
-      .map((line) => line.replace(/^RemoveMachine (\S+).*/, '$1'))
-      .toSorted(),
-  ).toEqual(['cp-1', 'cp-2', 'cp-3']);
+  expect(steps.flatMap((step) => (step.kind === 'RemoveMachine' ? [step.machine ?? ''] : [])).toSorted()).toEqual(['cp-1', 'cp-2', 'cp-3']);
   expect(lines.filter((line) => line.endsWith('JoinWorker'))).toEqual([]);
 });
 
@@ -134,11 +126,7 @@ describe('removal of the old control plane', () => {
 
   test('more lost control planes than the largest possible control plane has are removed in groups', () => {
     const lost = Array.from({ length: 9 }, (_, index) => machine(`cp-${index + 20}`, 'Deleting'));
-    const many = {
-      ...withNew,
-      machines: lost,
-      ...(withNew.recovery === undefined ? {} : { recovery: { ...withNew.recovery, lost: lost.map(({ name }) => name) } }),
-    };
+    const many = at({ ...withNew, machines: lost }, { lost: lost.map(({ name }) => name) });
     expect(planLostMachines(many)).toHaveLength(7);
     const [first, ...others] = planLostMachines(many);
     if (first === undefined) throw new Error('there is one');

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { addMachines, withOperation } from '../../../../domain/state/update-state.ts';
+import { addMachines } from '../../../../domain/state/update-state.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { recoveredCluster } from '../../../../domain/recovery/recovered-cluster.ts';
 import { desired, machine } from '../support/clusters.ts';
 import { backup, recoveredAt } from './recoveries.ts';
+import { inPhase } from '../support/newest-operation.ts';
 
 const from = { cluster: { name: 'demo', uid: 'uid-demo' }, endpoint: 'https://172.30.4.2:6443', keys: 'kept' } as const;
 const placement = { installation: 'here', uid: 'uid-new', host: 'local' };
@@ -69,10 +70,7 @@ describe("a new cluster made from another cluster's backup", () => {
   });
 
   test('refuses an abort, because there is nothing to go back to, and suggests a delete', () => {
-    const state = made();
-    const operation = currentOperation(state);
-    if (operation === undefined) throw new Error('it has an operation');
-    const decision = resume(withOperation(state, { ...operation, phase: 'Blocked' }), { how: 'abort', actor: 'ada@laptop' }, recoveredAt);
+    const decision = resume(inPhase(made(), 'Blocked'), { how: 'abort', actor: 'ada@laptop' }, recoveredAt);
     expect(decision).toMatchObject({ action: 'refuse', reasons: [expect.stringContaining('slipway delete cluster new')] });
   });
 });

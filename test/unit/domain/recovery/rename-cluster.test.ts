@@ -35,21 +35,13 @@ describe("renaming a cluster's specification", () => {
   });
 
   test('health checks follow their renamed control planes and MachineDeployments', () => {
+    const owners = [
+      { role: 'control-plane', name: 'masters' },
+      { role: 'worker', name: 'demo-md-0' },
+    ] as const;
     const cluster: DesiredCluster = {
       ...named('masters', 'demo-md-0'),
-      remediation: {
-        off: true,
-        healthChecks: [
-          {
-            name: 'all',
-            owners: [
-              { role: 'control-plane', name: 'masters' },
-              { role: 'worker', name: 'demo-md-0' },
-            ],
-            nodeConditions: [],
-          },
-        ],
-      },
+      remediation: { off: true, healthChecks: [{ name: 'all', owners, nodeConditions: [] }] },
     };
     const { remediation } = renameCluster(cluster, 'new');
     expect(remediation).toMatchObject({ off: true, healthChecks: [{ owners: [{ name: 'masters' }, { name: 'new-md-0' }] }] });

@@ -4,7 +4,17 @@ import { colorsFor } from '../../../../../cli/terminal.ts';
 import { decideAdoption, nameOf } from '../../../../../domain/recovery/adopt-kubeadm/decide-adoption.ts';
 import type { KubeadmFacts } from '../../../../../domain/recovery/adopt-kubeadm/facts.ts';
 import { reportAdoption } from '../../../../../domain/recovery/adopt-kubeadm/report.ts';
-import { now, sampleCluster, sampleFacts, sampleHost, sampleNode, withCluster, withHosts, withNodes } from './sample-cluster.ts';
+import {
+  now,
+  sampleCluster,
+  sampleFacts,
+  sampleHost,
+  sampleNode,
+  withCluster,
+  withHosts,
+  withNodes,
+  withSettings,
+} from './sample-cluster.ts';
 
 const golden = (name: string): string => `../../../../golden/cli/${name}`;
 const plain = colorsFor({ isTTY: false }, {});
@@ -44,31 +54,15 @@ describe('adoption of a cluster made with kubeadm', () => {
     expect([nameOf(sampleFacts), nameOf(sampleFacts, 'prod'), nameOf({ hosts: [] })]).toEqual(['kubernetes', 'prod', 'kubernetes']);
   });
 
+  const policy = '/etc/audit/policy.yaml';
+  const audited = {
+    extraArgs: [{ name: 'anonymous-auth', value: 'false' }],
+    extraVolumes: [{ name: 'audit', hostPath: policy, mountPath: policy, readOnly: true, pathType: 'File' }],
+  };
+
   test.each<readonly [string, KubeadmFacts]>([
     ['adopt-kubeadm', sampleFacts],
-    [
-      'adopt-kubeadm-refused',
-      {
-        ...withCluster({
-          configuration: {
-            ...configuration,
-            apiServer: {
-              extraArgs: [{ name: 'anonymous-auth', value: 'false' }],
-              extraVolumes: [
-                {
-                  name: 'audit',
-                  hostPath: '/etc/audit/policy.yaml',
-                  mountPath: '/etc/audit/policy.yaml',
-                  readOnly: true,
-                  pathType: 'File',
-                },
-              ],
-            },
-          },
-        }),
-        hosts: sampleFacts.hosts.slice(0, 4),
-      },
-    ],
+    ['adopt-kubeadm-refused', { ...withSettings({ apiServer: audited }), hosts: sampleFacts.hosts.slice(0, 4) }],
     ['adopt-kubeadm-silent', { hosts: [sampleHost(4)] }],
   ])('the report %s matches its golden files', async (name, facts) => {
     const report = reportAdoption(facts, { name: 'lab', adoption: decide(facts) });
@@ -115,7 +109,7 @@ describe('settings of the existing cluster', () => {
       { name: 'audit-log-path', value: '/var/log/a' },
       { name: 'etcd-servers', value: 'https://10.0.0.9:2379' },
     ];
-    const { desired, differences } = described(withCluster({ configuration: { ...configuration, apiServer: { extraArgs } } }));
+    const { desired, differences } = described(withSettings({ apiServer: { extraArgs } }));
     expect(desired.controlPlane.clusterConfiguration.apiServer.extraArgs).toEqual({ 'audit-log-path': '/var/log/a' });
     expect(differences).toEqual([
       expect.stringMatching(/anonymous-auth.*cannot be expressed in a manifest/),
@@ -162,16 +156,14 @@ test('a single control plane whose own address is the endpoint is recorded as ha
   };
   const { desired, differences } = described(facts);
   expect(desired.endpoint).toBeUndefined();
-  expect(differences[0]).toContain('its endpoint is the address of its only control plane');
+  expect(differences[0]).toContain("the cluster's endpoint is the address of its only control plane");
   expect(reportAdoption(facts, { name: 'lab', adoption: decide(facts) }).endpoint).toBe('10.0.0.1:6443');
 });
 
 test('refuses a cluster whose Pod network no manifest can describe', () => {
-  const dual = withCluster({
-    configuration: { ...configuration, networking: { podSubnet: '10.244.0.0/16,fd00::/56', serviceSubnet: '10.96.0.0/12' } },
-  });
+  const dual = withSettings({ networking: { podSubnet: '10.244.0.0/16,fd00::/56', serviceSubnet: '10.96.0.0/12' } });
   expect(decide(dual).reasons[0]?.message).toBe(
-    'no manifest can describe it: spec.clusterNetwork.pods.cidrBlocks: has 2 networks; dual-stack clusters are not supported',
+    'no manifest can describe the cluster: spec.clusterNetwork.pods.cidrBlocks: has 2 networks; dual-stack clusters are not supported',
   );
   expect(decide(withHosts(sampleHost(1, { otherTools: ['k3s'] })))).toMatchObject({
     action: 'refuse',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KubeadmFacts, SeenControlPlane } from '../../../../../domain/recovery/adopt-kubeadm/facts.ts';
 import { findObstacles } from '../../../../../domain/recovery/adopt-kubeadm/obstacles.ts';
-import { sampleCluster, sampleFacts, sampleHost, sampleNode, withCluster, withHosts, withNodes } from './sample-cluster.ts';
+import { sampleCluster, sampleFacts, sampleHost, sampleNode, withCluster, withHosts, withNodes, withSettings } from './sample-cluster.ts';
 
 const installation = { versions: ['v1.33.13', 'v1.34.4'], uid: 'own' };
 const messages = (facts: KubeadmFacts): readonly string[] => findObstacles(facts, installation).map(({ message }) => message);
@@ -35,7 +35,7 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   [
     'a host of another cluster of this installation',
     withHosts(claimedBy('other')),
-    [/^host rack-4 is Machine node-4 of cluster lab, which is under management$/],
+    [/^host rack-4 is Machine node-4 of cluster lab, which Slipway already manages$/],
   ],
   ['k3s', { hosts: [{ name: 'rack-1', seen: { otherTools: ['k3s'], kubeletFlags: {} } }] }, [/^host rack-1 is managed by k3s/]],
   [
@@ -75,31 +75,27 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     withHosts(controlPlane(3, { serviceAccounts: 'other' })),
     [/different service-account keys \(sa\.pub\)$/],
   ],
-  ['two control planes', withCluster({ nodes: nodes.slice(1), members: members.slice(1) }), [/^it has 2 control planes: an even number/]],
+  [
+    'two control planes',
+    withCluster({ nodes: nodes.slice(1), members: members.slice(1) }),
+    [/^the cluster has 2 control planes: an even number/],
+  ],
   [
     'a missing kubeadm-config',
     withCluster({ configuration: {} }),
-    [/^its configuration is not in the cluster/, /^it has 3 control planes and no endpoint/],
+    [/^the cluster has no ConfigMap kube-system\/kubeadm-config/, /^the cluster has 3 control planes and no endpoint/],
   ],
   [
     "an administrators' group without permissions",
     withCluster({ hasAdministrators: false }),
     [/^the group kubeadm:cluster-admins, .* has no permissions/],
   ],
-  [
-    'a custom certificates folder',
-    withCluster({ configuration: { ...configuration, certificatesDir: '/srv/pki' } }),
-    [/^its certificatesDir is \/srv\/pki/],
-  ],
-  [
-    'a custom etcd data folder',
-    withCluster({ configuration: { ...configuration, etcd: { local: { dataDir: '/data/etcd' } } } }),
-    [/^its dataDir is \/data\/etcd/],
-  ],
+  ['a custom certificates folder', withSettings({ certificatesDir: '/srv/pki' }), [/^kubeadm's certificatesDir is \/srv\/pki/]],
+  ['a custom etcd data folder', withSettings({ etcd: { local: { dataDir: '/data/etcd' } } }), [/^etcd's dataDir is \/data\/etcd/]],
   [
     'external etcd',
     withCluster({ configuration: { ...configuration, etcd: { external: { endpoints: ['https://10.0.1.1:2379'] } } }, members: [] }),
-    [/^its etcd is not on its control planes/],
+    [/^etcd does not run on the control planes/],
   ],
   [
     'an etcd member that is down',
@@ -111,7 +107,7 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
     withCluster({ members: [...members, { id: 'dead', name: 'node-9', peerUrls: [], learner: false, healthy: false }] }),
     [/^etcd has a member node-9 that belongs to none of the control planes$/],
   ],
-  ['an unfinished upgrade', withNodes(sampleNode(1, { version: 'v1.34.5' })), [/^its control planes are at v1\.34\.4 and v1\.34\.5/]],
+  ['an unfinished upgrade', withNodes(sampleNode(1, { version: 'v1.34.5' })), [/^the control planes are at v1\.34\.4 and v1\.34\.5/]],
   [
     'an unknown minor version',
     withCluster({ nodes: nodes.map((node) => ({ ...node, version: 'v1.31.2' })) }),
@@ -124,15 +120,15 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   ],
   [
     'several control planes without an endpoint',
-    withCluster({ configuration: { ...configuration, controlPlaneEndpoint: '' } }),
-    [/^it has 3 control planes and no endpoint/],
+    withSettings({ controlPlaneEndpoint: '' }),
+    [/^the cluster has 3 control planes and no endpoint/],
   ],
   [
     "one machine's address as the endpoint of three",
-    withCluster({ configuration: { ...configuration, controlPlaneEndpoint: '10.0.0.2:6443' } }),
-    [/^its endpoint, 10\.0\.0\.2:6443, is the address of node-2 only/],
+    withSettings({ controlPlaneEndpoint: '10.0.0.2:6443' }),
+    [/^the cluster's endpoint, 10\.0\.0\.2:6443, is the address of node-2 only/],
   ],
-  ['an unreachable endpoint', { ...sampleFacts, isReached: false }, [/^its endpoint, api\.lab\.example:6443, cannot be reached/]],
+  ['an unreachable endpoint', { ...sampleFacts, isReached: false }, [/^the cluster's endpoint, api\.lab\.example:6443, cannot be reached/]],
 ])('reports %s as an obstacle to adopting a kubeadm cluster', (_, facts, expected) => {
   expect(messages(facts)).toEqual(expected.map((message) => expect.stringMatching(message)));
 });

@@ -127,6 +127,11 @@ export function withCluster(change: Partial<KubeadmCluster>): KubeadmFacts {
   return { ...sampleFacts, cluster: { ...sampleCluster, ...change } };
 }
 
+/** The sample cluster, with other fields in kubeadm's ClusterConfiguration. */
+export function withSettings(fields: KubeadmCluster['configuration']): KubeadmFacts {
+  return withCluster({ configuration: { ...sampleCluster.configuration, ...fields } });
+}
+
 /** The sample cluster, with the given Nodes in place of those with the same names. */
 export function withNodes(...nodes: readonly KubeadmNode[]): KubeadmFacts {
   return withCluster({ nodes: sampleCluster.nodes.map((node) => nodes.find(({ name }) => name === node.name) ?? node) });
