@@ -22,7 +22,7 @@ export function annotate(state: ClusterState, request: Caller & AnnotationChange
   const { annotations = {} } = machine;
   const isNew =
     Object.entries(set).some(([key, value]) => annotations[key] !== value) || remove.some((key) => annotations[key] !== undefined);
-  const message = isNew ? `Machine ${name} is annotated` : `Machine ${name} is annotated so already`;
+  const message = isNew ? `Machine ${name} is annotated` : `Machine ${name} already has these annotations`;
   if (!isNew) return accept(state, 'unchanged', { message });
   const kept = Object.fromEntries(Object.entries(annotations).filter(([key]) => !remove.includes(key)));
   const annotated = changeMachine(state, name, (before) => withAnnotations(before, { ...kept, ...set }));

@@ -17,8 +17,8 @@ export function approve(state: ClusterState, request: ApproveRequest, now: numbe
   if (reason.trim() === '') return refuse('Invalid', 'an approval needs a reason for the history');
   const asked = approvalGates(state.desired.metadata);
   if (!asked.includes(gate)) {
-    const gates = asked.length === 0 ? 'it asks for none' : `it asks for ${asked.join(', ')}`;
-    return refuse('Conflict', `${cluster} asks for no approval "${gate}": ${gates} (annotation ${APPROVE_BEFORE_ANNOTATION})`);
+    const gates = asked.length === 0 ? 'none' : asked.join(', ');
+    return refuse('Conflict', `${cluster} has no approval gate "${gate}": its annotation ${APPROVE_BEFORE_ANNOTATION} names ${gates}`);
   }
   const rollout = rolloutId(state.desired);
   const { approvals = [] } = state.rollouts ?? {};
@@ -28,7 +28,7 @@ export function approve(state: ClusterState, request: ApproveRequest, now: numbe
     return accept(state, 'unchanged', { reasons, message: `${cluster}: ${gate} was approved already` });
   }
   const waiting = waitingAt(state, gate);
-  if (waiting.length === 0) return refuse('Conflict', `nothing of ${cluster} waits at "${gate}"`);
+  if (waiting.length === 0) return refuse('Conflict', `no rollout of ${cluster} waits for approval at the gate "${gate}"`);
   const approved = recordRolloutControl(state, {
     change: { approvals: [...approvals, { gate, rollout, actor, at: now, reason }] },
     saying: { actor, at: now, reason, subject: `cluster/${state.identity.name}`, action: `approve ${gate}` },

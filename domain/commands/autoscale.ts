@@ -81,7 +81,7 @@ export function autoscaleGroup(state: ClusterState, { group, from, to, machines 
   if (whyNotScaled(state) !== undefined) return refuse('Conflict', `cluster ${state.identity.name} cannot be autoscaled now`);
   if (current !== from) return refuse('Conflict', `${describeOwner(owner)} has ${current ?? 'no'} replicas by now`);
   const other = operationAt(state, owner, to > from ? 'grow' : 'shrink');
-  if (other !== undefined) return refuse('Conflict', `operation ${other.id} is at ${describeOwner(owner)}`);
+  if (other !== undefined) return refuse('Conflict', `operation ${other.id} is changing ${describeOwner(owner)}`);
   const decision = scale(letGoFirst(state, machines), { owner, replicas: to, actor: autoscaler, reason }, now);
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return refuse('Conflict', ...decision.reasons);
   // Remembers the replicas that a person asked for last. A manifest that still has this number does not reset the

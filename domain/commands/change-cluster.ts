@@ -57,7 +57,7 @@ export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal 
   if (state.phase === 'Deleting') return refuse('Conflict', `${cluster} is being deleted`);
   const conflict = mayChange(state, owners);
   if (conflict !== undefined) return conflict;
-  return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: its create has to end first`);
+  return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: try again when it has been created`);
 }
 
 /** Refuses changes that the control plane can reach neither by new Machines nor by an upgrade in place. */

@@ -19,7 +19,7 @@ export function checkGrowth({ desired: before, allocation }: ClusterState, after
   }
   const machines = countMachines(after);
   const grows = machines > countMachines(before);
-  if (grows && machines > LIMITS.machines) return `the cluster would have ${machines} Machines; ${LIMITS.machines} are the most`;
+  if (grows && machines > LIMITS.machines) return `the cluster would have ${machines} Machines; at most ${LIMITS.machines} are allowed`;
   const crowded = allocation?.subnet === undefined ? undefined : checkAddresses(allocation.subnet, before, after);
   if (crowded !== undefined || !grows) return crowded;
   const network = parseNetwork(after.network.podCIDR);

@@ -52,7 +52,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
     ...(paused === undefined
       ? []
       : [
-          `the cluster is paused by ${paused.actor}: the recovery goes through all the same, and nothing after it is begun until slipway resume cluster ${identity.name}`,
+          `the cluster is paused by ${paused.actor}: the recovery runs anyway, but no other change starts until you run slipway resume cluster ${identity.name}`,
         ]),
   ];
   return accept(acceptRecovery(state, backup, operationFor(request, reasons, now)), 'started', { reasons });

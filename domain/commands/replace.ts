@@ -38,7 +38,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   if (conflict !== undefined) return conflict;
   const reasons = isBeside
     ? [
-        `Machine ${name} is replaced beside ${operation.id}, which stays Blocked`,
+        `Machine ${name} is replaced now; operation ${operation.id} stays Blocked`,
         ...(state.paused === undefined ? [] : ['it begins when the cluster is resumed']),
       ]
     : [`Machine ${name} will be replaced`];

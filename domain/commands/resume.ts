@@ -110,7 +110,7 @@ function endWaits(state: ClusterState, operation: Operation, running: readonly S
   if (wrong.length > 0) return refuse('Conflict', ...wrong);
   const decided = withOperation(state, withDecision(operation, decision));
   const next = { ...decided, skipped: [...(state.skipped ?? []), ...running] };
-  const reasons = running.map(({ step, phase }) => `${step}: ${phase} is cut short`);
+  const reasons = running.map(({ step, phase }) => `${step}: no longer waits in the phase ${phase}`);
   const isBlocked = phaseOfOperation === 'Blocked';
   const outcome = `cluster ${state.identity.name}: operation ${id} ${isBlocked ? 'stays Blocked' : 'continues'}`;
   return accept(next, isBlocked ? 'changed' : 'resumed', { operation: id, reasons, message: [...reasons, outcome].join('\n') });

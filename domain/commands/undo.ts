@@ -45,7 +45,7 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   const paused = ownersIn(state.desired).filter(
     (each) => pauseReasons(state, each).length > 0 && changes.some(({ field, effect }) => effect === 'rollout' && touches(field, each)),
   );
-  const ends = paused.flatMap((each) => pauseReasons(state, each).map((why) => `${describeOwner(each)}: ${why}; that ends`));
+  const ends = paused.flatMap((each) => pauseReasons(state, each).map((why) => `${describeOwner(each)}: ${why}; the undo ends this pause`));
   const reasons = [...changes.map(describeChange), ...ends];
   const said = { paused: false, actor, ...defined({ reason }) };
   const resumed = paused.reduce((before, each) => withRolloutPause(before, { ...said, owner: each }, now), state);
@@ -58,7 +58,8 @@ function skewed({ name: cluster, controlPlane, machineDeployments }: DesiredClus
   return machineDeployments.flatMap(({ name, version }) => {
     const wrong = checkSkew({ controlPlane: controlPlane.version, workers: version });
     if (wrong === undefined) return [];
-    const hint = owner?.role === 'control-plane' ? `. slipway rollout undo cluster/${cluster} takes both back` : '';
+    const hint =
+      owner?.role === 'control-plane' ? `. slipway rollout undo cluster/${cluster} rolls back control plane and workers together` : '';
     return [`machinedeployment/${name} of version ${version} ${wrong.message}${hint}`];
   });
 }

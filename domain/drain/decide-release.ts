@@ -26,7 +26,7 @@ export function decideRelease(facts: {
   const claimsOfLeftPods = pods.filter((pod) => !ending.includes(pod)).flatMap(({ claims = [] }) => claims);
   const volumes = decideVolumeDetach({ attached, claimsOfLeftPods, reachable: true, elapsedMs });
   const left = [
-    ...ending.map((pod) => `${nameOf(pod)} to be forgotten`),
+    ...ending.map((pod) => `${nameOf(pod)} to be deleted`),
     ...(volumes.action === 'wait' ? volumes.waitingFor.map((volume) => `${volume} to be detached`) : []),
   ];
   if (left.length === 0) return { action: 'done' };

@@ -65,7 +65,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
       return {
         action: 'stop',
         agreedIn: operation.id,
-        reasons: [`${lane}: agreed was ${describeAgreed(left[0])}; now it would be ${describeAgreed(now)}`],
+        reasons: [`${lane}: the approved plan has ${describeAgreed(left[0])}; the current plan has ${describeAgreed(now)}`],
       };
     }
     followed = withOperation(followed, {
@@ -210,7 +210,7 @@ function withoutVoters(step: AgreedStep | undefined): string | undefined {
 
 /** Describes a step of an agreed plan, for example "RemoveMachine v1.33.13/4f0c… → none, voters 4 → 3". */
 export function describeAgreed(step: AgreedStep | undefined): string {
-  return step === undefined ? 'nothing more' : `${step.kind} ${step.change}`.trim();
+  return step === undefined ? 'no further step' : `${step.kind} ${step.change}`.trim();
 }
 
 /** Describes, for each control plane or MachineDeployment, where two plans first differ. Empty: they are equal. */
@@ -221,6 +221,8 @@ export function compareOrders(agreed: PlanOrder['lanes'], now: PlanOrder['lanes'
     const length = Math.max(before.length, after.length);
     const index = Array.from({ length }, (_, at) => at).find((at) => !isSameStep(before[at], after[at]));
     if (index === undefined) return [];
-    return [`${lane}, step ${index + 1}: agreed was ${describeAgreed(before[index])}; now it would be ${describeAgreed(after[index])}`];
+    return [
+      `${lane}, step ${index + 1}: the approved plan has ${describeAgreed(before[index])}; the current plan has ${describeAgreed(after[index])}`,
+    ];
   });
 }

@@ -170,7 +170,7 @@ function joinNewControlPlanes(state: ClusterState, operation: Operation): LanePl
   const prepare = unprepared.map(({ name }): PlannedStep => ({
     kind: 'PrepareControlPlane',
     machine: name,
-    reasons: ['a step that changes no etcd membership need not wait'],
+    reasons: ['preparing a join does not change etcd, so it need not wait'],
   }));
   const { start, waiting } = bootstrapNext(state, operation, { unprepared, begin: join });
   return { start: [...prepare, ...start], waiting };

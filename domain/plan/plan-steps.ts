@@ -188,9 +188,18 @@ function waitForAnother(state: ClusterState, machine: string, owner: Owner, othe
   if (found !== undefined) {
     const isRemediated = isStaying(found);
     if (isRemediated && remediationOf(state, machine) === undefined) return [];
-    return [{ subject: machine, reasons: [`it ${isRemediated ? 'is remediated' : 'goes'} beside ${other.id}`], operation: other.id }];
+    return [
+      { subject: machine, reasons: [`it is ${isRemediated ? 'remediated' : 'removed'} while ${other.id} is open`], operation: other.id },
+    ];
   }
   const serving = machinesOf(state.machines, owner).filter((each) => isStaying(each) && each.phase === 'Running');
   if (serving.length >= (findDesired(state.desired, owner)?.replicas ?? 0)) return [];
-  return [{ subject: owner.name, role: owner.role, reasons: [`another Machine comes beside ${other.id}`], operation: other.id }];
+  return [
+    {
+      subject: owner.name,
+      role: owner.role,
+      reasons: [`the Machine's replacement is created while ${other.id} is open`],
+      operation: other.id,
+    },
+  ];
 }

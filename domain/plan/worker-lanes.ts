@@ -128,5 +128,7 @@ export function isBusyJoining(state: ClusterState, machine: Pick<Machine, 'name'
 
 export function reasonToGo({ deletion }: Machine): string {
   if (deletion === undefined) return 'its removal had begun';
-  return deletion.reason === undefined ? `${deletion.actor} wants it to go` : `${deletion.actor} wants it to go: ${deletion.reason}`;
+  return deletion.reason === undefined
+    ? `${deletion.actor} requested its removal`
+    : `${deletion.actor} requested its removal: ${deletion.reason}`;
 }

@@ -65,7 +65,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
     }
     case 'cancelled': {
       const { reasons, recovered } = outcome;
-      const evidence = reasons === undefined ? undefined : shorten(`put off: ${reasons.join('; ')}`);
+      const evidence = reasons === undefined ? undefined : shorten(`postponed: ${reasons.join('; ')}`);
       // If the step has postponed the Machine's removal, the Machine returns to service meanwhile, because it may be the only healthy one.
       const left = reasons === undefined ? forgetIfTooFar(machines, step, report) : takeBack(machines, { names: [step.machine], now });
       const recorded = withStep({ ...state, machines: left }, { ...ended('Cancelled'), ...defined({ evidence }) });

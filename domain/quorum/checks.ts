@@ -69,7 +69,7 @@ export function etcdNoAlarms(members: readonly EtcdMember[]): Condition {
 
 function describeAlarms({ name, alarms = [] }: EtcdMember): string {
   const advice = alarms.includes('NOSPACE')
-    ? `; make space there, then slipway ssh ${name === '' ? 'MACHINE' : name} and etcdctl compact, defrag and alarm disarm, as docs/operations.md has them`
+    ? `; to clear it, free disk space, log in with slipway ssh ${name === '' ? 'MACHINE' : name}, and run etcdctl compact, defrag and alarm disarm (see docs/operations.md)`
     : '';
   return `its etcd member has the alarm ${alarms.join(', ')}${advice}`;
 }

@@ -128,7 +128,7 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
   const steps: PlannedStep[] = [];
   if (before.nodes !== nodes) steps.push({ kind: 'UpdateNodes', brings: nodes, reasons: ['labels and taints need no new Machine'] });
   if ((before.detector ?? noDetector) !== detector) {
-    steps.push({ kind: 'ConfigureDetector', brings: detector, reasons: ['it needs no new Machine'] });
+    steps.push({ kind: 'ConfigureDetector', brings: detector, reasons: ['a change of node-problem-detector needs no new Machine'] });
   }
   if ((before.secretsKey ?? '0') !== secretsKey) {
     steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['running API servers can load another key'] });

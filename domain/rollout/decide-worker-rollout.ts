@@ -56,7 +56,10 @@ export function decideWorkerRollout(machines: readonly PoolMachine[], goal: Pool
 function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }: PoolGoal): readonly PoolRemoval[] {
   return inTurn(fresh, deletePolicy)
     .slice(0, Math.max(0, fresh.length - replicas))
-    .map(({ machine, reasons }) => ({ machine: machine.name, reasons: [`${replicas} are wanted`, ...reasons] }));
+    .map(({ machine, reasons }) => ({
+      machine: machine.name,
+      reasons: [`the MachineDeployment has more Machines than its ${replicas} replicas`, ...reasons],
+    }));
 }
 
 /** Orders Machines for removal. Unavailable ones come first, because their removal does not reduce the number of available Machines. */

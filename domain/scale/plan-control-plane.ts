@@ -108,7 +108,7 @@ function prepare(view: ControlPlaneView, sorted: Sorted): readonly FreeStep[] {
   return unprepared.map(({ name }) => ({
     action: 'prepare',
     machine: name,
-    reasons: ['a step that changes no etcd membership need not wait'],
+    reasons: ['preparing a join does not change etcd, so it need not wait'],
   }));
 }
 

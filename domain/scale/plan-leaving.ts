@@ -94,6 +94,6 @@ export function removeLearner(members: readonly EtcdMember[], first: string): Qu
   return {
     action: 'removeMember',
     memberId: learner.id,
-    reasons: [`${describeMember(learner)} stands in the way: ${first} has to go before anything joins`],
+    reasons: [`${describeMember(learner)} is a learner, and ${first} must be removed before any Machine joins`],
   };
 }

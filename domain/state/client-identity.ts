@@ -34,7 +34,7 @@ export function findLifetimeProblem(ttlMs: number): string | undefined {
 }
 
 function nameProblem(what: 'user' | 'group', name: string): string | undefined {
-  if (name === '' || name.length > LONGEST_NAME) return `the name of a ${what} has 1 to ${LONGEST_NAME} characters`;
+  if (name === '' || name.length > LONGEST_NAME) return `the name of a ${what} must have 1 to ${LONGEST_NAME} characters`;
   if (/^\s|\s$|[\p{Cc}\p{Cf}]/u.test(name)) return `the name of a ${what} must have no control characters, and no spaces at its ends`;
   if (!/^system:/i.test(name)) return undefined;
   return `"${name}" is a ${what} reserved by Kubernetes: names must not begin with "system:"`;

@@ -13,5 +13,5 @@ export function checkCoreDns(current: DesiredCluster, wanted: DesiredCluster): s
   );
   const isAsked = wanted.controlPlane.clusterConfiguration.dns?.imageTag !== current.controlPlane.clusterConfiguration.dns?.imageTag;
   if (!isAsked || from === undefined || to === undefined || (compareDnsTags(to, from) ?? 0) >= 0) return undefined;
-  return `KubeadmControlPlane/${wanted.controlPlane.name}.${field}: kubeadm cannot take CoreDNS back from ${from} to ${to}; use ${from} or newer`;
+  return `KubeadmControlPlane/${wanted.controlPlane.name}.${field}: kubeadm cannot downgrade CoreDNS from ${from} to ${to}; use ${from} or newer`;
 }

@@ -61,6 +61,6 @@ function workersReasons({ desired, machines, known }: ClusterVersions, deploymen
   return [
     ...(skew === undefined ? [] : [`${wanted} ${skew.message}; ${skew.expected}`]),
     ...(unknown === undefined ? [] : [unknown]),
-    ...(isBack ? [`${wanted} is older than ${newest}: workers go back by slipway rollout undo machinedeployment/${name}`] : []),
+    ...(isBack ? [`${wanted} is older than ${newest}: to downgrade workers, use slipway rollout undo machinedeployment/${name}`] : []),
   ];
 }

@@ -81,7 +81,7 @@ test('a scale is refused if it is not allowed, names an unknown control plane or
   for (const replicas of [0, 2, 4, 9, -1]) {
     await expect(scale(name, controlPlane(name), replicas)).rejects.toMatchObject(refusedAs('Invalid'));
   }
-  await expect(scale(name, poolOf(name), 2000)).rejects.toMatchObject(refusedAs('Invalid', '1000 are the most'));
+  await expect(scale(name, poolOf(name), 2000)).rejects.toMatchObject(refusedAs('Invalid', 'at most 1000 are allowed'));
   await expect(scale(name, { role: 'worker', name: 'nobody' }, 1)).rejects.toMatchObject(refusedAs('NotFound', 'refused-md-0'));
   await expect(scale(name, poolOf(name), 2, revision + 7)).rejects.toMatchObject(refusedAs('Conflict', 'it was changed meanwhile'));
   await expect(resume(name, 'retry')).rejects.toMatchObject(refusedAs('Conflict', 'is not Blocked'));
@@ -190,7 +190,7 @@ describe("while a change of etcd's members would be unsafe", () => {
     const held = await until(name, ({ holdUps = [] }) => holdUps.length > 0);
     expect(held.holdUps).toMatchObject([{ reasons: expect.arrayContaining([expect.stringContaining('APIServerPodHealthy')]) }]);
     const putOff = held.steps.find(({ kind }) => kind === 'RemoveMachine');
-    expect(putOff).toMatchObject({ state: 'Cancelled', evidence: expect.stringContaining('put off: ') });
+    expect(putOff).toMatchObject({ state: 'Cancelled', evidence: expect.stringContaining('postponed: ') });
     // The Machine whose removal was put off may be the only working control plane, so it stays in service meanwhile.
     expect(held.machines.find((machine) => machine.name === putOff?.machine)?.phase).toBe('Running');
     await expect

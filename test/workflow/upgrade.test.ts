@@ -62,6 +62,6 @@ test('a plan that has changed since the user confirmed it is not carried out unt
   await applyAgreed(env(), wanted, { order });
   const state = await until('sim-other', (seen) => operationOf(seen).phase === 'Blocked');
   expect(operationOf(state).evidence).toMatchObject({ error: 'PlanChangedError' });
-  expect(operationOf(state).evidence?.message).toContain('agreed was nothing more; now it would be JoinWorker');
+  expect(operationOf(state).evidence?.message).toContain('the approved plan has no further step; the current plan has JoinWorker');
   expect(state.machines.map(({ version }) => version)).toEqual(['v1.33.13', 'v1.33.13']);
 });

@@ -104,8 +104,8 @@ describe('image tag of CoreDNS', () => {
     expect(checkCoreDns(older, newer)).toBeUndefined();
     expect(checkCoreDns(newer, newer)).toBeUndefined();
     expect(checkCoreDns(newer, older)).toMatch(
-      /dns\.imageTag: kubeadm cannot take CoreDNS back from 1\.12\.0 to v1\.11\.3; use 1\.12\.0 or newer$/,
+      /dns\.imageTag: kubeadm cannot downgrade CoreDNS from 1\.12\.0 to v1\.11\.3; use 1\.12\.0 or newer$/,
     );
-    expect(checkCoreDns(unset, older)).toMatch(/back from v1\.\d+\.\d+ to v1\.11\.3/);
+    expect(checkCoreDns(unset, older)).toMatch(/downgrade CoreDNS from v1\.\d+\.\d+ to v1\.11\.3/);
   });
 });

@@ -29,7 +29,7 @@ test('a confirmed plan still applies after a Machine was replaced, and a step th
   await send(name, 'replace', { machine: victim, reason: 'its disk is old' });
   const held = await until(name, (seen) => operationOf(seen).phase !== 'Running');
   expect(operationOf(held)).toMatchObject({ verb: 'apply', phase: 'Blocked', evidence: { error: 'PlanChangedError' } });
-  expect(operationOf(held).evidence?.message).toMatch(/agreed was RemoveMachine .*; now it would be /);
+  expect(operationOf(held).evidence?.message).toMatch(/the approved plan has RemoveMachine .*; the current plan has /);
   expect(held.machines.map((machine) => machine.name)).not.toContain(victim);
   expect(held.machines.find(({ role }) => role === 'worker')).toMatchObject({ version: 'v1.33.13' });
 

@@ -49,7 +49,7 @@ describe('scaling by the autoscaler', () => {
 
   test.each<readonly [string, ClusterState, RegExp]>([
     ['a user is changing that MachineDeployment', scaledByPerson, /has 3 replicas by now/],
-    ['a user is scaling it to the same replicas', { ...scaledByPerson, desired: atRest.desired }, /operation demo-scale-\d+ is at/],
+    ['a user is scaling it to the same replicas', { ...scaledByPerson, desired: atRest.desired }, /operation demo-scale-\d+ is changing/],
     ['the cluster is paused', { ...atRest, paused: { actor: 'ada@laptop', at: now } }, /cannot be autoscaled now/],
     ['the cluster is being deleted', { ...atRest, phase: 'Deleting' }, /cannot be autoscaled now/],
   ])('the autoscaler changes nothing where %s', (_what, state, reason) => {
@@ -70,7 +70,7 @@ describe('scaling by the autoscaler', () => {
 
     test('the autoscaler waits for a MachineDeployment that an apply still changes', () => {
       const joining = withMachine(both, 'w-2', { phase: 'Joined' });
-      expect(autoscaleGroup(joining, more, now).reasons).toEqual(['operation demo-apply-2 is at machinedeployment/demo-md-0']);
+      expect(autoscaleGroup(joining, more, now).reasons).toEqual(['operation demo-apply-2 is changing machinedeployment/demo-md-0']);
     });
   });
 

@@ -69,7 +69,13 @@ describe('the patch command, which installs OS updates on hosts', () => {
 
   test.each([
     ['Machines in Docker', wholeCluster(), {}, 'ChangeNotSupported', 'rollout restart'],
-    ['a cluster that is being created', { ...onHosts(), phase: 'Provisioning' as const }, {}, 'Conflict', 'its create has to end first'],
+    [
+      'a cluster that is being created',
+      { ...onHosts(), phase: 'Provisioning' as const },
+      {},
+      'Conflict',
+      'try again when it has been created',
+    ],
     ['a cluster that is being deleted', after(onHosts(), 'delete', { actor }), {}, 'Conflict', 'being deleted'],
     ['an unknown Machine', onHosts(), { machines: ['w-1', 'w-9'] }, 'NotFound', 'no Machine w-9'],
     ['a second patch', patching(), {}, 'Conflict', `${id} is Running`],

@@ -54,6 +54,6 @@ describe('a recovery is accepted', () => {
 test('a paused cluster can be recovered, and the answer says how to resume it afterwards', () => {
   const paused = accepted(pause(running(3, 2), { paused: true, actor: 'bob@laptop' }, 0));
   expect(decide(paused).reasons.at(-1)).toBe(
-    'the cluster is paused by bob@laptop: the recovery goes through all the same, and nothing after it is begun until slipway resume cluster demo',
+    'the cluster is paused by bob@laptop: the recovery runs anyway, but no other change starts until you run slipway resume cluster demo',
   );
 });

@@ -39,7 +39,7 @@ describe('a rollout restart', () => {
       { ...state, phase: 'Provisioning' as const },
       controlPlaneOwner,
       'Conflict',
-      'its create has to end first',
+      'try again when it has been created',
     ],
     [
       'an owner whose rollout.after is still in the future',

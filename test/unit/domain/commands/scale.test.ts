@@ -27,7 +27,7 @@ describe('the scale command', () => {
     expect(resultOf(scaling(full, poolOwner, 0))).toBe('started');
     expect(scaling(atRest(), poolOwner, 1000)).toMatchObject({
       refusal: 'Invalid',
-      reasons: [expect.stringContaining('1001 Machines; 1000 are the most')],
+      reasons: [expect.stringContaining('1001 Machines; at most 1000 are allowed')],
     });
   });
 
@@ -94,7 +94,7 @@ test('refuses an apply if its replicas, plus the current ones of pools for which
   expect(applying(state, { ...roomy.desired, machineDeployments })).toMatchObject({
     action: 'refuse',
     refusal: 'ChangeNotSupported',
-    reasons: [expect.stringContaining('1101 Machines; 1000 are the most')],
+    reasons: [expect.stringContaining('1101 Machines; at most 1000 are allowed')],
   });
 });
 

@@ -67,7 +67,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     const decision = decide(replaced(1), { owner: controlPlaneOwner, target: before });
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     expect(decision.reasons.join('\n')).toMatch(
-      /machinedeployment\/demo-md-0 of version v1\.34\.4 must not be newer.*undo cluster\/demo takes both back/,
+      /machinedeployment\/demo-md-0 of version v1\.34\.4 must not be newer.*undo cluster\/demo rolls back control plane and workers together/,
     );
   });
 
@@ -127,7 +127,7 @@ describe('what an undo changes', () => {
     const poolPaused = accepted(pauseRollout(changed, { ...pause, owner: poolOwner, reason: 'it is bad' }, now));
     const paused = accepted(pauseRollout(poolPaused, { ...pause, owner: controlPlaneOwner }, now));
     const decision = decide(paused, { target: before, reason: 'back' });
-    expect(decision.reasons.at(-1)).toBe('machinedeployment/demo-md-0: its rollout is paused by bob: it is bad; that ends');
+    expect(decision.reasons.at(-1)).toBe('machinedeployment/demo-md-0: its rollout is paused by bob: it is bad; the undo ends this pause');
     const undone = accepted(decision);
     expect(undone.rollouts?.paused?.map(({ owner }) => owner)).toEqual(['demo-control-plane']);
     expect(undone.rollouts?.said?.unsaved.at(-1)).toMatchObject({ action: 'rollout resume', actor: 'ada@laptop', reason: 'back' });

@@ -21,7 +21,7 @@ describe('the wait for Pods and volumes of a Node that is out of service', () =>
   type Facts = Parameters<typeof decideRelease>[0];
   const rows: readonly (readonly [string, Partial<Facts>, WaitDecision])[] = [
     ['ends at once if there are none', {}, { action: 'done' }],
-    ['waits for a Pod that is terminating', { pods: [ending] }, { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] }],
+    ['waits for a Pod that is terminating', { pods: [ending] }, { action: 'wait', waitingFor: ['Pod shop/db-0 to be deleted'] }],
     [
       'waits for a volume after its Pod is gone',
       { attached: [data] },
@@ -40,7 +40,7 @@ describe('the wait for Pods and volumes of a Node that is out of service', () =>
     [
       'still waits a moment before the timeout',
       { pods: [ending, daemon], elapsedMs: releaseTimeoutMs - 1 },
-      { action: 'wait', waitingFor: ['Pod shop/db-0 to be forgotten'] },
+      { action: 'wait', waitingFor: ['Pod shop/db-0 to be deleted'] },
     ],
     [
       'gives up at the timeout',
@@ -48,7 +48,7 @@ describe('the wait for Pods and volumes of a Node that is out of service', () =>
       {
         action: 'giveUp',
         left: [
-          'Pod shop/db-0 to be forgotten',
+          'Pod shop/db-0 to be deleted',
           'pv-1 (PersistentVolumeClaim shop/data) to be detached',
           'pv-2 (PersistentVolumeClaim shop/logs) to be detached',
         ],

@@ -170,11 +170,11 @@ describe('the order of a plan', () => {
     const removal = { kind: 'RemoveMachine', change: 'a → none' } as const;
     const other = { kind: 'RemoveMachine', change: 'c → none' } as const;
     expect(compareOrders({ md: [join, removal], cp: [other] }, { md: [join, other], cp: [other] })).toEqual([
-      'md, step 2: agreed was RemoveMachine a → none; now it would be RemoveMachine c → none',
+      'md, step 2: the approved plan has RemoveMachine a → none; the current plan has RemoveMachine c → none',
     ]);
     expect(compareOrders({ md: [join] }, { md: [join] })).toEqual([]);
     expect(compareOrders({ md: [{ kind: 'UploadConfig', change: '' }] }, {})).toEqual([
-      'md, step 1: agreed was UploadConfig; now it would be nothing more',
+      'md, step 1: the approved plan has UploadConfig; the current plan has no further step',
     ]);
   });
 
@@ -193,7 +193,7 @@ describe('the order of a plan', () => {
       expect(agreedOf(replacing)).toEqual(agreedOf(begun));
       expect(followNewest(replacing, [{ kind: 'UpgradeAddons', reasons: [] }])).toMatchObject({
         action: 'stop',
-        reasons: [expect.stringMatching(/agreed was RemoveMachine .*now it would be UpgradeAddons/)],
+        reasons: [expect.stringMatching(/the approved plan has RemoveMachine .*the current plan has UpgradeAddons/)],
       });
     });
 
@@ -223,7 +223,7 @@ describe('the order of a plan', () => {
       ])('when %s, the next step must still be the confirmed one', (_what, state) => {
         expect(followNewest(state(), [{ kind: 'UpgradeAddons', reasons: [] }])).toMatchObject({
           action: 'stop',
-          reasons: [expect.stringMatching(/agreed was RemoveMachine .*now it would be UpgradeAddons/)],
+          reasons: [expect.stringMatching(/the approved plan has RemoveMachine .*the current plan has UpgradeAddons/)],
         });
         expect(left(followed(state(), removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
       });

@@ -29,7 +29,7 @@ const inPhase = (state: ClusterState, phase: OperationPhase, verb: OperationVerb
 const on = (name: string, kind: StepKind, state: Step['state'] = 'Running') => step(kind, { machine: name, state });
 
 const sideBySide = 'Machines are provisioned side by side';
-const noTurn = 'a step that changes no etcd membership need not wait';
+const noTurn = 'preparing a join does not change etcd, so it need not wait';
 const prepared = (name: string) => on(name, 'PrepareControlPlane', 'Done');
 const joinsFirst = (name: string) => `${name} goes first: one membership change at a time`;
 const noApi = 'the control plane is not initialized yet';

@@ -89,7 +89,7 @@ describe('the postponed removal of a Machine', () => {
     for (let times = 0; times < 2; times += 1) {
       state = ended(state, putOff, 'cordon', 'drain', 'volumes detached', 'preflight');
       expect(state.machines.find((each) => each.name === 'cp-2')).toMatchObject({ phase: 'Running', takenBack: true });
-      expect(state.steps.find(({ kind }) => kind === 'RemoveMachine')?.evidence).toBe('put off: no other is well');
+      expect(state.steps.find(({ kind }) => kind === 'RemoveMachine')?.evidence).toBe('postponed: no other is well');
       const facts = healthyFacts(state.machines);
       expect(planSteps(state, facts).start).toContainEqual(expect.objectContaining({ kind: 'UncordonNode', machine: 'cp-2' }));
       const later = { ...state, machines: state.machines.map((each) => ({ ...each, phaseSince: each.phaseSince - 1 })) };

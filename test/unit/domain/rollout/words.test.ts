@@ -73,15 +73,15 @@ describe('approval of a gate', () => {
     expect(approve(whole, request, now)).toMatchObject({
       action: 'refuse',
       refusal: 'Conflict',
-      reasons: [expect.stringContaining('it asks for none')],
+      reasons: [expect.stringContaining('names none')],
     });
     expect(approve(asking(whole, 'control-plane'), request, now)).toMatchObject({
       action: 'refuse',
-      reasons: ['nothing of cluster demo waits at "control-plane"'],
+      reasons: ['no rollout of cluster demo waits for approval at the gate "control-plane"'],
     });
     expect(approve(waiting, { ...request, gate: 'after-canary' }, now)).toMatchObject({
       action: 'refuse',
-      reasons: ['nothing of cluster demo waits at "after-canary"'],
+      reasons: ['no rollout of cluster demo waits for approval at the gate "after-canary"'],
     });
     expect(approve(waiting, { ...request, reason: ' ' }, now)).toMatchObject({ action: 'refuse', refusal: 'Invalid' });
     expect(waitingAt(waiting, 'control-plane')).toMatchObject([{ subject: 'demo-control-plane', role: 'control-plane' }]);

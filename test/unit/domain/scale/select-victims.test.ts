@@ -34,11 +34,11 @@ function placed(...places: readonly (string | undefined)[]): readonly ControlPla
 describe('which control-plane Machine is removed', () => {
   test.each<readonly [string, ControlPlaneView, readonly string[]]>([
     ['none if there are no Machines', view([]), []],
-    ['the oldest, if all else is equal', view(running(3)), ['cp-1', 'all Machines are equal', 'the oldest']],
+    ['the oldest, if all else is equal', view(running(3)), ['cp-1', 'no other rule prefers a Machine', 'the oldest']],
     [
       "the oldest, even if it is etcd's leader",
       view(running(3), { members: [member('cp-1', { leader: true }), member('cp-2'), member('cp-3')] }),
-      ['cp-1', 'all Machines are equal', 'the oldest'],
+      ['cp-1', 'no other rule prefers a Machine', 'the oldest'],
     ],
     ['an outdated one', view(trio({ 'cp-2': outdated })), ['cp-2', 'it is outdated', 'the oldest']],
     [
@@ -108,7 +108,7 @@ describe('which control-plane Machine is removed', () => {
       'is in failure domain z, which the cluster does not have; the oldest there',
     ],
   ])('chooses the control plane to remove by failure domain: %s', (_name, machines, name, reason) => {
-    expect(choose(view(machines), domains)).toEqual([name, 'all Machines are equal', reason]);
+    expect(choose(view(machines), domains)).toEqual([name, 'no other rule prefers a Machine', reason]);
   });
 
   test('among control planes of the same age, removes the first one by name', () => {

@@ -154,7 +154,7 @@ describe('validating the Kubernetes versions of a cluster', () => {
       cluster('v1.34.4', 'v1.33.13'),
       { 'cp-1': 'v1.34.4', 'w-1': 'v1.34.4' },
       'refuse',
-      [`${DEPLOYMENT}: v1.33.13 is older than v1.34.4: workers go back by slipway rollout undo machinedeployment/demo-md-0`],
+      [`${DEPLOYMENT}: v1.33.13 is older than v1.34.4: to downgrade workers, use slipway rollout undo machinedeployment/demo-md-0`],
     ],
     [
       'a half-done upgrade that an apply takes back',
