@@ -43,7 +43,7 @@ export function createDockerAddresses(deps: DockerContext): Addresses {
     if (await claimValue(scope, { cluster, name, value })) return;
     const holder = (await listClaims(scope)).find((other) => other.value === value);
     throw new AllocationError(
-      `cluster ${cluster.name}: its former ${kind.slice(0, -1)} ${value} now belongs to ${holder?.name} of cluster ${holder?.cluster}. Nothing was created. Delete that cluster, or recover on another host.`,
+      `cluster ${cluster.name}: its former ${kind.slice(0, -1)} ${value} now belongs to cluster ${holder?.cluster} (${holder?.name}). Nothing was created. Delete that cluster, or recover on another host.`,
     );
   };
 

@@ -42,7 +42,7 @@ export async function checkMachineImage(
   if (unknown !== undefined) throw new VersionNotAvailableError(`${unknown}. Nothing was started. Use one of these, or a customImage.`);
   const versions = await listNodeVersions(docker);
   throw new VersionNotAvailableError(
-    `Kubernetes ${request.version}: no image for it on this host (there is: ${versions.join(', ') || 'none'}). Nothing was started. ` +
+    `Kubernetes ${request.version}: this host has no Machine image of that version (there is: ${versions.join(', ') || 'none'}). Nothing was started. ` +
       `Run: slipway setup --kubernetes-version ${request.version}`,
   );
 }

@@ -25,7 +25,7 @@ export class HostRefusedError extends Error {
 
   constructor(host: string, cluster: string, reason: string) {
     super(
-      `cluster ${cluster}: host ${host} cannot carry its endpoint: it is ${reason}. Nothing was changed. Look at it: slipway host describe ${host}`,
+      `cluster ${cluster}: host ${host} cannot run its load balancer, because it is ${reason}. Nothing was changed. For details: slipway host describe ${host}`,
     );
   }
 }

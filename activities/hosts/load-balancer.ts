@@ -45,7 +45,7 @@ export function createHostLoadBalancer(
     const own = (await inventory.listOf(cluster)).filter(({ host, claim }) => names.includes(host.name) && claim?.machine === undefined);
     if (own.length === 0) {
       throw new LoadBalancerError(
-        `cluster ${cluster.name}: none of ${names.join(', ')} is its load balancer any more. Nothing was changed.`,
+        `cluster ${cluster.name}: none of the hosts ${names.join(', ')} is assigned to its load balancer any more. Nothing was changed.`,
       );
     }
     return own.map(({ host }) => host);

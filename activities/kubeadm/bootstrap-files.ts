@@ -59,7 +59,8 @@ async function writtenFile(file: BootstrapFile, resolve: (ref: string) => Promis
 
 function bootstrapSpec(desired: DesiredCluster, machine: Machine): BootstrapSpec {
   const owner = findOwner(desired, machine);
-  if (owner === undefined) throw new Error(`Machine ${machine.name} belongs to MachineDeployment ${machine.owner}, which is not desired`);
+  if (owner === undefined)
+    throw new Error(`Machine ${machine.name} belongs to MachineDeployment ${machine.owner}, which the manifest lacks`);
   return owner.bootstrap;
 }
 

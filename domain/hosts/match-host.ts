@@ -37,7 +37,7 @@ export function matchHost(
   const port = described.port ?? (named?.host.address === address ? named.host.port : DEFAULT_HOST.port);
   const there = entries.find(({ host }) => host.address === address && host.port === port);
   if (name !== undefined && there !== undefined && there.host.name !== name) {
-    return refuse(`${address} port ${port} is host ${there.host.name} already`, [
+    return refuse(`${address} port ${port} is already in the inventory as host ${there.host.name}`, [
       `slipway host remove ${there.host.name}   (then add it by its new name)`,
     ]);
   }
@@ -48,7 +48,7 @@ export function matchHost(
     return refuse(
       other === undefined
         ? `no host name can be derived from ${address}`
-        : `host ${own} is at ${other.host.address} port ${other.host.port}`,
+        : `the name ${own} is taken by the host at ${other.host.address} port ${other.host.port}`,
       ['the same command with --name'],
     );
   }

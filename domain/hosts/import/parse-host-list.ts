@@ -51,7 +51,7 @@ function* findClashes(hosts: readonly (ListedHost & { readonly line: number })[]
     for (const what of [`${address} port ${port}`, ...(name === undefined ? [] : [`the name ${name}`])]) {
       const before = seen.get(what);
       if (before === undefined) seen.set(what, line);
-      else yield { line, message: `${what} is there already, in line ${before}`, expected: 'list each host once' };
+      else yield { line, message: `${what} is already listed in line ${before}`, expected: 'list each host once' };
     }
   }
 }

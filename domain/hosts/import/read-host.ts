@@ -79,7 +79,7 @@ function readPort(text: string): number | { readonly wrong: Wrong } {
 
 const checkKeyFile: Check<string> = (text) =>
   looksSecret(text)
-    ? { message: 'is a key itself', expected: 'give the path of the key file: a host list must not contain secrets' }
+    ? { message: 'is a private key, not a path', expected: 'give the path of the key file: a host list must not contain secrets' }
     : undefined;
 
 const hostKeyAdvice = 'run on the host: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub, and take what it prints';

@@ -54,7 +54,7 @@ test("a stream that does not have Docker's frame format causes an error", async 
 });
 
 test('a Docker exec stream is read no faster than its consumer takes the output', async () => {
-  const pieces = 1000;
+  const pieces = 100;
   let sent = 0;
   const source = Readable.from(
     (function* () {

@@ -63,7 +63,11 @@ test("a new cluster claims its load balancer's hosts before its Machines can get
 
 const note = { at: 0, actor: 'anna', reason: 'new disk' };
 test.each<[string, Partial<Host>, RegExp]>([
-  ['is cordoned', { cordoned: note }, /^cluster demo: host lb-2 cannot carry its endpoint: it is cordoned\. Nothing was changed\./],
+  [
+    'is cordoned',
+    { cordoned: note },
+    /^cluster demo: host lb-2 cannot run its load balancer, because it is cordoned\. Nothing was changed\./,
+  ],
   ['was not clean', { quarantined: note }, /it is in quarantine/],
 ])('a load balancer claims none of its hosts if one of them %s', async (_, change, expected) => {
   const { endpoint, hosts, claims } = await start({ change });

@@ -75,7 +75,7 @@ describe('a host list in CSV', () => {
     [
       'a duplicate host',
       'address,name\n192.0.2.1,a\n192.0.2.1,b\n192.0.2.3,a\n',
-      ['3: 192.0.2.1 port 22 is there already, in line 2', '4: the name a is there already, in line 2'],
+      ['3: 192.0.2.1 port 22 is already listed in line 2', '4: the name a is already listed in line 2'],
     ],
     ['an address with extra parts', 'address\nadmin@192.0.2.1:22\n', ['2: address "admin@192.0.2.1:22" must not have the user in it']],
     [
@@ -104,7 +104,7 @@ describe('a host list in CSV', () => {
 
   test('refuses a private key in a CSV file without printing it', () => {
     const [problem = ''] = problemsOf('address,key file\n192.0.2.1,"-----BEGIN OPENSSH PRIVATE KEY-----\ncanary4711\n"\n');
-    expect(problem).toBe('2: key file (hidden) is a key itself');
+    expect(problem).toBe('2: key file (hidden) is a private key, not a path');
   });
 });
 

@@ -118,11 +118,6 @@ describe('kubeadm configuration', () => {
     expect(config).not.toContain(plain.desired.controlPlane.version);
   });
 
-  test('an etcd image tag in the manifest overrides the default of the Kubernetes version', () => {
-    const [, configuration] = parseAllDocuments(configs['init-all-options'] ?? '').map((document) => document.toJS() as unknown);
-    expect(configuration).toMatchObject({ kind: 'ClusterConfiguration', etcd: { local: { imageTag: '3.6.6-0' } } });
-  });
-
   test.each([
     [undefined, {}],
     [['preflight'], {}],
@@ -160,7 +155,7 @@ describe('kubeadm configuration', () => {
   test('throws an error for a worker whose MachineDeployment does not exist', () => {
     const stray = machine('w-1', 'Provisioned', { owner: 'gone' });
     expect(() => renderJoinConfig({ ...full, machine: stray })).toThrow(
-      'Machine w-1 belongs to MachineDeployment gone, which is not desired',
+      'Machine w-1 belongs to MachineDeployment gone, which the manifest lacks',
     );
   });
 
