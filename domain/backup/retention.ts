@@ -9,10 +9,9 @@ const DAY = 24 * HOUR;
 
 /**
  * Returns the backups to remove, oldest first, so that the newest still exist if the removal is interrupted.
- * Keeps the newest `last`, and the newest of each of the latest `hourly` hours and
- * `daily` days (UTC) that have a backup, so that a cluster that was off for a week keeps its history. Always keeps the
- * newest backup and all that a user requested; the latter do not count towards the limits. Damaged backups do not
- * displace good ones.
+ * Keeps the newest `last`, and the newest of each of the latest `hourly` hours and `daily` days (UTC) that have a backup, so that a
+ * cluster that was off for a week keeps its history. Always keeps the newest backup and all that a user requested; the latter do not
+ * count towards the limits.
  */
 export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
   const newestFirst = backups.toSorted((a, b) => b.createdAt - a.createdAt || (a.id < b.id ? 1 : -1));

@@ -75,11 +75,11 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
     case 'BackupStale':
       return 'the newest backup is too old, or there is none';
     case 'CertificatesExpire':
-      return 'certificates end soon';
+      return 'certificates expire soon';
     case 'RepairHeld':
       return `Machines of ${subject} are unhealthy, and their remediation is held back`;
     case 'HeldUp':
-      return `a change of ${subject} waits`;
+      return `a change of ${subject} is held up`;
     case 'Draining':
       return `the drain of Machine ${subject} waits for Pods or volumes`;
     case 'NotManaged':

@@ -40,7 +40,7 @@ function describeWait(state: ClusterState, machine: Machine, now: number): strin
   if (!mayRemediate(state)) return state.paused === undefined ? 'another operation changes the whole cluster' : 'the cluster is paused';
   const decision = decideRemediation(state, machine, now);
   if (decision.action === 'none') return 'no remediation rule applies to it';
-  if (decision.action !== 'wait') return `${decision.action} comes next`;
+  if (decision.action !== 'wait') return `the next action is ${decision.action}`;
   const until = decision.until === undefined ? '' : `; continues ${describeTimeLeft(decision.until, now)}`;
   return `${decision.reasons.join('; ')}${until}`;
 }

@@ -183,9 +183,9 @@ function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'm
   const unhealthy = countAgainst(limit, rung);
   const others = unhealthy - sick;
   const parts = others === 0 ? '' : ` (${others} of them leaving or not Ready yet)`;
-  const range = `${allowed.min > 1 ? `from ${allowed.min} ` : ''}up to ${allowed.max} at once`;
+  const range = allowed.min > 1 ? `${allowed.min} to ${allowed.max}` : `at most ${allowed.max}`;
   return {
-    reasons: [`${unhealthy} of ${count} Machines of ${of} are unhealthy${parts}, and remediations begin ${range}: ${goAhead(machine)}`],
+    reasons: [`${unhealthy} of ${count} Machines of ${of} are unhealthy${parts}, but remediation requires ${range}: ${goAhead(machine)}`],
     waitsFor:
       unhealthy > allowed.max
         ? `at most ${allowed.max} of ${count} Machines of ${of} to be unhealthy`

@@ -64,11 +64,11 @@ function nextWithoutMajority(seen: Seen): string {
   const { identity } = seen.state;
   const recover = `slipway recover cluster/${identity.name}`;
   if (seen.backups?.reason === 'NoKey') {
-    return `${recover} --key FILE   (back from the newest backup, with the key that slipway backup key export wrote)`;
+    return `${recover} --key FILE   (restores the newest backup, with the key that slipway backup key export wrote)`;
   }
   return seen.backups?.reason === 'NoBackup'
     ? nextWithoutBackup(seen)
-    : `${recover}   (back from the newest backup, if its machines cannot be started again)`;
+    : `${recover}   (restores the newest backup; use it if the machines cannot be started again)`;
 }
 
 /**

@@ -39,7 +39,7 @@ const hinders: Readonly<Record<Chore, string>> = {
 /** Describes each failed background task of the cluster workflow in one line: its effect and its error. */
 export function describeFailures(failures: readonly Failure[]): readonly string[] {
   return failures.map(
-    ({ chore, evidence }) => `${hinders[chore]} (it is tried again at least each minute): ${evidence.error}: ${evidence.message}`,
+    ({ chore, evidence }) => `${hinders[chore]} (Slipway retries at least once a minute): ${evidence.error}: ${evidence.message}`,
   );
 }
 

@@ -164,7 +164,7 @@ function driftWaits(state: ClusterState): readonly Waiting[] {
   const operation = operationOfOwner(state, owner);
   const drift = state.health?.drift ?? [];
   if (drift.length === 0 || operation === undefined || operation.phase === 'Running') return [];
-  const why = [...drift.map(({ reason }) => reason), `operation ${operation.id} is ${operation.phase}, and comes first`];
+  const why = [...drift.map(({ reason }) => reason), `operation ${operation.id} is ${operation.phase}, and has to end first`];
   const next = operation.phase === 'Blocked' ? waysOutOf(state, operation) : nextForCancelled(state, operation);
   return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the correction of drift', why, person: true, next }];
 }
@@ -200,7 +200,7 @@ function patchWaits(state: ClusterState): readonly Waiting[] {
   const [patch, other] = [openPatch(state), beforePatch(state)];
   if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];
   const next = [`slipway cancel ${patch.id}   (patches no more hosts)`];
-  return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, why: [`${other.id} goes first`], next }];
+  return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, why: [`operation ${other.id} has to end first`], next }];
 }
 
 function breakfixWaits(state: ClusterState): readonly Waiting[] {

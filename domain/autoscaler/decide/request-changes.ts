@@ -30,7 +30,7 @@ function whyMore(scaleUp: ScaleUp | undefined, group: string): string {
   const chosen = scaleUp?.options.find((option) => option.group === scaleUp.chosen);
   if (scaleUp === undefined || chosen === undefined) return 'the node group is below its minimum size';
   const others = scaleUp.options.length - 1;
-  return `${chosen.pods === 1 ? '1 Pod has' : `${chosen.pods} Pods have`} no Node${others === 0 ? '' : `; ${group} was chosen before ${others} other${others === 1 ? '' : 's'}`}`;
+  return `${chosen.pods === 1 ? '1 Pod has' : `${chosen.pods} Pods have`} no Node${others === 0 ? '' : `; ${group} is the best of ${others + 1} node groups`}`;
 }
 
 /** Reasons to keep a Node for now although it is still unneeded. */

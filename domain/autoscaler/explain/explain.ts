@@ -48,9 +48,9 @@ export function explainRefusal(refusal: Refusal | Skip, now: number): string {
     case 'NoTemplate':
       return "the size of the group's Nodes is unknown: it has no Node, and no capacity annotations for cpu and memory";
     case 'Limit':
-      return `${refusal.limit} is ${writeLimit(refusal.limit, refusal.max)}`;
+      return `another Node would exceed the limit ${refusal.limit} of ${writeLimit(refusal.limit, refusal.max)}`;
     case 'NotChosen':
-      return `it would fit; ${refusal.chosen} grows first`;
+      return `the Pod would fit, but the autoscaler chose to grow ${refusal.chosen}`;
   }
 }
 
@@ -87,7 +87,7 @@ export function explainStay(stay: Stay, now: number): string {
     case 'Busy':
       return `its group waits: ${stay.message}`;
     case 'ScaleDownDisabled':
-      return 'its annotation scale-down-disabled says so';
+      return 'its annotation scale-down-disabled is "true"';
     case 'ScaleDownUnreadable':
       return `its annotation scale-down-disabled is ${JSON.stringify(stay.value)}, and can only be "true" or "false"`;
     case 'ScaleDownOff':
@@ -99,11 +99,11 @@ export function explainStay(stay: Stay, now: number): string {
     case 'MinSize':
       return `its node group is at its minimum size, ${stay.min}`;
     case 'Limit':
-      return `${stay.limit} may not fall below ${writeLimit(stay.limit, stay.min)}`;
+      return `without it, the cluster would fall below the minimum ${stay.limit} of ${writeLimit(stay.limit, stay.min)}`;
     case 'Utilized':
-      return `${percent(stay.utilization)} of its ${stay.resource} is requested; below ${percent(stay.threshold)} it could go`;
+      return `${percent(stay.utilization)} of its ${stay.resource} is requested; only Nodes below ${percent(stay.threshold)} are removed`;
     case 'Pod':
-      return `Pod ${stay.pod} keeps it: ${explainDrainRule(stay.rule, now)}`;
+      return `Pod ${stay.pod} prevents its removal: ${explainDrainRule(stay.rule, now)}`;
     case 'NoPlace':
       return `no other Node has room for its Pod ${stay.pod}`;
     case 'Unneeded':
@@ -124,11 +124,11 @@ function explainDrainRule(rule: DrainRule, now: number): string {
     case 'NotSafeToEvict':
       return 'its annotation safe-to-evict is "false"';
     case 'OnCompletion':
-      return 'its annotation safe-to-evict lets it finish first';
+      return 'its annotation safe-to-evict is "on-completion", and it has not finished';
     case 'TooFewReplicas':
       return `its controller has ${rule.replicas} replicas, min-replica-count is ${rule.min}`;
     case 'SystemPod':
-      return `it is of kube-system and has no PodDisruptionBudget: it may be moved ${describeTimeLeft(rule.until, now)}`;
+      return `it runs in kube-system and has no PodDisruptionBudget: it may be moved ${describeTimeLeft(rule.until, now)}`;
     case 'LocalStorage':
       return `its volume ${rule.volume} would be lost`;
     case 'Budget':

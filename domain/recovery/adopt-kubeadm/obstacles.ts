@@ -43,7 +43,7 @@ function* hostObstacles({ name, claim, seen }: KubeadmHost, { uid }: Installatio
   const isOwn = claim !== undefined && claim.cluster.uid === uid;
   if (claim !== undefined && !isOwn) {
     yield {
-      message: `host ${name} is ${claim.machine === undefined ? 'the endpoint' : `Machine ${claim.machine}`} of cluster ${claim.cluster.name}, which Slipway already manages`,
+      message: `host ${name} is ${claim.machine === undefined ? 'the endpoint' : `Machine ${claim.machine}`} of cluster ${claim.cluster.name}, which is already under management`,
       next: `slipway describe cluster ${claim.cluster.name}`,
     };
   }

@@ -96,7 +96,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     }),
   });
   const replace = 'slipway delete machine demo-control-plane-a   (it does not run; a new Machine replaces it)';
-  const recover = 'slipway recover cluster/demo   (back from the newest backup, if its machines cannot be started again)';
+  const recover = 'slipway recover cluster/demo   (restores the newest backup; use it if the machines cannot be started again)';
 
   it('suggest a replacement if the Machine holds up an operation or none is running', () => {
     expect(commands(without(['demo-control-plane-a'], held))).toEqual([replace]);

@@ -21,17 +21,23 @@ test.each([
     explainRefusal({ code: 'BackedOff', until: 240_000, message: 'no such image' }, 0),
     'the node group failed to deliver a Node, and is retried in 4 min: no such image',
   ],
-  [explainRefusal({ code: 'Limit', limit: 'memory-total', max: gibibytes(1024) }, 0), 'memory-total is 1Ti'],
-  [explainRefusal({ code: 'Limit', limit: 'cores-total', max: cores(8) }, 0), 'cores-total is 8'],
-  [explainRefusal({ code: 'Limit', limit: 'max-nodes-total', max: 3000 }, 0), 'max-nodes-total is 3000'],
+  [
+    explainRefusal({ code: 'Limit', limit: 'memory-total', max: gibibytes(1024) }, 0),
+    'another Node would exceed the limit memory-total of 1Ti',
+  ],
+  [explainRefusal({ code: 'Limit', limit: 'cores-total', max: cores(8) }, 0), 'another Node would exceed the limit cores-total of 8'],
+  [
+    explainRefusal({ code: 'Limit', limit: 'max-nodes-total', max: 3000 }, 0),
+    'another Node would exceed the limit max-nodes-total of 3000',
+  ],
   [explainNoScaleUp({ code: 'Expendable', priority: -20, cutoff: -10 }, 0), 'its priority -20 is below -10: no Node is added for it'],
   [
     explainStay({ code: 'Utilized', resource: 'memory', utilization: 0.625, threshold: 0.5 }, 0),
-    '63 % of its memory is requested; below 50 % it could go',
+    '63 % of its memory is requested; only Nodes below 50 % are removed',
   ],
   [
     explainStay({ code: 'Pod', pod: 'kube-system/dns', rule: { code: 'Budget', budget: 'dns' } }, 0),
-    'Pod kube-system/dns keeps it: PodDisruptionBudget dns allows no disruption',
+    'Pod kube-system/dns prevents its removal: PodDisruptionBudget dns allows no disruption',
   ],
 ])('the autoscaler explains its decision in words: %s', (text, expected) => {
   expect(text).toBe(expected);

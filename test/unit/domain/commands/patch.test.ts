@@ -120,7 +120,7 @@ describe('the OS patch of the next host', () => {
 
   test('is shown as waiting while another operation goes first', () => {
     expect(findWaits({ state: after(patching(), 'replace', { actor, machine: 'w-2' }) }, now)).toMatchObject([
-      { kind: 'HeldUp', subject: id, why: ['demo-replace-3 goes first'] },
+      { kind: 'HeldUp', subject: id, why: ['operation demo-replace-3 has to end first'] },
     ]);
   });
 

@@ -123,7 +123,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'remediations of more Machines than may be unhealthy at once',
     silent('w-1', 'w-2', 'w-3'),
     /remediation of 3 Machines: w-1, w-2, w-3$/,
-    /3 of 5 Machines of machinedeployment\/demo-md-0 are unhealthy, and remediations begin up to 2 at once$/,
+    /3 of 5 Machines of machinedeployment\/demo-md-0 are unhealthy, but remediation requires at most 2$/,
     'started remediate',
   ],
   [

@@ -35,7 +35,7 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   [
     'a host of another cluster of this installation',
     withHosts(claimedBy('other')),
-    [/^host rack-4 is Machine node-4 of cluster lab, which Slipway already manages$/],
+    [/^host rack-4 is Machine node-4 of cluster lab, which is already under management$/],
   ],
   ['k3s', { hosts: [{ name: 'rack-1', seen: { otherTools: ['k3s'], kubeletFlags: {} } }] }, [/^host rack-1 is managed by k3s/]],
   [
