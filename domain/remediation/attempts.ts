@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import { ownerOf, type Owner } from '../state/owner.ts';
+import { isSameOwner, ownerOf, type Owner } from '../state/owner.ts';
 
 /**
  * How long a Machine must have been healthy so that a new failure counts as unrelated to the earlier ones
@@ -25,7 +25,6 @@ export function lastReplacement(state: ClusterState, owner: Owner): number | und
 
 function replacementsOf({ remediations = [] }: ClusterState, owner: Owner): readonly { readonly at: number; readonly attempt: number }[] {
   return remediations
-    .filter((remediation) => remediation.owner.role === owner.role && remediation.owner.name === owner.name)
-    .filter(({ phase }) => phase !== 'Recovered')
+    .filter((remediation) => isSameOwner(remediation.owner, owner) && remediation.phase !== 'Recovered')
     .flatMap(({ tried, attempt }) => tried.filter(({ rung }) => rung !== 'restart').map(({ at }) => ({ at, attempt })));
 }

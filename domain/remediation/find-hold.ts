@@ -3,7 +3,7 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import { amountOf } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
-import { describeOwner, findDesired, ownerOf } from '../state/owner.ts';
+import { describeOwner, findDesired, isSameOwner, ownerOf } from '../state/owner.ts';
 import { isBeingPatched } from '../state/patch.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
@@ -227,14 +227,10 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
  * remediations of removed Machines: they wait for this new Machine, so it must not wait for them.
  */
 function remediationsBeside(state: ClusterState, machine: Machine): readonly Remediation[] {
-  const { role, name } = ownerOf(machine);
   const isThere = (other: string): boolean => state.machines.some((each) => each.name === other);
   return remediationsUnderWay(state).filter(
     (each) =>
-      each.owner.role === role &&
-      each.owner.name === name &&
-      each.machine !== machine.name &&
-      (machine.phase === 'Running' || isThere(each.machine)),
+      isSameOwner(each.owner, ownerOf(machine)) && each.machine !== machine.name && (machine.phase === 'Running' || isThere(each.machine)),
   );
 }
 

@@ -3,7 +3,7 @@ import { amountOf } from '../state/resolve-amount.ts';
 import { isHeldBack } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
-import { describeOwner, type Owner } from '../state/owner.ts';
+import { describeOwner, isSameOwner, machinesOf, ownerOf, type Owner } from '../state/owner.ts';
 import { machinesToRemediate } from './signals.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { healthChecksOf } from './rules.ts';
@@ -37,20 +37,21 @@ export function limitsFor(state: ClusterState, owner: Owner): readonly Unhealthy
   const checks = healthChecksOf(state.desired, owner).filter((check) => (check.maxUnhealthy ?? check.unhealthyRange) !== undefined);
   if (checks.length > 0) return checks.map((check) => countSelected(state, check));
   if (owner.role === 'control-plane') return [];
-  const counted = count(state, (machine) => machine.role === 'worker' && machine.owner === owner.name);
+  const counted = count(state, machinesOf(state.machines, owner));
   const max = Math.max(1, amountOf(usualShare, counted.count, Math.floor));
   return [{ of: describeOwner(owner), isFromManifest: false, ...counted, allowed: { min: 0, max } }];
 }
 
 function countSelected(state: ClusterState, check: MachineHealthCheck): UnhealthyLimit {
-  const counted = count(state, (machine) => check.owners.some(({ role, name }) => role === machine.role && name === machine.owner));
+  const selected = state.machines.filter((machine) => check.owners.some((owner) => isSameOwner(owner, ownerOf(machine))));
+  const counted = count(state, selected);
   const { maxUnhealthy = '100%', unhealthyRange } = check;
   const allowed = unhealthyRange ?? { min: 0, max: amountOf(maxUnhealthy, counted.count, Math.floor) };
   return { of: `MachineHealthCheck ${check.name}`, isFromManifest: true, ...counted, allowed };
 }
 
-function count(state: ClusterState, isCounted: (machine: Machine) => boolean): Pick<UnhealthyLimit, 'count' | 'sick' | 'unhealthy'> {
-  const machines = state.machines.filter((machine) => isCounted(machine) && !isHeldBack(machine));
+function count(state: ClusterState, all: readonly Machine[]): Pick<UnhealthyLimit, 'count' | 'sick' | 'unhealthy'> {
+  const machines = all.filter((machine) => !isHeldBack(machine));
   const signalled = machinesToRemediate(state);
   const isHealthy = (machine: Machine): boolean => machine.phase === 'Running' && isStaying(machine) && !signalled.has(machine.name);
   return {
@@ -70,8 +71,8 @@ const coolDownMs = 5 * 60_000;
  * Returns until when remediations of a pool wait, because too many of its Machines were unhealthy a short time ago (epoch
  * milliseconds). Undefined: they do not wait.
  */
-export function calmAt({ storms = [] }: Pick<ClusterState, 'storms'>, { role, name }: Owner, now: number): number | undefined {
-  const last = storms.find(({ owner }) => owner.role === role && owner.name === name);
+export function calmAt({ storms = [] }: Pick<ClusterState, 'storms'>, owner: Owner, now: number): number | undefined {
+  const last = storms.find((storm) => isSameOwner(storm.owner, owner));
   const until = (last?.endedAt ?? Number.NEGATIVE_INFINITY) + coolDownMs;
   return until > now ? until : undefined;
 }

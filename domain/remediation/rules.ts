@@ -7,7 +7,7 @@ import {
   type Signal,
 } from '../../api/remediation.ts';
 import { once } from '../state/once.ts';
-import { ownerOf, type Owner } from '../state/owner.ts';
+import { isSameOwner, ownerOf, type Owner } from '../state/owner.ts';
 import type { Machine } from '../state/machine.ts';
 
 type Rules = ReadonlyMap<Signal, RemediationRule>;
@@ -33,8 +33,8 @@ export function actionFor(desired: DesiredCluster, machine: Machine, signal: Sig
 }
 
 /** Returns the MachineHealthChecks that select an owner's Machines. */
-export function healthChecksOf({ remediation }: DesiredCluster, { role, name }: Owner): readonly MachineHealthCheck[] {
-  return (remediation?.healthChecks ?? []).filter(({ owners }) => owners.some((each) => each.role === role && each.name === name));
+export function healthChecksOf({ remediation }: DesiredCluster, owner: Owner): readonly MachineHealthCheck[] {
+  return (remediation?.healthChecks ?? []).filter(({ owners }) => owners.some((each) => isSameOwner(each, owner)));
 }
 
 function findRules(desired: DesiredCluster, owner: Owner): Rules {

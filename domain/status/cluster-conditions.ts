@@ -4,7 +4,7 @@ import { concerns } from '../state/hold-up.ts';
 import { describeMachineConditions, type MachineConditions } from './machine-conditions.ts';
 import { rolloutConditions } from '../rollout/rollout-conditions.ts';
 import { rolloutStatus, type OwnerRollout } from '../rollout/rollout-status.ts';
-import { roleOf, type OwnerKind } from '../state/owner.ts';
+import { machinesOf, roleOf, type OwnerKind } from '../state/owner.ts';
 import { unknownObservation, type ClusterObservation } from '../state/observation.ts';
 import { expiryConditions, healthConditions } from '../health/record-health.ts';
 import { pausedConditions } from '../state/pause-cluster.ts';
@@ -56,9 +56,7 @@ type OwnerFacts = Pick<OwnerConditions, 'kind' | 'name' | 'desired'> & { readonl
 function ownerConditions(state: ClusterState, observation: ClusterObservation, facts: OwnerFacts): OwnerConditions {
   const { kind, name, desired, own } = facts;
   const role = roleOf(kind);
-  const machines = state.machines
-    .filter((machine) => machine.owner === name && machine.role === role)
-    .map((machine) => describeMachineConditions(state, machine, observation));
+  const machines = machinesOf(state.machines, { role, name }).map((machine) => describeMachineConditions(state, machine, observation));
   const ready = countTrue(machines, 'Ready');
   const rollout = rolloutStatus(state, observation.nodes).owners.find((owner) => owner.kind === kind && owner.name === name);
   const parts = [...own, machinesReady(machines, { desired, ready }), ...(ready < desired ? [] : machinesSettling(state, rollout))];

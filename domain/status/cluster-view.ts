@@ -2,7 +2,7 @@ import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/de
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { apiAddress, sshReach } from '../network/reach.ts';
-import { findOwner } from '../state/owner.ts';
+import { findOwner, machinesOf } from '../state/owner.ts';
 import { isStaying, type Machine, type MachineRole } from '../state/machine.ts';
 import { rolloutConditions } from '../rollout/rollout-conditions.ts';
 import { rolloutStatus } from '../rollout/rollout-status.ts';
@@ -115,12 +115,10 @@ export function viewOperation(cluster: string, operation: Operation) {
   } as const;
 }
 
-function viewReplicas(state: ClusterState, role: MachineRole, owner: DesiredControlPlane | DesiredMachineDeployment) {
+function viewReplicas(state: ClusterState, role: MachineRole, { name, version, replicas }: DesiredControlPlane | DesiredMachineDeployment) {
   const down = machinesDown(state);
-  const running = state.machines.filter(
-    (machine) => machine.owner === owner.name && machine.role === role && machine.phase === 'Running' && !down.has(machine.name),
-  ).length;
-  return { name: owner.name, version: owner.version, replicas: owner.replicas, running };
+  const running = machinesOf(state.machines, { role, name }).filter((machine) => machine.phase === 'Running' && !down.has(machine.name));
+  return { name, version, replicas, running: running.length };
 }
 
 export function isoTime(milliseconds: number): string {

@@ -10,7 +10,7 @@ import { outdatedWorkers } from '../../rollout/rollout-turn.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isStaying } from '../../state/machine.ts';
 import { operationOfOwner, unfinishedOperations } from '../../state/operations-of.ts';
-import type { Owner } from '../../state/owner.ts';
+import { machinesOf, type Owner } from '../../state/owner.ts';
 import { touchesOwner } from '../../state/scope.ts';
 import type { NodeGroup } from '../input.ts';
 import type { Resources } from '../pod-class.ts';
@@ -61,7 +61,7 @@ function standingOf(
   { hosts = [], pools = [], architecture }: Installation,
 ): Omit<NodeGroup, keyof GroupAnnotations> & Pick<NodeGroup, 'capacity'> {
   const owner = { role: 'worker', name: deployment.name } as const;
-  const machines = state.machines.filter((machine) => machine.owner === owner.name && machine.role === owner.role && isStaying(machine));
+  const machines = machinesOf(state.machines, owner).filter(isStaying);
   const { infrastructure, failureDomain } = deployment;
   const request = infrastructure.ssh && { requirements: infrastructure.ssh, ...defined({ failureDomain }) };
   const unplaced = Math.max(0, deployment.replicas - machines.length);

@@ -4,9 +4,10 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import { resume } from '../../../../domain/commands/resume.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { recoveredCluster } from '../../../../domain/recovery/recovered-cluster.ts';
-import { desired, machine } from '../support/clusters.ts';
+import { desired, firstPool, machine } from '../support/clusters.ts';
 import { backup, recoveredAt } from './recoveries.ts';
 import { inPhase } from '../support/newest-operation.ts';
+import { withVersion } from '../rollout/support/rolling.ts';
 
 const from = { cluster: { name: 'demo', uid: 'uid-demo' }, endpoint: 'https://172.30.4.2:6443', keys: 'kept' } as const;
 const placement = { installation: 'here', uid: 'uid-new', host: 'local' };
@@ -59,12 +60,9 @@ describe("a new cluster made from another cluster's backup", () => {
   });
 
   test('from a backup taken during an upgrade, begins with the version that ran then, also for its workers', () => {
-    const { controlPlane, machineDeployments, ...rest } = desired(3, 2);
-    const [deployment] = machineDeployments;
-    if (deployment === undefined) throw new Error('it has a MachineDeployment');
-    const versions = ['v1.35.0', 'v1.33.13'].map((version, index) => ({ ...deployment, name: `pool-${index}`, version }));
-    const midst = { ...rest, controlPlane: { ...controlPlane, version: 'v1.35.0' }, machineDeployments: versions };
-    const state = made({ desired: midst });
+    const midst = withVersion(desired(3, 2), 'v1.35.0');
+    const machineDeployments = ['v1.35.0', 'v1.33.13'].map((version, index) => ({ ...firstPool(midst), name: `pool-${index}`, version }));
+    const state = made({ desired: { ...midst, machineDeployments } });
     expect(state.desired.controlPlane.version).toBe('v1.34.4');
     expect(state.desired.machineDeployments.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.33.13']);
   });

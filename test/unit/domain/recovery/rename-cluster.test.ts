@@ -1,17 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { nameProblems, renameCluster } from '../../../../domain/recovery/rename-cluster.ts';
-import { desired } from '../support/clusters.ts';
+import { desired, firstPool } from '../support/clusters.ts';
 
 function named(controlPlaneName: string, ...deployments: readonly string[]): DesiredCluster {
-  const { controlPlane, machineDeployments, ...rest } = desired();
-  const [deployment] = machineDeployments;
-  if (deployment === undefined) throw new Error('it has a MachineDeployment');
-  return {
-    ...rest,
-    controlPlane: { ...controlPlane, name: controlPlaneName },
-    machineDeployments: deployments.map((name) => ({ ...deployment, name })),
-  };
+  const plain = desired();
+  const machineDeployments = deployments.map((name) => ({ ...firstPool(plain), name }));
+  return { ...plain, controlPlane: { ...plain.controlPlane, name: controlPlaneName }, machineDeployments };
 }
 
 describe("renaming a cluster's specification", () => {

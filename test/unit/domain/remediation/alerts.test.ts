@@ -8,7 +8,7 @@ import { signalsOf } from '../../../../domain/remediation/signals.ts';
 import type { AlertReport, MachineAlert } from '../../../../domain/state/alert.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
-import { machine, now } from '../support/clusters.ts';
+import { machine, now, withMachine } from '../support/clusters.ts';
 import { decide, minute, restarted, second, tells, withCheck } from './support/unhealthy.ts';
 
 const atRest = wholeCluster(3, 5);
@@ -104,7 +104,7 @@ describe('alerts from Alertmanager', () => {
 
   test('an alert from before a person returned the Machine to service no longer counts', () => {
     const state = hear(atRest, { firing: [alert('alert/NodeRAIDDegraded', 'w-1')] });
-    const back = { ...state, machines: state.machines.map((each) => (each.name === 'w-1' ? { ...each, phaseSince: now + minute } : each)) };
+    const back = withMachine(state, 'w-1', { phaseSince: now + minute });
     expect(decide(back, 'w-1', now + 2 * minute).action).toBe('none');
   });
 

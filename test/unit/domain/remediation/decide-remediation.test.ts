@@ -12,7 +12,7 @@ import type { ControlPlaneHealth } from '../../../../domain/state/control-plane-
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
-import { accepted, machine as machineNamed, now, step } from '../support/clusters.ts';
+import { accepted, machine as machineNamed, now, step, withMachine } from '../support/clusters.ts';
 import {
   absent,
   afterReplacements,
@@ -210,8 +210,10 @@ describe('no Machine is remediated', () => {
   });
 
   test('Machines with the skip-remediation annotation do not count towards maxUnhealthy', () => {
-    const machines = atRest.machines.map((machine) => (machine.name === 'w-2' ? { ...machine, annotations: skipRemediation } : machine));
-    const state = { ...checked({ maxUnhealthy: 1 }), machines, health: tells('Ready=Unknown', 'w-1', 'w-2') };
+    const state = {
+      ...withMachine(checked({ maxUnhealthy: 1 }), 'w-2', { annotations: skipRemediation }),
+      health: tells('Ready=Unknown', 'w-1', 'w-2'),
+    };
     expect(decide(state, 'w-1', later).action).toBe('restart');
   });
 
@@ -383,13 +385,9 @@ test('after four replacements in a row have failed, Slipway leaves the Machine t
 });
 
 describe('a Machine that does not become a Node', () => {
+  const bootstrapping = { phase: 'Bootstrapping', createdAt: now - 60 * minute } as const;
   const starting = {
-    ...atRest,
-    machines: atRest.machines.map((machine) =>
-      machine.name === 'w-1' || machine.name === 'cp-1'
-        ? { ...machine, phase: 'Bootstrapping' as const, createdAt: now - 60 * minute }
-        : machine,
-    ),
+    ...withMachine(withMachine(atRest, 'w-1', bootstrapping), 'cp-1', bootstrapping),
     steps: [step('JoinWorker', { machine: 'w-1' })],
   };
   const checked = (nodeStartupTimeoutSeconds?: number): ClusterState => withCheck(starting, defined({ nodeStartupTimeoutSeconds }));

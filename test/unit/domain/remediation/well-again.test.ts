@@ -6,8 +6,6 @@ import { judgeControlPlane, type WatchedFacts } from '../../../../domain/health/
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { applyReport } from '../../../../domain/progress/apply-report.ts';
-import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { addMachines } from '../../../../domain/state/update-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
@@ -15,6 +13,7 @@ import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { accepted, machine, now } from '../support/clusters.ts';
 import { tells } from './support/unhealthy.ts';
 import { blockNewest } from '../support/newest-operation.ts';
+import { endSteps, startStep } from '../support/steps.ts';
 
 const [decidedAt, later] = [now + 60_000, now + 600_000];
 const actor = 'ada@laptop';
@@ -31,10 +30,8 @@ function withoutHost(state: ClusterState): ClusterState {
 }
 
 function blockedAt(phase: string, state: ClusterState): ClusterState {
-  const started = recordStarted(state, { kind: 'RemoveMachine', machine: 'w-1', reasons: [] }, decidedAt);
-  const { id: stepId = '', generation = 0 } = started.steps.at(-1) ?? {};
-  const outcome = { kind: 'blocked', evidence: { at: stepId, error: 'Error', message: 'it fails', attempts: 1 } } as const;
-  return applyReport(started, { stepId, generation, outcome, phases: [{ name: phase, startedAt: decidedAt }] }, decidedAt);
+  const outcome = { kind: 'blocked', evidence: { at: phase, error: 'Error', message: 'it fails', attempts: 1 } } as const;
+  return endSteps(startStep(state, 'RemoveMachine', 'w-1', decidedAt), outcome, [{ name: phase, startedAt: decidedAt }], decidedAt);
 }
 
 /** Returns the cluster's state after a health check that found everything healthy except for `facts`. */

@@ -19,6 +19,7 @@ import { tryCommand } from '../support/try-command.ts';
 import { blockNewest } from '../support/newest-operation.ts';
 import { absent, afterReplacements, minute, reportSilent, tells } from '../remediation/support/unhealthy.ts';
 import { backup as restorable } from '../recovery/recoveries.ts';
+import { replaced, scaled } from '../support/commands.ts';
 
 const later = now + 10 * minute;
 const whole = wholeCluster(3, 5);
@@ -27,9 +28,6 @@ const evidence = { at: 'step: join', step: 'step', phase: 'join', error: 'Kubead
 
 const silent = (...names: readonly string[]): ClusterState => ({ ...whole, health: tells('Ready=Unknown', ...names) });
 const upgrading = rollTo(whole, withVersion(whole.desired, 'v1.34.5'));
-const scaled = (state: ClusterState, replicas: number): ClusterState =>
-  accepted(scale(state, { owner: poolOwner, replicas, actor: who.actor }, now));
-const replaced = (state: ClusterState, name: string): ClusterState => accepted(replace(state, { machine: name, actor: who.actor }, now));
 const ended = (state: ClusterState, change: Partial<Operation>): ClusterState => ({
   ...state,
   operations: state.operations.map((operation, index) => (index === state.operations.length - 1 ? { ...operation, ...change } : operation)),
@@ -39,7 +37,7 @@ const backup = { ...restorable({ desired: whole.desired }), cluster: whole.ident
 const quorumLost = { message: '2 of 3 members of etcd do not answer', since: now };
 const storm = reportSilent(reportSilent(whole, now, 'w-1', 'w-2', 'w-3'), later - minute, 'w-1');
 const paused = { actor: 'ada@laptop', at: now };
-const twoBlocked = blockNewest(replaced(blockNewest(scaled(whole, 6), evidence), 'cp-1'), evidence);
+const twoBlocked = blockNewest(replaced(blockNewest(scaled(whole, poolOwner, 6), evidence), 'cp-1'), evidence);
 const off = { ...whole.desired, remediation: { off: true as const } };
 const inBreakfix = (name: string): Partial<ClusterState> => ({
   breakfix: [{ machine: machine(name, 'Running'), since: now, actor: 'slipway', reason: 'its file system takes no writes' }],
@@ -68,7 +66,7 @@ const memberSilent = {
 const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp, why: RegExp, first: string])[] = [
   ['a paused cluster', { ...whole, paused: { ...paused, reason: 'move' } }, /all new steps/, /ada@laptop: move/, 'resumed pause'],
   ['a Blocked create', blockNewest(acceptedCluster(), evidence), /operation demo-create-1/, /at step: join/, 'resumed resume'],
-  ['a Blocked scale', blockNewest(scaled(whole, 6), evidence), /operation demo-scale-2/, /at step: join/, 'resumed resume'],
+  ['a Blocked scale', blockNewest(scaled(whole, poolOwner, 6), evidence), /operation demo-scale-2/, /at step: join/, 'resumed resume'],
   ['one of two Blocked operations', twoBlocked, /operation demo-scale-2/, /./, 'resumed resume'],
   [
     'a Blocked repair, which has nothing to go back to',
@@ -85,7 +83,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'resumed resume',
   ],
   ['a cancelled create', ended(acceptedCluster(), cancelled), /demo-create-1/, /bob@desk cancelled it \(it is Friday\)/, 'resumed apply'],
-  ['a cancelled scale', ended(scaled(whole, 6), cancelled), /demo-scale-2/, /still asks for the rest/, 'resumed scale'],
+  ['a cancelled scale', ended(scaled(whole, poolOwner, 6), cancelled), /demo-scale-2/, /still asks for the rest/, 'resumed scale'],
   ['a cancelled replacement', ended(replaced(whole, 'w-1'), cancelled), /demo-replace-2/, /still asks for the rest/, 'started replace'],
   ['a cancelled rollout', ended(upgrading, cancelled), /operation demo-undo-2/, /still asks for the rest/, 'resumed apply'],
   ['an approval gate', gated, /change of kubeadmcontrolplane/, /approval: control-plane/, 'resumed approve'],
@@ -244,7 +242,7 @@ describe('the explanation of what a cluster waits for', () => {
 
   test('lists no waits if the cluster is healthy or steps are running', () => {
     expect(findWaits({ state: whole }, later)).toEqual([]);
-    expect(findWaits({ state: scaled(whole, 6) }, later)).toEqual([]);
+    expect(findWaits({ state: scaled(whole, poolOwner, 6) }, later)).toEqual([]);
     expect(findWaits({ state: { ...whole, steps: [step('RestartMachine', { machine: 'w-1' })] } }, later)).toEqual([]);
   });
 
@@ -278,7 +276,7 @@ describe('commands that refusals and errors suggest', () => {
   });
 
   test('the error for a plan that changed after its confirmation suggests a retry command that works', async () => {
-    const changed = blockNewest(scaled(whole, 6), planChanged('demo', ['w-6 first']));
+    const changed = blockNewest(scaled(whole, poolOwner, 6), planChanged('demo', ['w-6 first']));
     const message = changed.operations.at(-1)?.evidence?.message ?? '';
     const [command = ''] = /slipway resume cluster \S+ --retry/.exec(message) ?? [];
     expect(await tryCommand(changed, command, later)).toBe('resumed resume');
