@@ -72,6 +72,9 @@ export class SetupError extends CliError {
   readonly kind = 'setup';
 }
 
+/** Temporal's administrator must run the commands that the error lists. */
+export class NeedsAdministratorError extends SetupError {}
+
 export class NotAllowedError extends CliError {
   readonly kind = 'notAllowed';
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { WorkflowFailedError, type Client } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, TimeoutFailure, TimeoutType, type SearchAttributePair } from '@temporalio/common';
+import { hasPolledLately } from '../../domain/state/serving-host.ts';
 
 /** No worker of a provider host took a task. */
 export class HostAwayError extends Error {
@@ -21,13 +22,11 @@ export type RunOnHost = <Result>(call: Call, limits: { readonly signal: AbortSig
 
 /** Milliseconds in which a worker must start the activity. Shorter if no worker has polled the provider host's task queue lately. */
 const startWithinMs = { polled: 8_000, silent: 1_000 };
-/** Milliseconds after which a poller counts as gone. A poll lasts up to a minute. */
-const pollerGoneMs = 75_000;
 
-/** Returns whether a worker has polled the queue lately. It may have died since. */
+/** Returns whether a worker has polled the queue lately. */
 export async function isPolled({ workflowService, options: { namespace } }: Client, name: string): Promise<boolean> {
   const { pollers } = await workflowService.describeTaskQueue({ namespace, taskQueue: { name } });
-  return pollers.some(({ lastAccessTime }) => Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < pollerGoneMs);
+  return pollers.some((poller) => hasPolledLately(poller, Date.now()));
 }
 
 /** Runs activities on other hosts through a short workflow, because a client cannot start an activity. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { msToTs } from '@temporalio/common/time';
-import { SetupError } from '../errors.ts';
+import { SetupError, NeedsAdministratorError } from '../errors.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 import { searchAttributes } from './temporal-server.ts';
 
@@ -63,8 +63,7 @@ async function ensureSearchAttributes(session: TemporalSession): Promise<void> {
     );
   } catch (cause) {
     const flags = Object.entries(searchAttributes).map(([name, type]) => `--name ${name} --type ${type}`);
-    // Has no `cause`, because `explainRefusal` would replace this advice with its general one about roles.
-    throw new SetupError({
+    throw new NeedsAdministratorError({
       what: `the search attributes that Slipway writes cannot be registered: ${cause instanceof Error ? cause.message : String(cause)}`,
       where: `${session.target.address}, namespace ${namespace}`,
       unchanged: 'no worker was started',
@@ -72,6 +71,7 @@ async function ensureSearchAttributes(session: TemporalSession): Promise<void> {
         "as Temporal's administrator, run:",
         ...flags.map((flag) => `temporal operator search-attribute create --namespace ${namespace} ${flag}`),
       ],
+      cause,
     });
   }
 }

@@ -1,5 +1,5 @@
 import { PayloadKeyError } from '../../api/encrypted-payloads.ts';
-import { NotAllowedError, SetupError, type CliError } from '../errors.ts';
+import { NotAllowedError, SetupError, NeedsAdministratorError, type CliError } from '../errors.ts';
 
 // Codes of google.rpc.Code, which gRPC uses.
 const PERMISSION_DENIED = 7;
@@ -15,7 +15,8 @@ export async function explainRefusal(error: unknown): Promise<CliError | undefin
       cause: error,
     });
   }
-  if (!isDenied(error)) return undefined;
+  // The commands for an administrator help more than general advice about roles.
+  if (!isDenied(error) || error instanceof NeedsAdministratorError) return undefined;
   const reader = await findReader();
   if (reader !== undefined) {
     return new NotAllowedError({

@@ -2,11 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SearchAttributePair } from '@temporalio/common';
 import type * as workflows from '../../workflows/all.ts';
+import { hasPolledLately } from '../../domain/state/serving-host.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { translateFailure } from './failures.ts';
 import { noWorker, type Attempt } from './no-answer.ts';
 import { writeTrace } from '../terminal.ts';
-import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
+import { unreachable, withDeadline, sinceMs, type TemporalSession } from './session.ts';
 import { isRead, readersWorkflowId, readQuery, readWorkflowId } from '../../workflows/contracts/reads.ts';
 import { isDenied } from './refusal.ts';
 import { clusterNameKey, startUnlisted } from '../../workflows/contracts/search-attributes.ts';
@@ -15,8 +16,6 @@ import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 
 const POLLER_CHECK_MS = 1_000;
-/** Milliseconds since its last poll after which a worker counts as gone. A poll lasts up to a minute. */
-const POLLER_GONE_MS = 75_000;
 
 export type WorkflowType = keyof typeof workflows;
 export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[Type]>[0];
@@ -133,11 +132,9 @@ export async function hasWorker(session: TemporalSession, pid?: number, queue = 
   // Temporal lists a killed worker as a poller for another minute, so the local worker is ignored if its process has ended.
   const local = readRecord(localHome(), 'worker');
   const ended = local === undefined || isRunning(local) ? undefined : local.pid;
-  return (answer.pollers ?? []).some(({ identity, lastAccessTime }) => {
-    const seenAt = Number(lastAccessTime?.seconds ?? 0) * 1000;
-    const poller = Number(identity?.split(':').at(-1));
-    const isMeant = pid === undefined ? poller !== ended : poller === pid;
-    return isMeant && Date.now() - seenAt < POLLER_GONE_MS;
+  return (answer.pollers ?? []).some((poller) => {
+    const polling = Number(poller.identity?.split(':').at(-1));
+    return (pid === undefined ? polling !== ended : polling === pid) && hasPolledLately(poller, Date.now());
   });
 }
 
