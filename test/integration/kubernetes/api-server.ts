@@ -20,7 +20,8 @@ export async function startApiServer(answer: RequestListener) {
   const server = `https://127.0.0.1:${await listen(listener)}`;
   const kubeconfig = JSON.stringify({
     clusters: [{ name: 'a', cluster: { server, 'certificate-authority-data': btoa(cert), 'tls-server-name': 'kubernetes' } }],
-    contexts: [{ name: 'a', context: { cluster: 'a' } }],
+    users: [{ name: 'a', user: {} }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
     'current-context': 'a',
   });
   const clientsOf = createApiClients({ credentials: { adminKubeconfig: async () => kubeconfig }, now: Date.now });
