@@ -37,7 +37,15 @@ const discovery = JSON.stringify({
   kind: 'Config',
   clusters: [{ name: 'demo', cluster: { server: 'https://172.30.4.2:6443' } }],
 });
-const validate = `printf '%s' '${discovery}' > /tmp/discovery.conf; cat > /tmp/config.yaml; kubeadm config validate --config /tmp/config.yaml 2>&1`;
+
+/** Returns kubeadm's output and exit code for each configuration. Uses one container, because its start takes longer than kubeadm. */
+function validate(release: string, texts: readonly string[]): readonly string[] {
+  const checks = texts.map(
+    (text) =>
+      `cat > /tmp/config.yaml <<'END'\n${text}\nEND\nkubeadm config validate --config /tmp/config.yaml 2>&1 </dev/null; echo "exit $?"`,
+  );
+  return run(release, 'sh', [`printf '%s' '${discovery}' > /tmp/discovery.conf`, ...checks].join('\n')).split(/(?<=^exit \d+\n)/m);
+}
 
 const flagsOf = (release: string, program: string): readonly string[] =>
   [...run(release, `${program} --help`).matchAll(/^ +(?:-\w, )?--([a-z0-9-]+)/gm)].map(([, flag = '']) => flag);
@@ -63,13 +71,11 @@ describe.each(releases)('Kubernetes %s', (release) => {
     expect(listed.filter((phase) => !isShown(phase))).toEqual(dropped);
   });
 
-  test.each(configurations)('kubeadm accepts %s', (name) => {
-    expect(run(release, validate, configurationFor(release, name))).toContain('ok');
-  });
-
-  test('kubeadm refuses a misspelt configuration, so its validation can catch mistakes', () => {
+  test('kubeadm accepts the golden configurations and refuses a misspelt one, so its validation can catch mistakes', () => {
     const misspelt = configurationFor(release, 'init-plain.yaml').replace('podSubnet:', 'podSubnets:');
-    expect(() => run(release, validate, misspelt)).toThrow('Command failed');
+    const [refusal, ...answers] = validate(release, [misspelt, ...configurations.map((name) => configurationFor(release, name))]);
+    expect(refusal).toMatch(/^exit [1-9]/m);
+    for (const [index, name] of configurations.entries()) expect(`${name}:\n${answers[index]}`).toMatch(/^ok$.*^exit 0$/ms);
   });
 
   test('the machine image has the version of etcd that Slipway configures', () => {
