@@ -16,7 +16,7 @@ const times = {
   maxNodeGroupBackoffDuration: ['30m', 'Upper limit for that backoff.'],
   nodeGroupBackoffResetTimeout: ['3h', 'Time without a failure after which the backoff is reset.'],
   scaleDownDelayAfterAdd: ['10m', 'How long no Node is removed after a scale-up.'],
-  scaleDownDelayAfterDelete: ['0s', 'After a Node went.'],
+  scaleDownDelayAfterDelete: ['0s', 'How long no Node is removed after a scale-down.'],
   scaleDownDelayAfterFailure: ['3m', 'How long no Node is removed after a failed scale-down.'],
   scaleDownUnneededTime: ['10m', 'How long a Node must be unneeded before it is removed.'],
   scaleDownUnreadyTime: ['20m', 'How long a Node that is not Ready must be unneeded before it is removed.'],
@@ -33,7 +33,10 @@ const counts = {
   maxNodesPerScaleup: ['1000', 'Largest number of Nodes that one scale-up adds; 0: no limit.'],
   expendablePodsPriorityCutoff: ['-10', 'Pods with a lower priority than this cause no scale-up and prevent no scale-down.'],
   okTotalUnreadyCount: ['3', 'Autoscaling stops if more Nodes than this are not Ready, and their share exceeds the limit below.'],
-  maxTotalUnreadyPercentage: ['45', 'That share.'],
+  maxTotalUnreadyPercentage: [
+    '45',
+    'Autoscaling stops if more than this percentage of Nodes, and more than `okTotalUnreadyCount`, are not Ready.',
+  ],
   maxScaleDownParallelism: ['10', 'Largest number of Nodes that are removed at the same time.'],
   maxDrainParallelism: ['1', 'Largest number of Nodes that are drained at the same time.'],
   minReplicaCount: ['0', 'A Node is not removed if one of its Pods has a controller with fewer replicas than this.'],
@@ -46,9 +49,9 @@ const switches = {
   scaleDownEnabled: ['true', 'Whether unneeded Nodes are removed.'],
   scaleDownDelayTypeLocal: ['false', 'Whether the scale-down delays apply to each node group separately.'],
   ignoreDaemonsetsUtilization: ['false', "Whether a Node's utilization leaves out the Pods of DaemonSets."],
-  ignoreMirrorPodsUtilization: ['false', 'Nor do static Pods.'],
+  ignoreMirrorPodsUtilization: ['false', "Whether a Node's utilization leaves out static Pods."],
   skipNodesWithSystemPods: ['true', "Whether Pods in kube-system without a PodDisruptionBudget prevent their Node's removal for an hour."],
-  skipNodesWithLocalStorage: ['true', 'Pods with `emptyDir` or `hostPath` keep their Node.'],
+  skipNodesWithLocalStorage: ['true', "Whether Pods with `emptyDir` or `hostPath` prevent their Node's removal."],
   skipNodesWithCustomControllerPods: ['true', "Whether Pods of custom controllers prevent their Node's removal."],
 } as const satisfies Readonly<Record<string, Setting>>;
 

@@ -35,7 +35,7 @@ export const decodeManifest = async (bytes: AsyncIterable<Uint8Array>, source: s
  * fit.
  */
 const describeEncoding = (encoding: Encoding): Wrong => ({
-  message: `the file is not ${encoding === 'utf-8' ? 'UTF-8' : 'UTF-16, as which it begins'}: this character cannot be read`,
+  message: `the file is not ${encoding === 'utf-8' ? 'UTF-8' : 'valid UTF-16'}: this character cannot be read`,
   expected: 'save the file as UTF-8',
 });
 

@@ -14,7 +14,7 @@ export type ProblemReason =
   | 'Insecure'
   | 'Ends soon'
   | 'Differs'
-  | 'Stays so';
+  | 'Permanent';
 
 /** One problem or warning about a manifest. */
 export type ManifestProblem = {

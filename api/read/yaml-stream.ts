@@ -22,7 +22,7 @@ const TOO_MANY_DOCUMENTS: Wrong = {
 
 const TOO_MANY_TOKENS: Wrong = {
   reason: 'Too long',
-  message: `the manifest has more than ${LIMITS.yamlTokens} names, values, signs and comments`,
+  message: `the manifest has more than ${LIMITS.yamlTokens} YAML tokens (names, values, punctuation and comments)`,
   expected: 'use a smaller one: a manifest describes one cluster',
 };
 

@@ -21,7 +21,7 @@ export const backupScheduleSchema = object({
       .meta({ description: "cron's five fields, or a short form such as `@daily`.", default: DEFAULT_BACKUP_SCHEDULE.cron }),
     timeZone: text(checkTimeZone).optional().meta({ description: 'Time zone of `schedule`, such as `Europe/Berlin`.', default: 'UTC' }),
     keep: object({
-      last: count(1, RETENTION_LIMITS.last).optional().meta({ description: 'The newest.', default: usual.last }),
+      last: count(1, RETENTION_LIMITS.last).optional().meta({ description: 'Keeps this many of the newest backups.', default: usual.last }),
       hourly: count(0, RETENTION_LIMITS.hourly)
         .optional()
         .meta({ description: 'Keeps the newest backup of each of this many recent hours that have one.', default: usual.hourly }),

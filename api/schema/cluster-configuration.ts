@@ -93,7 +93,7 @@ export const clusterConfigurationFields = (extraArgs: ArgumentsSchema) => ({
     local: localEtcd(extraArgs).optional(),
     external: notSupported('external etcd is not supported', 'leave it out: each control-plane machine runs a member'),
   }).optional(),
-  featureGates: z.record(text(checkGate), z.boolean()).optional().describe("kubeadm's own."),
+  featureGates: z.record(text(checkGate), z.boolean()).optional().describe('Feature gates of kubeadm, not of Kubernetes.'),
   controlPlaneEndpoint: notSupported("Slipway sets the cluster's endpoint itself", 'leave it out'),
   dns: object({ imageRepository, imageTag: text(checkImageTag, checkDnsTag).optional() }).optional(),
   certificatesDir: only(['', '/etc/kubernetes/pki'], { message: 'the certificates are in /etc/kubernetes/pki' }),

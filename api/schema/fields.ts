@@ -85,7 +85,7 @@ export const list = <Schema extends z.ZodType>(
       for (const [index, item] of items.entries()) {
         const id = key(item);
         if (seen.has(id)) {
-          addWrong(context, [index], { reason: 'Duplicate value', message: 'is there already', expected: 'keep one of them' });
+          addWrong(context, [index], { reason: 'Duplicate value', message: 'is already in the list', expected: 'keep one of them' });
         }
         seen.add(id);
       }
@@ -146,4 +146,4 @@ export const only = (
     };
   })
     .optional()
-    .meta({ enum: [...accepted, null], description: `Nothing else is taken: ${message}` });
+    .meta({ enum: [...accepted, null], description: `Other values are refused: ${message}` });

@@ -33,7 +33,7 @@ export const file = object({
   contentFrom: secretSource.optional().describe('Takes the content from a Secret of the manifest.'),
   contentFormat: only(['', 'Raw'], {
     message: 'Slipway does not expand templates in file contents',
-    expected: 'leave it out, and fill the content in',
+    expected: 'leave it out, and write the final content',
   }),
 }).superRefine(({ encoding = '', content, contentFrom }, context) => {
   if (content === undefined || content === '') return;

@@ -34,11 +34,11 @@ const EXAMPLES: Readonly<Record<string, string>> = {
 const OTHER_FORMS: Readonly<Record<string, { readonly record: string; readonly array: string }>> = {
   arguments: {
     record: 'write one "name: value" per line: only v1beta2 uses lists of name and value',
-    array: 'write "- name:" and "value:" for each: a map is v1beta1\'s',
+    array: 'write "- name:" and "value:" for each: only v1beta1 takes a map',
   },
   failureDomains: {
     record: 'write each as "name:" and its fields below: a list is v1beta2\'s',
-    array: 'write each as "- name:" and its fields: a map is v1beta1\'s',
+    array: 'write each as "- name:" and its fields: only v1beta1 takes a map',
   },
 };
 

@@ -23,7 +23,7 @@ const checkFields = (fields: readonly string[]): Wrong | undefined => {
   if (fields.length < 2 || fields.length > 6) return { message: `has ${fields.length} fields`, expected: EXPECTED };
   if (!fields.every((field) => FIELD.test(field))) return { message: 'has a field that is not valid in fstab', expected: EXPECTED };
   return fields.includes('swap') || fields[1] === 'none'
-    ? { reason: 'Unsupported value', message: "swap is the host's", expected: 'leave it out' }
+    ? { reason: 'Unsupported value', message: 'Slipway does not set up swap', expected: 'leave it out' }
     : undefined;
 };
 
@@ -60,7 +60,7 @@ const phases = (verb: keyof typeof OPTIONAL_PHASES) => {
   const optional = OPTIONAL_PHASES[verb];
   return list(text(checkOneOf(optional, `a phase of kubeadm ${verb} that can be left out`)), { max: 50, key: (phase) => phase })
     .optional()
-    .describe(`Of ${optional.join(', ')}.`);
+    .describe(`Phases to skip: ${optional.join(', ')}.`);
 };
 
 const patches = object({

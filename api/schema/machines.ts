@@ -64,7 +64,7 @@ export const onlyNumber = (accepted: number, message: string) =>
       ? { reason: 'Unsupported value', message, expected }
       : { message: 'must be a whole number that is not negative', expected };
   })
-    .meta({ enum: [accepted], description: `Nothing else is taken: ${message}` })
+    .meta({ enum: [accepted], description: `Other values are refused: ${message}` })
     .optional();
 
 const patience = integer({ min: 0, max: YEAR_SECONDS, expected: 'write a number of seconds, at most a year; 0 means no limit' });

@@ -35,7 +35,7 @@ const pluginConfig = object({
 
 const rule = object({
   type: z.enum(['permanent', 'temporary']).describe('permanent: a condition of the Node; temporary: an Event.'),
-  condition: text(checkConditionType).optional().describe('Of a permanent one: which of `conditions`.'),
+  condition: text(checkConditionType).optional().describe('For a permanent rule: the entry of `conditions` that it sets.'),
   reason,
   pattern: text(checkGoPattern).optional().describe('For a log: pattern that must match up to the end of a line.'),
   patternGeneratedMessageSuffix: line.optional(),
@@ -55,7 +55,7 @@ const monitor = object({
       expected: 'write lowercase letters, digits, "-" and ".", such as "disk-monitor"',
     }),
   ).describe('Name of the monitor. `kernel-monitor` and `service-monitor` replace the built-in ones.'),
-  logPath: text(checkAbsolutePath).optional().describe('Of a log.'),
+  logPath: text(checkAbsolutePath).optional().describe('Path of the log that the monitor reads.'),
   lookback: text(checkDuration).optional().describe('How far back the monitor reads the log when it starts.'),
   delay: text(checkDuration).optional(),
   bufferSize: count.optional().describe('Lines that one pattern may span.'),

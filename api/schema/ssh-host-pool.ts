@@ -18,7 +18,7 @@ const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.pack
 const packageRepository = object({
   uri: text(checkRepositoryUri).describe('`http://`, `https://`, or `file://` for a folder of the host.'),
   suites: names(checkSuite).optional().describe("Default: the host's own release, `bookworm` or `noble`. Use `./` for a flat repository."),
-  components: names(checkComponent).optional().describe('Unless set: `main`; of Ubuntu `universe` as well.'),
+  components: names(checkComponent).optional().describe('Default: `main`, and on Ubuntu also `universe`.'),
   signingKey: text(checkSigningKey)
     .optional()
     .describe(
@@ -53,8 +53,8 @@ const host = object({
     .optional()
     .describe("Name of the host in `slipway host list` and in a load balancer's hosts. Default: its address."),
   address: text(checkHostAddress).describe("IP address or DNS name at which Slipway's worker reaches the host."),
-  port: port.describe("Unless set: the pool's."),
-  user: text(checkLogin).optional().describe("Unless set: the pool's."),
+  port: port.describe("Default: the pool's."),
+  user: text(checkLogin).optional().describe("Default: the pool's."),
   hostKey: text(checkHostKey)
     .optional()
     .describe(
@@ -65,8 +65,8 @@ const host = object({
     .describe('Fingerprint instead of the host key: `SHA256:…`, as `ssh-keygen -lf` prints it.'),
   failureDomain: text(checkFailureDomain).optional().describe('Name of a group of hosts that can fail together, such as a rack.'),
   labels: labels.optional().describe('For the `hostSelector` of an SSHMachineTemplate.'),
-  power: power.describe("Unless set: the pool's."),
-  sshKeySecretRef: sshKeySecretRef.describe("Unless set: the pool's."),
+  power: power.describe("Default: the pool's."),
+  sshKeySecretRef: sshKeySecretRef.describe("Default: the pool's."),
 }).superRefine(({ hostKey, hostKeyFingerprint }, context) => {
   if (hostKey === undefined || hostKeyFingerprint === undefined) return;
   addWrong(context, ['hostKeyFingerprint'], conflictsWith('hostKey'));
@@ -79,7 +79,7 @@ export const sshHostPoolSchema = object({
     user: text(checkLogin)
       .optional()
       .meta({ description: 'root, or a user who may run sudo without a password.', default: DEFAULT_HOST.user }),
-    port: port.meta({ description: "sshd's.", default: DEFAULT_HOST.port }),
+    port: port.meta({ description: 'SSH port of the hosts.', default: DEFAULT_HOST.port }),
     sshKeySecretRef: sshKeySecretRef.describe(
       'Names a Secret of the manifest with the type `kubernetes.io/ssh-auth`. Its `ssh-privatekey` is the key for the first login. Stored encrypted.',
     ),

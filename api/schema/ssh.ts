@@ -20,7 +20,7 @@ const controlPlaneEndpoint = orUnset(
     host: text(checkEndpointHost).describe('Address of an existing load balancer, or with `loadBalancer` an unused IPv4 address.'),
     port: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' })
       .optional()
-      .describe(`Unless set: \`apiServerPort\` of the Cluster, ${DEFAULT_NETWORK.apiServerPort}.`),
+      .describe(`Default: \`apiServerPort\` of the Cluster, ${DEFAULT_NETWORK.apiServerPort}.`),
   }),
 ).describe('Where clients reach the API servers. Default: the address of the only control-plane Machine, which then cannot be replaced.');
 
@@ -71,7 +71,7 @@ const sshMachineTemplateOf = (version: 'v1beta1' | 'v1beta2') =>
       template: object({
         metadata: templateMeta.optional(),
         spec: object({
-          pool: text(checkObjectName).optional().describe('Name of an SSHHostPool. Unless set: hosts of any.'),
+          pool: text(checkObjectName).optional().describe('Name of an SSHHostPool. Default: hosts of any pool.'),
           hostSelector: labelSelector().optional().describe('Selects hosts by their labels. Default: all hosts.'),
           parameters: parameters.optional().describe("For the provisioner of `pool`. They replace the pool's parameters, key by key."),
           preLoadImages: preLoadImages.describe(

@@ -30,7 +30,7 @@ export const checkBackends = (resources: readonly Resource[]): readonly Manifest
       const own = [expected, found].find((backend) => WITH_OWN_KINDS.some((one) => one === backend));
       return [
         problemAt(template.document, template.kind === 'DevMachineTemplate' && own === undefined ? [...path, found] : ['kind'], {
-          message: `its machines are ${BACKENDS[found]}, but ${cluster.kind} ${cluster.name} says ${BACKENDS[expected]}`,
+          message: `its machines are ${BACKENDS[found]}, but ${cluster.kind} ${cluster.name} is for machines that are ${BACKENDS[expected]}`,
           expected:
             own === undefined
               ? 'use one backend for the whole cluster'

@@ -61,7 +61,7 @@ const checkAlgorithm = (algorithm: string | undefined, version: string): Wrong |
   if (algorithm !== 'ECDSA-P384' || minor >= 34) return undefined;
   return {
     reason: 'Unsupported value',
-    message: `kubeadm ${version} does not support this field; it needs v1.34 or later`,
+    message: `kubeadm ${version} does not support this algorithm; it needs v1.34 or later`,
     expected: 'use "ECDSA-P256"',
   };
 };

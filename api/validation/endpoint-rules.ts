@@ -20,7 +20,7 @@ export const checkEndpoint = (resources: readonly Resource[]): readonly Manifest
     .map(({ document }) =>
       problemAt(document, ['spec', 'controlPlaneEndpoint'], {
         reason: 'Required value',
-        message: `is missing: of ${replicas} control planes ${FAILS_WITH_MACHINE}`,
+        message: `is missing: with ${replicas} control planes ${FAILS_WITH_MACHINE}`,
         expected:
           'write host and port of a load balancer, or an unused address and the hosts that share it (loadBalancer); or use 1 control plane',
       }),
@@ -36,7 +36,7 @@ export const findFixedControlPlanes = (resources: readonly Resource[]): readonly
     .filter(hasNone)
     .map(({ document }) =>
       problemAt(document, ['spec', 'controlPlaneEndpoint'], {
-        reason: 'Stays so',
+        reason: 'Permanent',
         message:
           'without an endpoint, clients use the address of the only control plane, which then can never be replaced: only its version can change',
         expected: 'set an endpoint now, with loadBalancer if Slipway should run it: it cannot be added later',

@@ -2,10 +2,10 @@ import type { Wrong } from './wrong.ts';
 
 /** Characters that websites, chats and word processors use instead of ASCII characters, and what to write instead. */
 const LOOKALIKES: Readonly<Record<string, readonly [name: string, meant: string]>> = {
-  '\u00A0': ['a no-break space', 'a blank'],
-  '\u2007': ['a figure space', 'a blank'],
-  '\u202F': ['a narrow no-break space', 'a blank'],
-  '\u3000': ['an ideographic space', 'a blank'],
+  '\u00A0': ['a no-break space', 'an ordinary space'],
+  '\u2007': ['a figure space', 'an ordinary space'],
+  '\u202F': ['a narrow no-break space', 'an ordinary space'],
+  '\u3000': ['an ideographic space', 'an ordinary space'],
   '\u200B': ['a zero-width space', ''],
   '\uFEFF': ['a byte order mark', ''],
   '\u201C': ['a curly quote', '"'],
@@ -46,7 +46,7 @@ export const findLookalike = (text: string): Lookalike | undefined => {
   const [name, meant = ''] = LOOKALIKES[character] ?? [];
   if (name === undefined) return undefined;
   const code = character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
-  return { name: `${name} (U+${code})`, expected: meant === '' ? 'remove it' : `write ${meant} in its place` };
+  return { name: `${name} (U+${code})`, expected: meant === '' ? 'remove it' : `replace it with ${meant}` };
 };
 
 /** Finds a Markdown fence, or a Unicode lookalike in the YAML syntax of a line. Returns the problem and its column. */
@@ -59,6 +59,6 @@ export const findLookalikeInLine = (line: string): { readonly at: number; readon
 
 export const describeLookalike = ({ name, expected }: Lookalike): Wrong => ({
   reason: 'Syntax error',
-  message: `${name} stands here`,
+  message: `this character is ${name}`,
   expected,
 });

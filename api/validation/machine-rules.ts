@@ -36,7 +36,7 @@ const checkCount = (resources: readonly Resource[]): readonly ManifestProblem[] 
   for (const owner of listOwners(resources)) {
     total += countReplicas(owner);
     if (total <= LIMITS.machines) continue;
-    const wrong = { message: `brings the cluster to ${total} machines`, expected: `use at most ${LIMITS.machines} in all` };
+    const wrong = { message: `would give the cluster ${total} machines`, expected: `use at most ${LIMITS.machines} in all` };
     return [problemAt(owner.document, REPLICAS, wrong)];
   }
   return [];

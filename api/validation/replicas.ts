@@ -16,5 +16,7 @@ export const checkControlPlaneReplicas: Check<number> = (replicas) => {
       expected: EXPECTED,
     };
   }
-  return replicas % 2 === 0 ? { message: 'must be odd: etcd is stacked', expected: EXPECTED } : undefined;
+  return replicas % 2 === 0
+    ? { message: 'must be odd, because etcd runs on the control planes and needs a majority', expected: EXPECTED }
+    : undefined;
 };

@@ -45,7 +45,7 @@ describe('SSHCluster', () => {
     const { warnings } = parseGood(writeManifest(alone));
     expect(warnings).toEqual([
       expect.stringMatching(
-        /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Stays so: without an endpoint.* never be replaced.*; set an endpoint now/,
+        /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Permanent: without an endpoint.* never be replaced.*; set an endpoint now/,
       ),
     ]);
     expect(parseGood(writeManifest(cluster(shared))).warnings).toEqual([]);
@@ -85,7 +85,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
   [
     'three control planes without an endpoint',
     [alone, replicas(3)],
-    /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Required value: is missing: of 3 control planes the endpoint would be one machine's address, and fail with that machine/,
+    /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Required value: is missing: with 3 control planes the endpoint would be one machine's address, and fail with that machine/,
   ],
   [
     'a load balancer without an address',
@@ -100,7 +100,7 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
   [
     'a host twice',
     [cluster({ ...shared, loadBalancer: { hosts: ['a', 'b', 'a'] } })],
-    /loadBalancer\.hosts\[2\]: Duplicate value: "a": is there already/,
+    /loadBalancer\.hosts\[2\]: Duplicate value: "a": is already in the list/,
   ],
   [
     'a load balancer without hosts',
@@ -134,8 +134,8 @@ const mix = (from: string, to: string): readonly string[] =>
 
 describe('a manifest that mixes Docker and SSH kinds is refused', () => {
   test.for([
-    ['SSH', 'Docker', 'Docker containers, but SSHCluster demo-infra says hosts over SSH'],
-    ['Docker', 'SSH', 'hosts over SSH, but DockerCluster demo-infra says Docker containers'],
+    ['SSH', 'Docker', 'Docker containers, but SSHCluster demo-infra is for machines that are hosts over SSH'],
+    ['Docker', 'SSH', 'hosts over SSH, but DockerCluster demo-infra is for machines that are Docker containers'],
   ] as const)('%s objects with a cluster of %s machines', ([from, to, said]) => {
     expect(mix(from, to)).toEqual([
       expect.stringContaining(`its machines are ${said}; use an SSHCluster together with SSHMachineTemplates`),

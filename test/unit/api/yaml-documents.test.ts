@@ -57,7 +57,7 @@ describe("limits of a manifest's size", () => {
   });
 
   test('limits the number of YAML comments and punctuation marks as well', () => {
-    const message = 'the manifest has more than 400000 names, values, signs and comments';
+    const message = 'the manifest has more than 400000 YAML tokens (names, values, punctuation and comments)';
     expect(findingsOf('#\n'.repeat(300_000))).toEqual([[1, 200_001, 1, 'Too long', message]]);
   });
 

@@ -272,7 +272,7 @@ slipway_failure_domain=north
     [
       'a no-break space in YAML',
       'all:\n  vars:\n    ansible_user:\u00A0admin\n  hosts:\n    web1:\n',
-      ['3: a no-break space (U+00A0) stands here'],
+      ['3: this character is a no-break space (U+00A0)'],
     ],
     ['a list of maps', 'all:\n  hosts:\n    - web1: {}\n', ['2: hosts of the group all is a list']],
     ['a list of variables', 'all:\n  vars:\n    - ansible_user\n', ['2: vars of the group all is a list']],
