@@ -61,7 +61,8 @@ export const checkCron: Check<string> = (text) => {
   if (wrongZone !== undefined) return { ...wrongZone, message: `begins with ${JSON.stringify(timeZone)}, which ${wrongZone.message}` };
   const parts = cron.split(' ');
   if (parts.length !== FIELDS.length || cron === '') {
-    return { message: `has ${cron === '' ? 0 : parts.length} fields`, expected: EXPECTED };
+    const count = cron === '' ? 0 : parts.length;
+    return { message: `has ${count} ${count === 1 ? 'field' : 'fields'}`, expected: EXPECTED };
   }
   const values = readCronFields(cron);
   for (const [index, { name, min, max }] of FIELDS.entries()) {

@@ -1,18 +1,16 @@
-import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { toTemporalCron } from '../../../api/cron-times.ts';
 import { checkCron } from '../../../api/validation/cron.ts';
-import { parseGood, problemsIn } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { clusterOf, problemsIn } from './support/parse-good.ts';
+import { setSpec, writeManifest } from './support/small-manifest.ts';
 
-const schedule = (spec: object, name = 'nightly'): string =>
-  `${stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'BackupSchedule', metadata: { name }, spec: { clusterName: 'demo', ...spec } })}---\n`;
-const withSchedule = (spec: object): string => schedule(spec) + writeManifest();
+const schedule = (spec: object) => setSpec('BackupSchedule', spec);
+const scheduleOf = (spec: object) => clusterOf(schedule(spec)).backupSchedule;
 
 describe('BackupSchedule', () => {
   test('without settings, backs up every ten minutes and keeps 4 newest, 24 hourly and 7 daily backups', () => {
-    expect(parseGood(withSchedule({})).cluster.backupSchedule).toEqual({
+    expect(scheduleOf({})).toEqual({
       name: 'nightly',
       cron: '*/10 * * * *',
       keep: { last: 4, hourly: 24, daily: 7 },
@@ -23,7 +21,7 @@ describe('BackupSchedule', () => {
 
   test('reads the schedule, what to keep, its limits and whether it is paused', () => {
     const spec = { schedule: ' 0 3  * * mon-fri ', keep: { last: 2, daily: 0 }, maxAge: '26h', catchupWindow: '2h', paused: true };
-    expect(parseGood(withSchedule(spec)).cluster.backupSchedule).toEqual({
+    expect(scheduleOf(spec)).toEqual({
       name: 'nightly',
       cron: '0 3 * * mon-fri',
       keep: { last: 2, hourly: 24, daily: 0 },
@@ -48,7 +46,7 @@ describe('BackupSchedule', () => {
     ['0 2 1 * mon', 7.5 * day + 2 * hour, 7 * day],
     ['0 0 29 2 *', (2921 * 13 * day) / 12, 2921 * day],
   ])('derives maxAge and catchupWindow from the time between two backups: %s', ([cron, maxAgeMs, catchupWindowMs]) => {
-    expect(parseGood(withSchedule({ schedule: cron })).cluster.backupSchedule).toMatchObject({ cron, maxAgeMs, catchupWindowMs });
+    expect(scheduleOf({ schedule: cron })).toMatchObject({ cron, maxAgeMs, catchupWindowMs });
   });
 
   test.for<readonly [object, object]>([
@@ -60,21 +58,12 @@ describe('BackupSchedule', () => {
     [{ schedule: 'TZ=America/New_York @daily' }, { cron: '0 0 * * *', timeZone: 'America/New_York' }],
     [{ schedule: '@weekly', timeZone: 'Etc/UTC' }, { cron: '0 0 * * 0' }],
   ])('reads time zones as a CronJob of Kubernetes does: %j', ([spec, expected]) => {
-    const {
-      name: _name,
-      keep: _keep,
-      maxAgeMs: _age,
-      catchupWindowMs: _window,
-      ...time
-    } = parseGood(withSchedule(spec)).cluster.backupSchedule ?? {};
-    expect(time).toEqual(expected);
+    const { cron, timeZone } = scheduleOf(spec) ?? {};
+    expect({ cron, timeZone }).toEqual(expected);
   });
 
   test('adding, changing or removing a BackupSchedule replaces no Machine', () => {
-    const [none, some, other] = [writeManifest(), withSchedule({}), withSchedule({ keep: { last: 9 } })].map(
-      (text) => parseGood(text).cluster,
-    );
-    if (none === undefined || some === undefined || other === undefined) throw new Error('three manifests');
+    const [none, some, other] = [clusterOf(), clusterOf(schedule({})), clusterOf(schedule({ keep: { last: 9 } }))];
     expect(compareDesired(some, other)).toEqual([
       { field: 'BackupSchedule(Cluster/demo).spec.keep.last', from: 4, to: 9, effect: 'record' },
     ]);
@@ -86,6 +75,7 @@ describe('BackupSchedule', () => {
   test.for<readonly [string, string, object, string]>([
     ['a cron expression with seconds', 'spec.schedule', { schedule: '* * * * * *' }, 'has 6 fields'],
     ['a missing schedule', 'spec.schedule', { schedule: '' }, 'has 0 fields'],
+    ['the name of a member of every JavaScript object', 'spec.schedule', { schedule: 'constructor' }, 'has 1 field'],
     ['an invalid minute', 'spec.schedule', { schedule: '60 * * * *' }, 'the minute must be within 0 and 59, and is "60"'],
     ['a day that its month does not have', 'spec.schedule', { schedule: '0 0 31 2 *' }, 'never runs'],
     ['a day that none of its months has', 'spec.schedule', { schedule: '0 0 31 4,jun,9-9,11 *' }, 'never runs'],
@@ -106,13 +96,13 @@ describe('BackupSchedule', () => {
     ['the name of another cluster', 'spec.clusterName', { clusterName: 'other' }, "is not the name of the manifest's Cluster"],
     ['an unknown field', 'spec.cron', { cron: '* * * * *' }, 'there is no field cron here'],
   ])('%s is refused, naming %s', ([, path, spec, message]) => {
-    expect(problemsIn(withSchedule(spec))).toMatchObject([{ path, message: expect.stringContaining(message) }]);
+    expect(problemsIn(writeManifest(schedule(spec)))).toMatchObject([{ path, message: expect.stringContaining(message) }]);
   });
 
   test('refuses a second BackupSchedule for one cluster', () => {
-    expect(problemsIn(schedule({}, 'one') + schedule({}, 'two') + writeManifest())).toMatchObject([
-      { document: 2, path: 'kind', message: 'a cluster has one BackupSchedule' },
-    ]);
+    const text = writeManifest(schedule({}));
+    const second = text.split('---\n').at(-1)?.replace('nightly', 'other');
+    expect(problemsIn(`${text}---\n${second}`)).toMatchObject([{ document: 8, path: 'kind', message: 'a cluster has one BackupSchedule' }]);
   });
 });
 

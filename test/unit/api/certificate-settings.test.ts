@@ -3,19 +3,19 @@ import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { clusterConfiguration } from '../../../domain/kubeadm/cluster-configuration.ts';
 import { controlPlaneTemplate } from '../../../domain/rollout/machine-template.ts';
 import { checkCoreDns } from '../../../domain/version/check-coredns.ts';
-import { adviceOf, parseGood } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
-import { toV1Beta2, withField } from './support/to-v1beta2.ts';
+import { adviceOf, clusterOf, parseGood } from './support/parse-good.ts';
+import { set, type Setting } from './support/small-manifest.ts';
+import { writeV1Beta2 } from './support/to-v1beta2.ts';
 
 const CONFIGURATION = 'spec.kubeadmConfigSpec.clusterConfiguration';
-const SMALL = toV1Beta2(writeManifest());
 
-const withSettings = (settings: Readonly<Record<string, unknown>>, text = SMALL): string =>
-  withField(text, { kind: 'KubeadmControlPlane', path: CONFIGURATION.split('.'), value: settings });
+const configured = (settings: object, ...more: readonly Setting[]): string =>
+  writeV1Beta2(set('KubeadmControlPlane', CONFIGURATION, settings), ...more);
+const clusterWith = (settings: object) => parseGood(configured(settings)).cluster;
 
 describe('certificate settings in v1beta2', () => {
   test("kubeadm's configuration has the validity period and the key algorithm", () => {
-    const { cluster } = parseGood(withSettings({ certificateValidityPeriodDays: 90, encryptionAlgorithm: 'ECDSA-P384' }));
+    const cluster = clusterWith({ certificateValidityPeriodDays: 90, encryptionAlgorithm: 'ECDSA-P384' });
     const allocation = {
       host: 'local',
       subnet: '172.30.4.0/24',
@@ -30,24 +30,22 @@ describe('certificate settings in v1beta2', () => {
   });
 
   test('the validity of certificate authorities cannot be changed later', () => {
-    const [before, after] = [SMALL, withSettings({ caCertificateValidityPeriodDays: 7300 })].map((text) => parseGood(text).cluster);
-    expect(after?.pki).toEqual({ validityDays: 7300 });
-    expect(before === undefined || after === undefined ? [] : compareDesired(before, after)).toMatchObject([
+    const after = clusterWith({ caCertificateValidityPeriodDays: 7300 });
+    expect(after.pki).toEqual({ validityDays: 7300 });
+    expect(compareDesired(clusterOf(), after)).toMatchObject([
       { field: expect.stringContaining(`${CONFIGURATION}.caCertificateValidityPeriodDays`), effect: 'immutable' },
     ]);
   });
 
   test("writing out kubeadm's defaults does not change the cluster", () => {
     const defaults = { certificateValidityPeriodDays: 365, caCertificateValidityPeriodDays: 3650 };
-    expect(parseGood(withSettings(defaults)).cluster).toEqual(parseGood(SMALL).cluster);
+    expect(clusterWith(defaults)).toEqual(clusterOf());
   });
 
   test('writing out RSA-2048 replaces no Machine of a cluster that has it as an older default', () => {
-    const [plain, rsa, large] = [
-      SMALL,
-      ...['RSA-2048', 'RSA-4096'].map((encryptionAlgorithm) => withSettings({ encryptionAlgorithm })),
-    ].map((text) => parseGood(text).cluster.controlPlane);
-    if (plain === undefined || rsa === undefined || large === undefined) throw new Error('three manifests make three control planes');
+    const plain = clusterOf().controlPlane;
+    const rsa = clusterWith({ encryptionAlgorithm: 'RSA-2048' }).controlPlane;
+    const large = clusterWith({ encryptionAlgorithm: 'RSA-4096' }).controlPlane;
     expect([plain, rsa].map((controlPlane) => controlPlane.clusterConfiguration.encryptionAlgorithm)).toEqual([undefined, 'RSA-2048']);
     const hashOf = (controlPlane: typeof plain) => controlPlaneTemplate(controlPlane, controlPlane.version).hash;
     expect(hashOf(rsa)).toBe(hashOf(plain));
@@ -65,15 +63,14 @@ describe('certificate settings in v1beta2', () => {
       'encryptionAlgorithm: is not an allowed value; use "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256" or "ECDSA-P384"',
     ],
   ] as const)('refuses the certificate settings %j', ([settings, problem]) => {
-    expect(adviceOf(withSettings(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
+    expect(adviceOf(configured(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
   });
 
   test('refuses a certificatesExpiryDays that is not shorter than the validity of the certificates', () => {
-    const text = withField(withSettings({ certificateValidityPeriodDays: 30 }), {
-      kind: 'KubeadmControlPlane',
-      path: ['spec', 'rollout'],
-      value: { before: { certificatesExpiryDays: 30 } },
-    });
+    const text = configured(
+      { certificateValidityPeriodDays: 30 },
+      set('KubeadmControlPlane', 'spec.rollout.before.certificatesExpiryDays', 30),
+    );
     expect(adviceOf(text)).toEqual([
       'spec.rollout.before.certificatesExpiryDays: certificates are valid for only 30 days, so each new Machine would be replaced at once; use fewer than 30',
     ]);
@@ -84,23 +81,24 @@ describe('image tag of CoreDNS', () => {
   test.for(['1-7', 'latest', 'v1.12', 'v1.12.1-mine'])(
     'refuses the tag %s, because kubeadm cannot read a CoreDNS version from it',
     (imageTag) => {
-      expect(adviceOf(withSettings({ dns: { imageTag } }))).toEqual([
+      expect(adviceOf(configured({ dns: { imageTag } }))).toEqual([
         `${CONFIGURATION}.dns.imageTag: is not a CoreDNS release; kubeadm needs the version in the tag for upgrades; write a tag such as "v1.12.1"`,
       ]);
     },
   );
 
   test('refuses a CoreDNS version that kubeadm does not know yet', () => {
-    expect(adviceOf(withSettings({ dns: { imageTag: 'v1.99.0' } }))).toEqual([
+    expect(adviceOf(configured({ dns: { imageTag: 'v1.99.0' } }))).toEqual([
       expect.stringMatching(/dns\.imageTag: kubeadm v1\.\S+ cannot migrate from this version of CoreDNS/),
     ]);
   });
 
   test('refuses to downgrade CoreDNS in a running cluster', () => {
-    const [older, newer, unset] = [{ dns: { imageTag: 'v1.11.3' } }, { dns: { imageTag: '1.12.0' } }, {}].map(
-      (settings) => parseGood(withSettings(settings)).cluster,
-    );
-    if (older === undefined || newer === undefined || unset === undefined) throw new Error('three manifests make three clusters');
+    const [older, newer, unset] = [
+      clusterWith({ dns: { imageTag: 'v1.11.3' } }),
+      clusterWith({ dns: { imageTag: '1.12.0' } }),
+      clusterOf(),
+    ];
     expect(checkCoreDns(older, newer)).toBeUndefined();
     expect(checkCoreDns(newer, newer)).toBeUndefined();
     expect(checkCoreDns(newer, older)).toMatch(

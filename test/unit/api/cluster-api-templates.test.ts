@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readFixture } from './support/edit-manifest.ts';
+import { readExample, readFixture } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 
 describe('manifests like those that Cluster API publishes for Docker', () => {
@@ -35,17 +35,17 @@ describe('manifests like those that Cluster API publishes for Docker', () => {
 });
 
 describe('manifests in examples/', () => {
-  const FOLDER = new URL('../../../examples/', import.meta.url);
-  const read = (name: string): string => readFileSync(new URL(name, FOLDER), 'utf8');
   // Examples without a Cluster are workloads, not cluster manifests.
-  const examples = readdirSync(FOLDER).filter((name) => name.endsWith('.yaml') && read(name).includes('kind: Cluster\n'));
+  const examples = readdirSync(new URL('../../../examples/', import.meta.url)).filter(
+    (name) => name.endsWith('.yaml') && readExample(name).includes('kind: Cluster\n'),
+  );
 
   test('the main examples exist', () => {
     expect(examples).toEqual(expect.arrayContaining(['demo.yaml', 'ha.yaml', 'node-options.yaml', 'v1beta2.yaml']));
   });
 
   test.for(examples)('the example %s is valid and causes no warnings', (name) => {
-    expect(parseGood(read(name)).warnings).toEqual([]);
+    expect(parseGood(readExample(name)).warnings).toEqual([]);
   });
 
   test.for([
@@ -55,7 +55,7 @@ describe('manifests in examples/', () => {
     ['v1beta2.yaml', 'newer', 1, [2]],
     ['upgrade.yaml', 'upgrade', 3, [2]],
   ] as const)('the example %s describes cluster %s with %i control planes and %j workers', ([file, name, controlPlanes, workers]) => {
-    const { cluster } = parseGood(read(file));
+    const { cluster } = parseGood(readExample(file));
     expect(cluster.name).toBe(name);
     expect(cluster.controlPlane.replicas).toBe(controlPlanes);
     expect(cluster.machineDeployments.map(({ replicas }) => replicas)).toEqual(workers);

@@ -1,17 +1,14 @@
-import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { AUTOSCALER_SETTINGS, GROUP_ANNOTATIONS } from '../../../api/autoscaler.ts';
 import { readAutoscalerFields } from '../../../api/convert/autoscaler.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { cores, gibibytes } from '../../../api/quantity.ts';
 import { usualReplicas } from '../../../api/usual-replicas.ts';
 import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
 import { settingsOf } from '../../../domain/autoscaler/read/settings-of.ts';
 import { parseGood, problemsIn } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { setSpec, writeManifest } from './support/small-manifest.ts';
 
-const autoscaler = (spec: object): string =>
-  `${stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterAutoscaler', metadata: { name: 'demo' }, spec: { clusterName: 'demo', ...spec } })}---\n${writeManifest()}`;
+const autoscaler = (spec: object): string => writeManifest(setSpec('ClusterAutoscaler', spec));
 const { times, shares, counts, switches } = AUTOSCALER_SETTINGS;
 
 /** All settings of the autoscaler, each with its default value. */
@@ -33,43 +30,32 @@ describe('ClusterAutoscaler', () => {
   test('every setting has its expected default', () => {
     const written = { ...usual, prices: {}, priorities: {}, balancingIgnoreLabel: [], startupTaint: [], statusTaint: [] };
     expect(Object.keys(written).toSorted()).toEqual(Object.keys(DEFAULT_SETTINGS).toSorted());
-    // Compares one setting at a time, so that a failure shows each wrong one.
-    for (const [name, [value]] of Object.entries({ ...shares, ...counts })) {
-      expect([name, new Map(Object.entries(DEFAULT_SETTINGS)).get(name)]).toEqual([name, Number(value)]);
-    }
+    for (const [name, [value]] of Object.entries({ ...shares, ...counts })) expect(DEFAULT_SETTINGS).toHaveProperty(name, Number(value));
   });
 
   test('the error for a bare number or a percentage says what to write instead', () => {
-    const read = parseManifest(autoscaler({ scanInterval: 10, scaleDownUtilizationThreshold: '50%' }));
-    expect(read.ok ? [] : read.problems.map(({ expected }) => expected)).toEqual([
+    const problems = problemsIn(autoscaler({ scanInterval: 10, scaleDownUtilizationThreshold: '50%' }));
+    expect(problems.map(({ expected }) => expected)).toEqual([
       'write a duration such as "90s", "10m" or "1h30m"',
       'write a share such as 0.5',
     ]);
   });
 
   test('reads each setting into the cluster', () => {
-    const { cluster } = parseGood(
-      autoscaler({
-        scaleDownUnneededTime: '1m',
-        expander: ['price', 'random'],
-        prices: { 'demo-md': 0.25 },
-        priorities: { '10': ['demo-md$'] },
-        coresTotal: '2:64',
-        memoryTotal: '0:256',
-        scaleDownEnabled: false,
-        startupTaint: ['example.com/starting'],
-      }),
-    );
-    expect(settingsOf(cluster)).toEqual({
-      ...DEFAULT_SETTINGS,
-      scaleDownUnneededTime: 60_000,
+    const asWritten = {
       expander: ['price', 'random'],
       prices: { 'demo-md': 0.25 },
       priorities: { '10': ['demo-md$'] },
-      coresTotal: { min: cores(2), max: cores(64) },
-      memoryTotal: { min: gibibytes(0), max: gibibytes(256) },
       scaleDownEnabled: false,
       startupTaint: ['example.com/starting'],
+    };
+    const { cluster } = parseGood(autoscaler({ ...asWritten, scaleDownUnneededTime: '1m', coresTotal: '2:64', memoryTotal: '0:256' }));
+    expect(settingsOf(cluster)).toEqual({
+      ...DEFAULT_SETTINGS,
+      ...asWritten,
+      scaleDownUnneededTime: 60_000,
+      coresTotal: { min: cores(2), max: cores(64) },
+      memoryTotal: { min: gibibytes(0), max: gibibytes(256) },
     });
   });
 

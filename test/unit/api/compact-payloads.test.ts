@@ -12,10 +12,11 @@ async function encode(value: unknown): Promise<readonly Payload[]> {
 }
 
 test('the payload codec compresses large Temporal payloads, and restores their content', async () => {
-  const [sent] = await encode(machines(20_000));
-  expect(sent?.data?.length).toBeLessThan(JSON.stringify(machines(20_000)).length / 5);
+  const value = machines(20_000);
+  const [sent] = await encode(value);
+  expect(sent?.data?.length).toBeLessThan(JSON.stringify(value).length / 5);
   const [read] = (await codec?.decode(sent === undefined ? [] : [sent])) ?? [];
-  expect(defaultPayloadConverter.fromPayload(read ?? {})).toEqual(machines(20_000));
+  expect(JSON.stringify(defaultPayloadConverter.fromPayload(read ?? {}))).toBe(JSON.stringify(value));
 });
 
 test('the payload codec leaves small Temporal payloads and those of older releases uncompressed', async () => {

@@ -3,21 +3,19 @@ import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
-import { FULL } from './support/edit-manifest.ts';
+import { FULL, replaceOnce } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 
-const compareWith = (find: string, replace: string) => {
-  if (FULL.split(find).length !== 2) throw new Error(`"${find}" does not stand once in the manifest`);
-  return compareDesired(parseGood(FULL).cluster, parseGood(FULL.replace(find, () => replace)).cluster);
-};
+const { cluster } = parseGood(FULL);
 
 const CONTROL_PLANE = 'KubeadmControlPlane/full-cp.spec';
 const CONFIG = `${CONTROL_PLANE}.kubeadmConfigSpec`;
+const KUBEADM = `${CONFIG}.clusterConfiguration`;
+const NETWORK = 'Cluster/full.spec.clusterNetwork';
 const DEPLOYMENT = 'MachineDeployment/full-md';
 
 describe('comparing two specifications of a cluster', () => {
   test('finds no change between equal specifications, whatever the order of their keys', () => {
-    const { cluster } = parseGood(FULL);
     const { podCIDR, serviceCIDR, serviceDomain, apiServerPort } = cluster.network;
     const { name, namespace, metadata, controlPlane, machineDeployments, remediation } = cluster;
     const network = { apiServerPort, serviceDomain, serviceCIDR, podCIDR };
@@ -32,31 +30,10 @@ describe('comparing two specifications of a cluster', () => {
     ['version: v1.34.4', 'version: v1.34.5', `${CONTROL_PLANE}.version`, 'v1.34.4', 'v1.34.5', 'rollout'],
     ['replicas: 4', 'replicas: 0', `${DEPLOYMENT}.spec.replicas`, 4, 0, 'machines'],
     ['version: v1.33.13', 'version: v1.34.4', `${DEPLOYMENT}.spec.template.spec.version`, 'v1.33.13', 'v1.34.4', 'rollout'],
-    [
-      '- 10.200.0.0/16',
-      '- 10.202.0.0/16',
-      'Cluster/full.spec.clusterNetwork.pods.cidrBlocks',
-      '10.200.0.0/16',
-      '10.202.0.0/16',
-      'immutable',
-    ],
-    [
-      '- 10.201.0.0/20',
-      '- 10.202.0.0/20',
-      'Cluster/full.spec.clusterNetwork.services.cidrBlocks',
-      '10.201.0.0/20',
-      '10.202.0.0/20',
-      'immutable',
-    ],
-    [
-      'serviceDomain: full.local',
-      'serviceDomain: a.local',
-      'Cluster/full.spec.clusterNetwork.serviceDomain',
-      'full.local',
-      'a.local',
-      'immutable',
-    ],
-    ['apiServerPort: 7443', 'apiServerPort: 6443', 'Cluster/full.spec.clusterNetwork.apiServerPort', 7443, 6443, 'immutable'],
+    ['- 10.200.0.0/16', '- 10.202.0.0/16', `${NETWORK}.pods.cidrBlocks`, '10.200.0.0/16', '10.202.0.0/16', 'immutable'],
+    ['- 10.201.0.0/20', '- 10.202.0.0/20', `${NETWORK}.services.cidrBlocks`, '10.201.0.0/20', '10.202.0.0/20', 'immutable'],
+    ['serviceDomain: full.local', 'serviceDomain: a.local', `${NETWORK}.serviceDomain`, 'full.local', 'a.local', 'immutable'],
+    ['apiServerPort: 7443', 'apiServerPort: 6443', `${NETWORK}.apiServerPort`, 7443, 6443, 'immutable'],
     ['example.com/team: a', 'example.com/team: b', 'Cluster/full.metadata.labels[example.com/team]', 'a', 'b', 'record'],
     [
       'example.com/part: control-plane',
@@ -66,24 +43,10 @@ describe('comparing two specifications of a cluster', () => {
       'cp',
       'record',
     ],
-    [
-      'audit-log-maxage: "7"',
-      'audit-log-maxage: "8"',
-      `${CONFIG}.clusterConfiguration.apiServer.extraArgs.audit-log-maxage`,
-      '7',
-      '8',
-      'rollout',
-    ],
-    ['imageTag: 3.6.6-0', 'imageTag: 3.6.7-0', `${CONFIG}.clusterConfiguration.etcd.local.imageTag`, '3.6.6-0', '3.6.7-0', 'rollout'],
+    ['audit-log-maxage: "7"', 'audit-log-maxage: "8"', `${KUBEADM}.apiServer.extraArgs.audit-log-maxage`, '7', '8', 'rollout'],
+    ['imageTag: 3.6.6-0', 'imageTag: 3.6.7-0', `${KUBEADM}.etcd.local.imageTag`, '3.6.6-0', '3.6.7-0', 'rollout'],
     ['        taints: []\n', '', `${CONFIG}.joinConfiguration.nodeRegistration.taints`, [], undefined, 'rollout'],
-    [
-      '          - 192.0.2.10\n',
-      '',
-      `${CONFIG}.clusterConfiguration.apiServer.certSANs`,
-      ['api.example.com', '192.0.2.10'],
-      ['api.example.com'],
-      'rollout',
-    ],
+    ['          - 192.0.2.10\n', '', `${KUBEADM}.apiServer.certSANs`, ['api.example.com', '192.0.2.10'], ['api.example.com'], 'rollout'],
     ['- echo before', '- echo earlier', `${CONFIG}.preKubeadmCommands`, ['(hidden)'], ['(hidden)'], 'rollout'],
     [
       'customImage: registry.example.com:5000/slipway/node:v1.34.4',
@@ -94,11 +57,10 @@ describe('comparing two specifications of a cluster', () => {
       'rollout',
     ],
   ])('reports the change from %j to %j', ([find, replace, field, from, to, effect]) => {
-    expect(compareWith(find, replace)).toEqual([{ field, from, to, effect }]);
+    expect(compareDesired(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ field, from, to, effect }]);
   });
 
   test('names a secret that has changed without showing it', () => {
-    const { cluster } = parseGood(FULL);
     const changed = mapSecrets(cluster, (_value, path) => ({ plain: `canary ${path}` }));
     const changes = compareDesired(cluster, changed);
     expect(changes.map(({ field }) => field)).toEqual([
@@ -112,7 +74,6 @@ describe('comparing two specifications of a cluster', () => {
   });
 
   test('matches MachineDeployments by name, not by their order', () => {
-    const { cluster } = parseGood(FULL);
     const [first] = cluster.machineDeployments;
     if (first === undefined) throw new Error('The full manifest has a MachineDeployment');
     const two: DesiredCluster = { ...cluster, machineDeployments: [{ ...first, name: 'a' }, first] };
@@ -123,13 +84,11 @@ describe('comparing two specifications of a cluster', () => {
   });
 
   test('reports another name of the control plane object as a change of an immutable field', () => {
-    const { cluster } = parseGood(FULL);
     const changes = compareDesired(cluster, { ...cluster, controlPlane: { ...cluster.controlPlane, name: 'other' } });
     expect(changes).toEqual([{ field: 'Cluster/full.spec.controlPlaneRef.name', from: 'full-cp', to: 'other', effect: 'immutable' }]);
   });
 
   test('compares a label called "constructor" like any other', () => {
-    const { cluster } = parseGood(FULL);
     const labels = { ...cluster.metadata.labels, constructor: 'x' };
     const next: DesiredCluster = { ...cluster, metadata: { ...cluster.metadata, labels } };
     const field = 'Cluster/full.metadata.labels.constructor';
@@ -137,14 +96,12 @@ describe('comparing two specifications of a cluster', () => {
   });
 
   test('reports a field without a display name by its own name', () => {
-    const { cluster } = parseGood(FULL);
     const newer = { ...cluster, paused: true };
     expect(compareDesired(cluster, newer)).toEqual([{ field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' }]);
   });
 
   test('a change of any single field of the cluster is reported', () => {
-    const { cluster } = parseGood(FULL);
-    const unseen = listLeaves(cluster).filter((path) => compareDesired(cluster, withLeaf(cluster, path)).length === 0);
+    const unseen = listLeaves(cluster).filter((path) => compareDesired(cluster, withLeaf(path)).length === 0);
     expect(unseen).toEqual([]);
   });
 });
@@ -157,7 +114,7 @@ const listLeaves = (value: unknown, path: Path = []): readonly Path[] => {
   return entries.flatMap(([key, inner]) => listLeaves(inner, [...path, key]));
 };
 
-const withLeaf = (cluster: DesiredCluster, path: Path): DesiredCluster => {
+const withLeaf = (path: Path): DesiredCluster => {
   const copy = structuredClone(cluster);
   const parent = path.slice(0, -1).reduce<unknown>((value, part) => Reflect.get(Object(value), part), copy);
   Reflect.set(Object(parent), path.at(-1) ?? '', 'changed');

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { parseGood, problemsOf } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { set, writeManifest } from './support/small-manifest.ts';
 
-const domains = (value: unknown) => ({ kind: 'DockerCluster', path: ['spec', 'failureDomains'], value });
-const chosen = (value: string) => ({ kind: 'MachineDeployment', path: ['spec', 'template', 'spec', 'failureDomain'], value });
+const domains = (value: unknown) => set('DockerCluster', 'spec.failureDomains', value);
+const chosen = (value: string) => set('MachineDeployment', 'spec.template.spec.failureDomain', value);
 
 test('reads failure domains sorted by name, and the one that a MachineDeployment chooses', () => {
   const { cluster } = parseGood(writeManifest(domains({ b: {}, a: { controlPlane: true, attributes: { room: '1' } } }), chosen('b')));

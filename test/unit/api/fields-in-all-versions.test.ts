@@ -5,8 +5,8 @@ import { REMOVED_FIELDS, RENAMED_FIELDS } from '../../../api/validation/renamed-
 import { readFixture } from './support/edit-manifest.ts';
 import { isEverywhere, listFields } from './support/field-examples.ts';
 import { bareCluster, parseFields, parseGood, parseGoodFields, problemsIn } from './support/parse-good.ts';
-import { bare, makeManifest, setAt, type Setting } from './support/small-manifest.ts';
-import { asDevKind, asV1Beta2, readValues, type Fields } from './support/to-v1beta2.ts';
+import { bare, makeManifest, set, withSettings, type Fields, type Setting } from './support/small-manifest.ts';
+import { asDevKind, asV1Beta2, readValues } from './support/to-v1beta2.ts';
 import { howMany, isFull } from '../../how-many.ts';
 
 /** Functions that convert a v1beta1 document with Docker kinds into an equal one in another form. */
@@ -86,21 +86,14 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
   });
 });
 
-/** Returns the document of that kind with the field set. */
-const withField = (documents: readonly Fields[], { kind, path, value }: Setting): readonly Fields[] =>
-  documents
-    .filter((document) => document['kind'] === kind)
-    .map((document) => {
-      const changed = { ...document };
-      setAt(changed, path, value);
-      return changed;
-    });
+/** Sets a field in the document of its kind, and returns the problems of that document alone. */
+const problemsWith = (documents: readonly Fields[], setting: Setting) =>
+  problemsIn(parseFields(documents.filter(({ kind }) => kind === setting.kind).map((document) => withSettings(document, setting))));
 
-const adviceFor = (documents: readonly Fields[], { kind, field }: { readonly kind: string; readonly field: string }): readonly string[] => {
-  return problemsIn(parseFields(withField(documents, { kind, path: field.split('.'), value: 'any' })))
+const adviceFor = (documents: readonly Fields[], kind: string, field: string): readonly string[] =>
+  problemsWith(documents, set(kind, field, 'any'))
     .filter(({ reason }) => reason === 'Unknown field')
     .map(({ expected }) => expected);
-};
 
 const RENAMED = RENAMED_FIELDS.flatMap(({ kinds, v1beta1, v1beta2 }) => kinds.map((kind) => [kind, v1beta1, v1beta2] as const));
 const REMOVED = REMOVED_FIELDS.flatMap(({ kinds, v1beta1, instead }) => kinds.map((kind) => [kind, v1beta1, instead] as const));
@@ -110,19 +103,17 @@ describe('a field of the other API version is refused with its correct name', ()
   const inV1Beta2 = inV1Beta1.map(asV1Beta2);
 
   test.for(RENAMED)('%s: %s is called %s in v1beta2', ([kind, older, newer]) => {
-    expect(adviceFor(inV1Beta1, { kind, field: newer })).toEqual([`in v1beta1 this is ${older}`]);
-    expect(adviceFor(inV1Beta2, { kind, field: older })).toEqual([`in v1beta2 this is ${newer}`]);
+    expect(adviceFor(inV1Beta1, kind, newer)).toEqual([`in v1beta1 this is ${older}`]);
+    expect(adviceFor(inV1Beta2, kind, older)).toEqual([`in v1beta2 this is ${newer}`]);
   });
 
   test.for(REMOVED)('%s: %s does not exist in v1beta2', ([kind, field, instead]) => {
-    expect(adviceFor(inV1Beta2, { kind, field })).toEqual([`${instead}: v1beta2 has no such field`]);
+    expect(adviceFor(inV1Beta2, kind, field)).toEqual([`${instead}: v1beta2 has no such field`]);
   });
 
   test('the error for a moved field names the new places of all its parts', () => {
     const strategy = { type: 'RollingUpdate', rollingUpdate: { deletePolicy: 'Oldest' }, remediation: { maxInFlight: 1 } };
-    expect(
-      problemsIn(parseFields(withField(inV1Beta2, { kind: 'MachineDeployment', path: ['spec', 'strategy'], value: strategy }))),
-    ).toContainEqual(
+    expect(problemsWith(inV1Beta2, set('MachineDeployment', 'spec.strategy', strategy))).toContainEqual(
       expect.objectContaining({
         path: 'spec.strategy',
         expected: 'in v1beta2 this is spec.rollout.strategy, spec.deletion.order and spec.remediation',

@@ -5,14 +5,14 @@ import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { apiVersionsOf, KIND_NAMES, withArticle } from '../../../api/kinds.ts';
 import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
 import { formatPath } from '../../../api/validation/hidden.ts';
-import { EXAMPLES, listFields, readPath, type FieldExample } from './support/field-examples.ts';
-import { bareCluster, parseFields, parseGoodFields, problemsIn } from './support/parse-good.ts';
-import { bare, makeManifest } from './support/small-manifest.ts';
+import { EXAMPLES, listFields, type FieldExample } from './support/field-examples.ts';
+import { bareCluster, clusterOf, parseFields, parseGoodFields, problemsIn } from './support/parse-good.ts';
+import { bare, makeManifest, set, type Fields } from './support/small-manifest.ts';
 import { storedName } from '../../../domain/commands/merge-apply.ts';
 
-const problemsOf = (documents: Parameters<typeof parseFields>[0]) => {
-  return problemsIn(parseFields(documents));
-};
+const CONFIG = 'spec.kubeadmConfigSpec';
+
+const problemsOf = (documents: readonly Fields[]) => problemsIn(parseFields(documents));
 
 const titled = (fields: readonly FieldExample[]) =>
   fields.map((field) => [`${field.kind} ${formatPath(field.path)}: ${JSON.stringify(field.value)}`, field] as const);
@@ -82,7 +82,7 @@ describe('kinds and references', () => {
   });
 
   test.for(EXAMPLES.references)('%s %s must refer to a document of the manifest', ([kind, field, to]) => {
-    const at = (part: string, value: string) => makeManifest({ kind, path: [...readPath(field), part], value });
+    const at = (part: string, value: string) => makeManifest(set(kind, `${field}.${part}`, value));
     const expected = `use ${to.map((name) => `"${name}"`).join(' or ')}`;
     expect(problemsOf(at('kind', 'Other'))).toMatchObject([{ path: `${field}.kind`, expected }]);
     const problems = problemsOf(at('name', 'missing'));
@@ -96,7 +96,7 @@ const withoutMarks = (cluster: DesiredCluster): unknown =>
 
 describe('defaults and limits of manifest fields', () => {
   test.for(EXAMPLES.defaults)('the default of %s %s is %j', ([kind, field, value]) => {
-    const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(field), value }));
+    const cluster = clusterOf(set(kind, field, value));
     expect(withoutMarks(cluster)).toEqual(withoutMarks(bareCluster(kind)));
   });
 
@@ -104,7 +104,7 @@ describe('defaults and limits of manifest fields', () => {
     const fill = (count: number): ReturnType<typeof makeManifest> => {
       const items = Array.from({ length: count }, (_, index): unknown => parse(entry.replaceAll('#', String(index))));
       const value: unknown = field.endsWith('labels') ? Object.assign({}, ...items) : items;
-      return makeManifest({ kind, path: readPath(field), value });
+      return makeManifest(set(kind, field, value));
     };
     expect(problemsOf(fill(most))).toEqual([]);
     expect(problemsOf(fill(most + 1))).toMatchObject([{ path: field, reason: 'Too long' }]);
@@ -113,20 +113,16 @@ describe('defaults and limits of manifest fields', () => {
 
 describe('secret fields, and changes of fields', () => {
   test.for(EXAMPLES.secrets)('treats %s as a secret', ([field, value]) => {
-    const path = ['spec', 'kubeadmConfigSpec', ...readPath(field)];
-    const { cluster } = parseGoodFields(makeManifest({ kind: 'KubeadmControlPlane', path, value }));
+    const cluster = clusterOf(set('KubeadmControlPlane', `${CONFIG}.${field}`, value));
     expect(collectSecrets(cluster)).toEqual([
-      {
-        path: expect.stringContaining(formatPath(readPath(field))),
-        value: { plain: expect.stringContaining('canary') },
-      },
+      { path: expect.stringContaining(field), value: { plain: expect.stringContaining('canary') } },
     ]);
   });
 
   test.for(EXAMPLES.changes)(
     'a change of %s %s is reported with its field and its effect on the cluster',
     ([kind, path, value, field, effect]) => {
-      const { cluster } = parseGoodFields(makeManifest({ kind, path: readPath(path), value }));
+      const cluster = clusterOf(set(kind, path, value));
       expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
       // Released versions have stored overrides under v1beta1's field names, so the stored name must stay that of v1beta1.
       expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
@@ -134,10 +130,9 @@ describe('secret fields, and changes of fields', () => {
   );
 });
 
-const CONFIG = 'spec.kubeadmConfigSpec';
-
 test.for<readonly [kind: string, field: string, value: unknown]>([
   ['Cluster', 'spec.controlPlaneEndpoint', { host: '', port: 0 }],
+  ['Cluster', 'spec.clusterNetwork', { pods: { cidrBlocks: [] }, services: { cidrBlocks: [] } }],
   ['Cluster', 'metadata.creationTimestamp', null],
   ['DockerCluster', 'status', {}],
   ['DockerCluster', 'spec', { loadBalancer: {}, controlPlaneEndpoint: { host: '', port: 0 } }],
@@ -153,7 +148,7 @@ test.for<readonly [kind: string, field: string, value: unknown]>([
   ['MachineDeployment', 'spec.progressDeadlineSeconds', 600],
   ['MachineDeployment', 'spec.minReadySeconds', 0],
 ])('accepts %s %s without a warning if its value %j changes nothing', ([kind, field, value]) => {
-  expect(parseGoodFields(makeManifest({ kind, path: readPath(field), value }))).toEqual({ cluster: bareCluster(kind), warnings: [] });
+  expect(parseGoodFields(makeManifest(set(kind, field, value)))).toEqual({ cluster: bareCluster(kind), warnings: [] });
 });
 
 const repeated = (port: number) => ({
@@ -169,8 +164,8 @@ test("a kubeadm field that repeats a network setting must agree with the Cluster
     serviceDomain: 'own.local',
     apiServerPort: 7443,
   };
-  const network = { kind: 'Cluster', path: ['spec', 'clusterNetwork'], value };
-  const withPort = (port: number) => makeManifest(network, { kind: 'KubeadmControlPlane', path: readPath(CONFIG), value: repeated(port) });
+  const network = set('Cluster', 'spec.clusterNetwork', value);
+  const withPort = (port: number) => makeManifest(network, set('KubeadmControlPlane', CONFIG, repeated(port)));
   expect(parseGoodFields(withPort(7443))).toEqual(parseGoodFields(makeManifest(network)));
   expect(problemsOf(withPort(6443))).toMatchObject([{ path: `${CONFIG}.initConfiguration.localAPIEndpoint.bindPort` }]);
 });

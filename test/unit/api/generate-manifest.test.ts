@@ -61,14 +61,23 @@ describe('generateManifest', () => {
   });
 });
 
+const podNetworkFor = (controlPlaneMachineCount: number, workerMachineCount: number): string =>
+  parseGood(generateManifest({ ...DEMO, controlPlaneMachineCount, workerMachineCount })).cluster.network.podCIDR;
+
 test('the Pod network of a generated manifest has room for a thousand Machines', () => {
-  expect(parseGood(generateManifest({ ...DEMO, controlPlaneMachineCount: 3, workerMachineCount: 997 })).cluster.network.podCIDR).toBe(
-    '10.244.0.0/14',
-  );
-  expect(parseGood(generateManifest({ ...DEMO, controlPlaneMachineCount: 1, workerMachineCount: 254 })).cluster.network.podCIDR).toBe(
-    '192.168.0.0/16',
-  );
+  expect(podNetworkFor(3, 997)).toBe('10.244.0.0/14');
+  expect(podNetworkFor(1, 254)).toBe('192.168.0.0/16');
 });
+
+const refusalOf = (options: Partial<GenerateOptions>): InvalidGenerateOptionsError => {
+  try {
+    generateManifest({ ...DEMO, ...options });
+  } catch (error) {
+    if (error instanceof InvalidGenerateOptionsError) return error;
+    throw error;
+  }
+  throw new Error('The options were accepted');
+};
 
 describe('generating a manifest refuses invalid options', () => {
   test.for<readonly [string, Partial<GenerateOptions>, string]>([
@@ -85,8 +94,7 @@ describe('generating a manifest refuses invalid options', () => {
     ['an invalid endpoint', { infrastructure: 'ssh', controlPlaneEndpoint: { host: 'localhost' } }, 'spec.controlPlaneEndpoint.host'],
     ['an endpoint for a Docker cluster', { controlPlaneEndpoint: { host: '192.0.2.10' } }, 'spec.controlPlaneEndpoint: Forbidden'],
   ])('%s', ([, options, path]) => {
-    expect(() => generateManifest({ ...DEMO, ...options })).toThrow(InvalidGenerateOptionsError);
-    expect(() => generateManifest({ ...DEMO, ...options })).toThrow(path);
+    expect(refusalOf(options).message).toContain(path);
   });
 
   test.for<readonly [Partial<GenerateOptions>, readonly string[]]>([
@@ -98,15 +106,6 @@ describe('generating a manifest refuses invalid options', () => {
       ['metadata.namespace: Invalid value: "Team"', 'spec.replicas: Invalid value: 2', 'spec.replicas: Invalid value: 1001'],
     ],
   ])('reports each invalid option once: %j', ([options, expected]) => {
-    const run = (): unknown => {
-      try {
-        return generateManifest({ ...DEMO, ...options });
-      } catch (error) {
-        return error;
-      }
-    };
-    const error = run();
-    const told = error instanceof InvalidGenerateOptionsError ? error.problems.map(describeProblem) : [];
-    expect(told).toEqual(expected.map((text) => expect.stringContaining(text)));
+    expect(refusalOf(options).problems.map(describeProblem)).toEqual(expected.map((text) => expect.stringContaining(text)));
   });
 });

@@ -1,18 +1,16 @@
 import ssh2 from 'ssh2';
 import { describe, expect, test } from 'vitest';
-import { stringify } from 'yaml';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { secret } from './support/provided-documents.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { writeDocuments, writeManifest, type Fields } from './support/small-manifest.ts';
+import { problemsOf } from './support/parse-good.ts';
 
 const HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g';
 const FINGERPRINT = 'SHA256:EEkf6FxPnv7lcU3g0/76q+lXmrqKogpjNOvILs0u4iY';
 const KEY = ssh2.utils.generateKeyPairSync('ed25519').private;
 const LOCKED = ssh2.utils.generateKeyPairSync('ed25519', { passphrase: 'canary', cipher: 'aes256-ctr', rounds: 1 }).private;
-
-type Fields = Readonly<Record<string, unknown>>;
 
 const pool = (hosts: readonly Fields[], rest: Fields = {}, name = 'rack-a'): Fields => ({
   apiVersion: 'slipway.dev/v1alpha1',
@@ -22,7 +20,7 @@ const pool = (hosts: readonly Fields[], rest: Fields = {}, name = 'rack-a'): Fie
 });
 const keySecret = (name: string, key: string, rest: Fields = { type: 'kubernetes.io/ssh-auth' }): Fields =>
   secret(name, { ...rest, stringData: { 'ssh-privatekey': key } });
-const write = (...documents: readonly Fields[]): string => documents.map((document) => stringify(document)).join('---\n');
+const write = (...documents: readonly Fields[]): string => writeDocuments(documents);
 
 const hostsOf = (text: string) => {
   const result = parseHostPools(text);
@@ -30,45 +28,21 @@ const hostsOf = (text: string) => {
   expect(result.warnings).toEqual([]);
   return result.hosts;
 };
-const problemsOf = (text: string): readonly string[] => {
-  const result = parseHostPools(text, { source: 'hosts.yaml' });
-  return result.ok ? [] : result.problems.map(describeProblem);
-};
+const refusalsOf = (text: string): readonly string[] => problemsOf(parseHostPools(text, { source: 'hosts.yaml' }));
 
 describe('hosts of an SSHHostPool', () => {
   test('a host takes the settings of its pool unless it has its own', () => {
+    const own = { name: 'b', port: 2222, user: 'ann', failureDomain: 'room-1', labels: { disk: 'ssd' } };
+    const hosts = [{ address: '192.0.2.11' }, { ...own, address: 'Node-B.example.com', sshKeySecretRef: { name: 'own' } }];
     const documents = [
-      pool(
-        [
-          { address: '192.0.2.11' },
-          {
-            name: 'b',
-            address: 'Node-B.example.com',
-            port: 2222,
-            user: 'ann',
-            failureDomain: 'room-1',
-            labels: { disk: 'ssd' },
-            sshKeySecretRef: { name: 'own' },
-          },
-        ],
-        { user: 'ubuntu', port: 22022, sshKeySecretRef: { name: 'all' } },
-      ),
+      pool(hosts, { user: 'ubuntu', port: 22022, sshKeySecretRef: { name: 'all' } }),
       keySecret('all', KEY),
       keySecret('own', `\uFEFF${KEY.replaceAll('\n', '\r\n')}`),
     ];
     const privateKey = { plain: `${KEY.trimEnd()}\n` };
     expect(hostsOf(write(...documents))).toEqual([
       { pool: 'rack-a', name: '192.0.2.11', address: '192.0.2.11', port: 22022, user: 'ubuntu', labels: {}, privateKey },
-      {
-        pool: 'rack-a',
-        name: 'b',
-        address: 'node-b.example.com',
-        port: 2222,
-        user: 'ann',
-        failureDomain: 'room-1',
-        labels: { disk: 'ssd' },
-        privateKey,
-      },
+      { pool: 'rack-a', ...own, address: 'node-b.example.com', privateKey },
     ]);
   });
 
@@ -80,23 +54,17 @@ describe('hosts of an SSHHostPool', () => {
 
   test("the pool's power commands get the name and address of each host", () => {
     const power = { on: ['bmc', '-H', '{name}-bmc', 'on'], status: ['bmc', '{address}'] };
-    const [first, second] = hostsOf(
-      write(
-        pool(
-          [
-            { name: 'a', address: '192.0.2.11' },
-            { address: '192.0.2.12', power: { on: ['virsh', 'start', 'b'] } },
-          ],
-          { power },
-        ),
-      ),
-    );
+    const hosts = [
+      { name: 'a', address: '192.0.2.11' },
+      { address: '192.0.2.12', power: { on: ['virsh', 'start', 'b'] } },
+    ];
+    const [first, second] = hostsOf(write(pool(hosts, { power })));
     expect(first?.power).toEqual({ on: ['bmc', '-H', 'a-bmc', 'on'], status: ['bmc', '192.0.2.11'] });
     expect(second?.power).toEqual({ on: ['virsh', 'start', 'b'] });
   });
 
   test('refuses a power command without a program', () => {
-    expect(problemsOf(write(pool([{ address: 'a' }], { power: { on: [] } })))).toEqual([expect.stringContaining('spec.power.on')]);
+    expect(refusalsOf(write(pool([{ address: 'a' }], { power: { on: [] } })))).toEqual([expect.stringContaining('spec.power.on')]);
   });
 
   test.for([
@@ -123,13 +91,13 @@ describe('an SSHHostPool in the manifest of a cluster', () => {
   });
 
   test('is refused if its hosts have addresses of the Pod network', () => {
-    expect(problemsOf(text.replace('address: a', 'address: 192.168.1.11'))).toEqual([
+    expect(refusalsOf(text.replace('address: a', 'address: 192.168.1.11'))).toEqual([
       expect.stringContaining('192.168.1.11, which machines use, is inside the network of Pods 192.168.0.0/16'),
     ]);
   });
 
   test('an error in the cluster is reported once, and no hosts are returned', () => {
-    expect(problemsOf(text.replace('version: v1.34.4', 'version: "1.34.4"'))).toHaveLength(1);
+    expect(refusalsOf(text.replace('version: v1.34.4', 'version: "1.34.4"'))).toHaveLength(1);
   });
 });
 
@@ -173,12 +141,7 @@ test.for<readonly [string, string, RegExp]>([
   ],
   [
     'the same name for two hosts',
-    write(
-      pool([
-        { name: 'x', address: 'a' },
-        { name: 'x', address: 'b' },
-      ]),
-    ),
+    write(pool(['a', 'b'].map((address) => ({ name: 'x', address })))),
     /hosts\[1\]\.name: Duplicate value: "x": another host of the file has this name/,
   ],
   ['a reference to a missing Secret', withKey([]), /sshKeySecretRef\.name: Not found: "all"/],
@@ -211,7 +174,7 @@ test.for<readonly [string, string, RegExp]>([
     /the object is in the namespace team, its SSHHostPool in default/,
   ],
 ])('a host pool manifest with this mistake is refused: %s', ([, text, expected]) => {
-  const problems = problemsOf(text);
+  const problems = refusalsOf(text);
   expect(problems).toEqual([expect.stringMatching(expected)]);
   expect(problems.join()).not.toMatch(/canary|BEGIN (RSA|OPENSSH)/);
 });
@@ -219,7 +182,7 @@ test.for<readonly [string, string, RegExp]>([
 test('an error about a private key never shows any part of it', () => {
   const [, line = ''] = KEY.split('\n');
   for (const wrong of [KEY.replace('BEGIN', 'BEGAN'), KEY.slice(40), line]) {
-    expect(problemsOf(withKey([keySecret('all', wrong)])).join()).not.toContain(line.slice(0, 20));
+    expect(refusalsOf(withKey([keySecret('all', wrong)])).join()).not.toContain(line.slice(0, 20));
   }
 });
 
@@ -250,6 +213,6 @@ describe('the provisioner of an SSHHostPool', () => {
     [{ env: [token, { name: 'REGION' }] }, /env\[1\].*exactly one/s],
     [{ env: [{ ...token, valueFrom: { secretKeyRef: { name: 'cloud', key: 'tokn' } } }] }, /no such key.*token/s],
   ])('refuses %j', (fields, problem) => {
-    expect(problemsOf(withProvisioner(fields))).toEqual([expect.stringMatching(problem)]);
+    expect(refusalsOf(withProvisioner(fields))).toEqual([expect.stringMatching(problem)]);
   });
 });

@@ -1,15 +1,14 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { problemsIn } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
+import { readExample } from './support/edit-manifest.ts';
 
-const example = readFileSync(new URL('../../../examples/in-memory.yaml', import.meta.url), 'utf8');
+const example = readExample('in-memory.yaml');
 
 describe("the simulator's backend inMemory in a manifest", () => {
   test('reads the durations of the example in milliseconds, and leaves out unset ones', () => {
-    const result = parseManifest(example);
-    if (!result.ok) throw new Error(JSON.stringify(result.problems, undefined, 1));
-    const { controlPlane, machineDeployments } = result.cluster;
+    const { cluster, warnings } = parseGood(example);
+    const { controlPlane, machineDeployments } = cluster;
     expect(controlPlane.infrastructure).toEqual({
       extraMounts: [],
       inMemory: {
@@ -20,7 +19,7 @@ describe("the simulator's backend inMemory in a manifest", () => {
       },
     });
     expect(machineDeployments[0]?.infrastructure).toEqual({ extraMounts: [], inMemory: {} });
-    expect(result.warnings).toEqual([]);
+    expect(warnings).toEqual([]);
   });
 
   test('accepts the backend in v1beta1 as well', () => {
@@ -40,6 +39,12 @@ describe("the simulator's backend inMemory in a manifest", () => {
   ])('refuses the example with %j changed to %j, at the field %s', (from, to, path) => {
     expect(example).toContain(from);
     expect(problemsIn(example.replace(from, to)).map((problem) => problem.path)).toContain(path);
+  });
+
+  test('the error for a field in a section that allows no fields advises leaving it out', () => {
+    expect(problemsIn(example.replace('inMemory: {} #', 'inMemory: {failureDomains: [a]} #'))).toMatchObject([
+      { path: 'spec.backend.inMemory.failureDomains', expected: 'leave it out: nothing can be set here' },
+    ]);
   });
 
   test('refuses simulated and Docker machines in one cluster, and says what to do', () => {

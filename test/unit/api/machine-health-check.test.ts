@@ -1,26 +1,24 @@
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import type { HealthCheckedOwner } from '../../../api/remediation.ts';
-import { parseGood, problemsIn } from './support/parse-good.ts';
-import { bare, writeManifest, type Setting } from './support/small-manifest.ts';
+import { clusterOf, parseGood, problemsIn } from './support/parse-good.ts';
+import { bare, set, writeManifest } from './support/small-manifest.ts';
 import { toV1Beta2 } from './support/to-v1beta2.ts';
 
-const set = (path: string, value: unknown): Setting => ({ kind: 'MachineHealthCheck', path: path.split('.'), value });
-const checksOf = (...settings: readonly Setting[]) =>
-  parseGood(writeManifest(bare('MachineHealthCheck'), ...settings)).cluster.remediation?.healthChecks;
+const check = (field: string, value: unknown) => set('MachineHealthCheck', field, value);
 const controlPlane: HealthCheckedOwner = { role: 'control-plane', name: 'demo-cp' };
 const workers: HealthCheckedOwner = { role: 'worker', name: 'demo-md' };
 
 describe('MachineHealthCheck', () => {
   test('gives the same health check in v1beta1 and v1beta2', () => {
     const text = writeManifest(
-      set('spec.unhealthyConditions', [
+      check('spec.unhealthyConditions', [
         { type: 'Ready', status: 'Unknown', timeout: '5m' },
         { type: 'KernelDeadlock', status: 'True', timeout: '0s' },
       ]),
-      set('spec.nodeStartupTimeout', '0s'),
-      set('spec.maxUnhealthy', '100%'),
-      set('spec.unhealthyRange', '[0-3]'),
+      check('spec.nodeStartupTimeout', '0s'),
+      check('spec.maxUnhealthy', '100%'),
+      check('spec.unhealthyRange', '[0-3]'),
     );
     for (const form of [text, toV1Beta2(text)]) {
       expect(parseGood(form).cluster.remediation).toEqual({
@@ -56,8 +54,8 @@ describe('MachineHealthCheck', () => {
       [controlPlane],
     ],
   ])('the selector %j selects the owners of Machines with these labels', ([selector, owners]) => {
-    const labelled: Setting = { kind: 'MachineDeployment', path: ['spec', 'template', 'metadata', 'labels'], value: { pool: 'a' } };
-    expect(checksOf(labelled, set('spec.selector', selector))?.[0]?.owners).toEqual(owners);
+    const labelled = set('MachineDeployment', 'spec.template.metadata.labels', { pool: 'a' });
+    expect(clusterOf(labelled, check('spec.selector', selector)).remediation?.healthChecks?.[0]?.owners).toEqual(owners);
   });
 
   test.for<readonly [selector: object, path: string, expected: string]>([
@@ -77,19 +75,19 @@ describe('MachineHealthCheck', () => {
       'write matchLabels, such as cluster.x-k8s.io/deployment-name and the name of a MachineDeployment',
     ],
   ])('refuses the selector %j, because it selects no Machines', ([selector, path, expected]) => {
-    expect(problemsIn(writeManifest(set('spec.selector', selector)))).toMatchObject([{ path, expected }]);
+    expect(problemsIn(writeManifest(check('spec.selector', selector)))).toMatchObject([{ path, expected }]);
   });
 
   test('an invalid label of a template causes no second error about the selector', () => {
-    const labels: Setting = { kind: 'MachineDeployment', path: ['spec', 'template', 'metadata', 'labels'], value: { pool: 'a b' } };
-    expect(problemsIn(writeManifest(labels, set('spec.selector', { matchLabels: { pool: 'a' } })))).toMatchObject([
+    const labels = set('MachineDeployment', 'spec.template.metadata.labels', { pool: 'a b' });
+    expect(problemsIn(writeManifest(labels, check('spec.selector', { matchLabels: { pool: 'a' } })))).toMatchObject([
       { kind: 'MachineDeployment' },
     ]);
   });
 
   test('a paused MachineHealthCheck is ignored', () => {
-    const { cluster, warnings } = parseGood(writeManifest(set('metadata.annotations', { 'cluster.x-k8s.io/paused': '' })));
-    expect({ cluster, warnings }).toEqual({ cluster: parseGood(writeManifest()).cluster, warnings: [] });
+    const { cluster, warnings } = parseGood(writeManifest(check('metadata.annotations', { 'cluster.x-k8s.io/paused': '' })));
+    expect({ cluster, warnings }).toEqual({ cluster: clusterOf(), warnings: [] });
   });
 
   test('several health checks may watch the same Machines, in any order', () => {
@@ -104,12 +102,11 @@ describe('MachineHealthCheck', () => {
   });
 
   test('adding, changing or removing a health check replaces no Machine', () => {
-    const [none, some, other] = [
-      [],
-      [bare('MachineHealthCheck')],
-      [set('spec.unhealthyRange', '[1-3]'), set('spec.selector', { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } })],
-    ].map((settings) => parseGood(writeManifest(...settings)).cluster);
-    if (none === undefined || some === undefined || other === undefined) throw new Error('three manifests');
+    const [none, some] = [clusterOf(), clusterOf(bare('MachineHealthCheck'))];
+    const other = clusterOf(
+      check('spec.unhealthyRange', '[1-3]'),
+      check('spec.selector', { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } }),
+    );
     const owners = ['KubeadmControlPlane/demo-cp', 'MachineDeployment/demo-md'];
     expect(compareDesired(none, some)).toEqual([
       { field: 'MachineHealthCheck/demo-check', from: undefined, to: { owners, unhealthyNodeConditions: [] }, effect: 'record' },

@@ -1,34 +1,43 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
 import { makeManifestSchema, printManifestSchema } from '../../../api/generate/manifest-schema.ts';
-import { FULL, FULL_V1BETA2, readFixture } from './support/edit-manifest.ts';
+import { FULL, readExample, readFixture } from './support/edit-manifest.ts';
 import { isEverywhere, listFields } from './support/field-examples.ts';
-import { writeManifest } from './support/small-manifest.ts';
-import { toV1Beta2, withField } from './support/to-v1beta2.ts';
+import { makeManifest, set, withSettings, type Fields, type Setting } from './support/small-manifest.ts';
+import { asDevKind, asV1Beta2, readValues } from './support/to-v1beta2.ts';
 
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 
 // Only editors use the keyword doNotSuggest, so the validator must accept it.
-const ajv = new Ajv({ strict: true, strictRequired: false, allowUnionTypes: true, allErrors: true }).addVocabulary(['doNotSuggest']);
-const check = ajv.compile(makeManifestSchema());
+const ajv = new Ajv({
+  strict: true,
+  strictRequired: false,
+  allowUnionTypes: true,
+  allErrors: true,
+  code: { optimize: false },
+  inlineRefs: false,
+}).addVocabulary(['doNotSuggest']);
+const schema = makeManifestSchema();
+const check = ajv.compile(schema);
 
 /** Returns the JSON Schema errors that an editor would underline in a manifest, each with its path. */
-const findWrong = (text: string): readonly string[] =>
-  parseAllDocuments(text)
-    .map((document): unknown => document.toJS())
-    .filter((value) => value !== null)
-    .flatMap((value) => {
-      check(value);
-      return (check.errors ?? [])
-        .filter(({ keyword }) => !['if', 'anyOf', 'allOf'].includes(keyword))
-        .map(({ instancePath, keyword, params }) => `${instancePath.slice(1)} ${keyword} ${JSON.stringify(params)}`);
-    });
+const findWrong = (documents: readonly Fields[]): readonly string[] =>
+  documents.flatMap((document) => {
+    check(document);
+    return (check.errors ?? [])
+      .filter(({ keyword }) => !['if', 'anyOf', 'allOf'].includes(keyword))
+      .map(({ instancePath, keyword, params }) => `${instancePath.slice(1)} ${keyword} ${JSON.stringify(params)}`);
+  });
+
+const findWrongWith = (documents: readonly Fields[], setting: Setting): readonly string[] =>
+  findWrong(documents.map((document) => withSettings(document, setting)));
+
+const asNewest = (document: Fields): Fields => asDevKind(asV1Beta2(document));
 
 test('the published JSON schema of manifests equals the generated one, and each description is a string', () => {
   const printed: unknown = JSON.parse(printManifestSchema());
-  expect(printed).toEqual(makeManifestSchema());
+  expect(printed).toEqual(schema);
   expect(JSON.stringify(printed)).not.toContain('__schema');
   // Leaves out the names of fields, because OpenStack's kinds have fields called "description".
   const keywords = JSON.stringify(printed, (key, value: object) =>
@@ -40,17 +49,12 @@ test('the published JSON schema of manifests equals the generated one, and each 
 describe('the JSON schema accepts valid manifests', () => {
   const examples = readdirSync(EXAMPLES)
     .filter((name) => name.endsWith('.yaml'))
-    .map((name) => [name, readFileSync(new URL(name, EXAMPLES), 'utf8')] as const)
+    .map((name) => [name, readExample(name)] as const)
     .filter(([, text]) => text.includes('kind: Cluster\n'));
-  const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml'].map((name) => [name, readFixture(name)] as const);
+  const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml', 'full.yaml', 'full-v1beta2.yaml'];
 
-  test.for([
-    ...examples,
-    ...fixtures,
-    ['the full manifest in v1beta1', FULL] as const,
-    ['the full manifest in v1beta2', FULL_V1BETA2] as const,
-  ])('%s', ([, text]) => {
-    expect(findWrong(text)).toEqual([]);
+  test.for([...examples, ...fixtures.map((name) => [name, readFixture(name)] as const)])('%s', ([, text]) => {
+    expect(findWrong(readValues(text))).toEqual([]);
   });
 
   const fields = [...listFields('honoured'), ...listFields('agrees')];
@@ -58,125 +62,96 @@ describe('the JSON schema accepts valid manifests', () => {
     '%s',
     ([, field]) => {
       // fields.test.ts and fields-in-all-versions.test.ts show that these manifests are valid.
-      const text = writeManifest(field);
-      expect([text, ...(isEverywhere(field) ? [toV1Beta2(text, { isDev: true })] : [])].flatMap(findWrong)).toEqual([]);
+      const documents = makeManifest(field);
+      expect(findWrong([...documents, ...(isEverywhere(field) ? documents.map(asNewest) : [])])).toEqual([]);
     },
   );
 
   test('null in an optional field, while a required field may not be null', () => {
-    expect(findWrong(withField(FULL, { kind: 'MachineDeployment', path: ['spec', 'replicas'], value: null }))).toEqual([]);
-    expect(findWrong(withField(FULL, { kind: 'KubeadmControlPlane', path: ['spec', 'version'], value: null }))).not.toEqual([]);
+    expect(findWrongWith(readValues(FULL), set('MachineDeployment', 'spec.replicas', null))).toEqual([]);
+    expect(findWrongWith(readValues(FULL), set('KubeadmControlPlane', 'spec.version', null))).not.toEqual([]);
   });
 });
 
-type Mistake = { readonly kind: string; readonly path: string; readonly value: unknown; readonly wrong: string };
+type Mistake = readonly [what: string, setting: Setting, wrong: string];
 
-const OLDER = writeManifest();
-const NEWER = toV1Beta2(OLDER, { isDev: true });
+const OLDER = makeManifest();
+const NEWER = OLDER.map(asNewest);
 
-const spoil = (text: string, { kind, path, value }: Mistake): readonly string[] =>
-  findWrong(withField(text, { kind, path: path.split('.'), value }));
+const IN_BOTH: readonly Mistake[] = [
+  [
+    'a field that is not there',
+    set('Cluster', 'spec.clusterNetworks', {}),
+    'spec additionalProperties {"additionalProperty":"clusterNetworks"}',
+  ],
+  ['a number in quotes', set('MachineDeployment', 'spec.replicas', '3'), 'spec/replicas type {"type":["integer","null"]}'],
+  ['an even control plane', set('KubeadmControlPlane', 'spec.replicas', 2), 'spec/replicas enum {"allowedValues":[1,3,5,7,null]}'],
+  [
+    'a version without "v"',
+    set('KubeadmControlPlane', 'spec.version', '1.34.4'),
+    `spec/version pattern ${JSON.stringify({ pattern: String.raw`^v\d+\.\d+\.\d+` })}`,
+  ],
+  [
+    'a ClusterClass',
+    set('Cluster', 'spec.topology', { classRef: { name: 'quick-start' } }),
+    'spec/topology/classRef/name enum {"allowedValues":[null,"",0,false]}',
+  ],
+  [
+    'another provider',
+    set('Cluster', 'spec.infrastructureRef.kind', 'AWSCluster'),
+    'spec/infrastructureRef/kind enum {"allowedValues":["DockerCluster","DevCluster","SSHCluster","OpenStackCluster"]}',
+  ],
+  ['a reference to nothing', set('Cluster', 'spec.controlPlaneRef', {}), 'spec/controlPlaneRef required {"missingProperty":"name"}'],
+  [
+    'another effect of a taint',
+    set('KubeadmConfigTemplate', 'spec.template.spec.joinConfiguration.nodeRegistration.taints', [{ key: 'a', effect: 'No' }]),
+    'spec/template/spec/joinConfiguration/nodeRegistration/taints/0/effect enum {"allowedValues":["NoSchedule","PreferNoSchedule","NoExecute"]}',
+  ],
+];
 
-const IN_BOTH: Readonly<Record<string, Mistake>> = {
-  'a field that is not there': {
-    kind: 'Cluster',
-    path: 'spec.clusterNetworks',
-    value: {},
-    wrong: 'spec additionalProperties {"additionalProperty":"clusterNetworks"}',
-  },
-  'a number in quotes': {
-    kind: 'MachineDeployment',
-    path: 'spec.replicas',
-    value: '3',
-    wrong: 'spec/replicas type {"type":["integer","null"]}',
-  },
-  'an even control plane': {
-    kind: 'KubeadmControlPlane',
-    path: 'spec.replicas',
-    value: 2,
-    wrong: 'spec/replicas enum {"allowedValues":[1,3,5,7,null]}',
-  },
-  'a version without "v"': {
-    kind: 'KubeadmControlPlane',
-    path: 'spec.version',
-    value: '1.34.4',
-    wrong: `spec/version pattern ${JSON.stringify({ pattern: String.raw`^v\d+\.\d+\.\d+` })}`,
-  },
-  'a ClusterClass': {
-    kind: 'Cluster',
-    path: 'spec.topology',
-    value: { classRef: { name: 'quick-start' } },
-    wrong: 'spec/topology/classRef/name enum {"allowedValues":[null,"",0,false]}',
-  },
-  'another provider': {
-    kind: 'Cluster',
-    path: 'spec.infrastructureRef.kind',
-    value: 'AWSCluster',
-    wrong: 'spec/infrastructureRef/kind enum {"allowedValues":["DockerCluster","DevCluster","SSHCluster","OpenStackCluster"]}',
-  },
-  'a reference to nothing': {
-    kind: 'Cluster',
-    path: 'spec.controlPlaneRef',
-    value: {},
-    wrong: 'spec/controlPlaneRef required {"missingProperty":"name"}',
-  },
-  'another effect of a taint': {
-    kind: 'KubeadmConfigTemplate',
-    path: 'spec.template.spec.joinConfiguration.nodeRegistration.taints',
-    value: [{ key: 'a', effect: 'No' }],
-    wrong:
-      'spec/template/spec/joinConfiguration/nodeRegistration/taints/0/effect enum {"allowedValues":["NoSchedule","PreferNoSchedule","NoExecute"]}',
-  },
-};
-
-const OF_THE_OTHER_VERSION: Readonly<Record<string, Mistake & { readonly text: string }>> = {
-  'a map of arguments in v1beta2': {
-    text: NEWER,
-    kind: 'KubeadmControlPlane',
-    path: 'spec.kubeadmConfigSpec.clusterConfiguration.scheduler.extraArgs',
-    value: { v: '2' },
-    wrong: 'spec/kubeadmConfigSpec/clusterConfiguration/scheduler/extraArgs type {"type":["array","null"]}',
-  },
-  'a strategy in v1beta2': {
-    text: NEWER,
-    kind: 'MachineDeployment',
-    path: 'spec.strategy',
-    value: { type: 'RollingUpdate' },
-    wrong: 'spec additionalProperties {"additionalProperty":"strategy"}',
-  },
-  'a rollout in v1beta1': {
-    text: OLDER,
-    kind: 'MachineDeployment',
-    path: 'spec.rollout',
-    value: {},
-    wrong: 'spec additionalProperties {"additionalProperty":"rollout"}',
-  },
-  'a group in v1beta1': {
-    text: OLDER,
-    kind: 'Cluster',
-    path: 'spec.controlPlaneRef.apiGroup',
-    value: 'controlplane.cluster.x-k8s.io',
-    wrong: 'spec/controlPlaneRef additionalProperties {"additionalProperty":"apiGroup"}',
-  },
-  'a version that is no longer served': {
-    text: OLDER,
-    kind: 'Cluster',
-    path: 'apiVersion',
-    value: 'cluster.x-k8s.io/v1alpha4',
-    wrong: 'apiVersion enum {"allowedValues":["cluster.x-k8s.io/v1beta2","cluster.x-k8s.io/v1beta1"]}',
-  },
-};
+const OF_THE_OTHER_VERSION: readonly (readonly [...Mistake, documents: readonly Fields[]])[] = [
+  [
+    'a map of arguments in v1beta2',
+    set('KubeadmControlPlane', 'spec.kubeadmConfigSpec.clusterConfiguration.scheduler.extraArgs', { v: '2' }),
+    'spec/kubeadmConfigSpec/clusterConfiguration/scheduler/extraArgs type {"type":["array","null"]}',
+    NEWER,
+  ],
+  [
+    'a strategy in v1beta2',
+    set('MachineDeployment', 'spec.strategy', { type: 'RollingUpdate' }),
+    'spec additionalProperties {"additionalProperty":"strategy"}',
+    NEWER,
+  ],
+  [
+    'a rollout in v1beta1',
+    set('MachineDeployment', 'spec.rollout', {}),
+    'spec additionalProperties {"additionalProperty":"rollout"}',
+    OLDER,
+  ],
+  [
+    'a group in v1beta1',
+    set('Cluster', 'spec.controlPlaneRef.apiGroup', 'controlplane.cluster.x-k8s.io'),
+    'spec/controlPlaneRef additionalProperties {"additionalProperty":"apiGroup"}',
+    OLDER,
+  ],
+  [
+    'a version that is no longer served',
+    set('Cluster', 'apiVersion', 'cluster.x-k8s.io/v1alpha4'),
+    'apiVersion enum {"allowedValues":["cluster.x-k8s.io/v1beta2","cluster.x-k8s.io/v1beta1"]}',
+    OLDER,
+  ],
+];
 
 const wrongInRule = (rule: object): readonly string[] =>
-  findWrong(writeManifest({ kind: 'RemediationPolicy', path: ['spec', 'rules'], value: [{ signal: 'Own', ...rule }] }));
+  findWrong(makeManifest(set('RemediationPolicy', 'spec.rules', [{ signal: 'Own', ...rule }])));
 
 describe('the JSON schema finds common mistakes', () => {
-  test.for(Object.entries(IN_BOTH))('%s', ([, mistake]) => {
-    for (const text of [OLDER, NEWER]) expect(spoil(text, mistake)).toContainEqual(mistake.wrong);
+  test.for(IN_BOTH)('%s', ([, setting, wrong]) => {
+    for (const documents of [OLDER, NEWER]) expect(findWrongWith(documents, setting)).toContainEqual(wrong);
   });
 
-  test.for(Object.entries(OF_THE_OTHER_VERSION))('%s', ([, { text, ...mistake }]) => {
-    expect(spoil(text, mistake)).toContainEqual(mistake.wrong);
+  test.for(OF_THE_OTHER_VERSION)('%s', ([, setting, wrong, documents]) => {
+    expect(findWrongWith(documents, setting)).toContainEqual(wrong);
   });
 
   test('a rule of a RemediationPolicy without an action', () => {
@@ -185,7 +160,7 @@ describe('the JSON schema finds common mistakes', () => {
   });
 
   test('an unknown kind, and a missing kind', () => {
-    expect(findWrong('apiVersion: cluster.x-k8s.io/v1beta2\nkind: MachinePool\n')).toEqual([expect.stringContaining('kind enum')]);
-    expect(findWrong('apiVersion: cluster.x-k8s.io/v1beta2\n')).toEqual([' required {"missingProperty":"kind"}']);
+    expect(findWrong([{ apiVersion: 'cluster.x-k8s.io/v1beta2', kind: 'MachinePool' }])).toEqual([expect.stringContaining('kind enum')]);
+    expect(findWrong([{ apiVersion: 'cluster.x-k8s.io/v1beta2' }])).toEqual([' required {"missingProperty":"kind"}']);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeGroup } from '../../../api/node-group.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { set, writeManifest } from './support/small-manifest.ts';
+import { problemsIn } from './support/parse-good.ts';
 
 const sizes = (min: string, max: string) => ({
   'cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size': min,
@@ -101,11 +101,8 @@ describe('an autoscaler annotation without the required number, quantity or dura
     [`${option}maxnodestartuptime`, '-1m', 'write a duration such as "10m"'],
   ])('is refused in a manifest: %s: "%s"', (annotation, value, expected) => {
     const annotations = { ...sizes('0', '3'), [annotation]: value };
-    const manifest = writeManifest({ kind: 'MachineDeployment', path: ['metadata', 'annotations'], value: annotations });
-    const read = parseManifest(manifest);
-    expect(read.ok ? [] : read.problems.map(({ path, expected: advice }) => [path.includes(annotation), advice])).toEqual([
-      [true, expected],
-    ]);
+    const problems = problemsIn(writeManifest(set('MachineDeployment', 'metadata.annotations', annotations)));
+    expect(problems).toMatchObject([{ path: expect.stringContaining(annotation), expected }]);
   });
 
   test.each([sizes('3x', '5'), sizes('1', '5x')])(

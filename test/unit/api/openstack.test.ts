@@ -1,12 +1,12 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { openStackParametersSchema } from '../../../api/openstack-parameters.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { adviceOf, problemsOf } from './support/parse-good.ts';
+import { readExample } from './support/edit-manifest.ts';
 
-const example = readFileSync(new URL('../../../examples/openstack.yaml', import.meta.url), 'utf8');
+const example = readExample('openstack.yaml');
 const identityRef = { name: 'openstack-credentials', cloudName: 'openstack' };
 
 type Changes = {

@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { readSigningKey } from '../../../api/read/openpgp-key.ts';
 import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
+import { problemsOf } from './support/parse-good.ts';
 
 /** A signing key as gpg exports it. */
 const KEY = readFileSync(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8');
@@ -38,14 +39,7 @@ test('a host pool can name the package repository of its hosts', () => {
 
 test.for<readonly [string, (key: string) => string]>([
   ['with Windows line ends', (key) => `\uFEFF${key.replaceAll('\n', '\r\n')}`],
-  [
-    'copied from an apt source file',
-    (key) =>
-      key
-        .split('\n')
-        .map((line) => ` ${line || '.'}`)
-        .join('\n'),
-  ],
+  ['copied from an apt source file', (key) => key.replaceAll(/^$/gm, '.').replaceAll(/^/gm, ' ')],
   ['with a comment', (key) => key.replace('\n\n', '\nComment: Lab: packages\nVersion: GnuPG v2\n\n')],
   ['without its checksum', (key) => key.replace(/^=.*\n/m, '')],
   ['after a text that describes it', (key) => `The key of the lab:\n\n${key}`],
@@ -95,8 +89,7 @@ test.for<readonly [string, unknown, RegExp]>([
     /is not a whole OpenPGP public key; .*one block, also for several keys/,
   ],
 ])('refuses a package repository with %s', ([, repository, expected]) => {
-  const result = parse(repository);
-  const problems = result.ok ? [] : result.problems.map(describeProblem);
+  const problems = problemsOf(parse(repository));
   expect(problems).toEqual([expect.stringMatching(expected)]);
   expect(problems.join()).not.toMatch(/canary|BEGIN PGP/);
 });

@@ -1,18 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood, problemsIn } from './support/parse-good.ts';
+import { readValues } from './support/to-v1beta2.ts';
 
-const withoutLines = (text: string, pattern: RegExp): string =>
-  text
-    .split('\n')
-    .filter((line) => !pattern.test(line))
-    .join('\n');
-
-const OBJECTS = parseAllDocuments(FULL).map((document): Readonly<Record<string, unknown>> => document.toJS());
+const OBJECTS = readValues(FULL);
+const { cluster: WHOLE } = parseGood(FULL);
 
 describe('a manifest that sets every field', () => {
   test('gives the cluster that it describes, without warnings', async () => {
@@ -24,7 +19,7 @@ describe('a manifest that sets every field', () => {
   test('gives the same cluster in any order of its documents', () => {
     const documents = FULL.split('---\n');
     const reversed = documents.toReversed().join('\n---\n');
-    expect(parseGood(reversed).cluster).toEqual(parseGood(FULL).cluster);
+    expect(parseGood(reversed).cluster).toEqual(WHOLE);
   });
 
   test.for([
@@ -45,7 +40,7 @@ describe('a manifest that sets every field', () => {
       }),
     ],
   ])('gives the same cluster with %s', ([, text = '']) => {
-    expect(parseGood(text).cluster).toEqual(parseGood(FULL).cluster);
+    expect(parseGood(text).cluster).toEqual(WHOLE);
   });
 
   test('lists MachineDeployments sorted by name', () => {
@@ -58,10 +53,9 @@ describe('a manifest that sets every field', () => {
 });
 
 describe('manifest fields that are left out', () => {
-  const MINIMAL = withoutLines(
-    FULL.replaceAll('namespace: team-a', 'namespace:').replace(/ {2}clusterNetwork:[\s\S]*?(?= {2}controlPlaneRef)/, ''),
-    /replicas:/,
-  );
+  const MINIMAL = FULL.replaceAll('namespace: team-a', 'namespace:')
+    .replace(/ {2}clusterNetwork:[\s\S]*?(?= {2}controlPlaneRef)/, '')
+    .replaceAll(/^.*replicas:.*\n/gm, '');
 
   test('omitted fields have the defaults of Cluster API and kubeadm', () => {
     const { cluster } = parseGood(MINIMAL);
@@ -82,7 +76,7 @@ describe('manifest fields that are left out', () => {
   });
 
   test('omitted taints give the default taint, an empty list gives none', () => {
-    const { controlPlane } = parseGood(FULL).cluster;
+    const { controlPlane } = WHOLE;
     expect(controlPlane.initNodeRegistration).not.toHaveProperty('taints');
     expect(controlPlane.joinNodeRegistration.taints).toEqual([]);
   });
@@ -126,7 +120,7 @@ describe('errors of a whole manifest', () => {
 
   test('reports at most 200 errors', () => {
     const labels = Array.from({ length: 1000 }, (_, index) => `    -${index}: a`).join('\n');
-    const problems = problemsIn(parseManifest(FULL.replace('    example.com/team: a', labels)));
+    const problems = problemsIn(FULL.replace('    example.com/team: a', labels));
     expect(problems).toHaveLength(200);
     expect(problems.at(-1)).toMatchObject({ message: '801 more problems are not listed', path: '' });
   });
@@ -143,9 +137,10 @@ describe('errors of a whole manifest', () => {
   });
 
   test('a broken document does not hide errors in the others', () => {
-    const text = FULL.replace('replicas: 3', 'replicas: 2')
-
-      .replace('kind: DockerCluster\nmetadata:\n', 'kind: DockerCluster\nmetadata: [\n');
+    const text = FULL.replace('replicas: 3', 'replicas: 2').replace(
+      'kind: DockerCluster\nmetadata:\n',
+      'kind: DockerCluster\nmetadata: [\n',
+    );
     const found = problemsIn(text).map(({ reason, path }) => [reason, path]);
     expect(found).toContainEqual(['Invalid value', 'spec.replicas']);
     expect(found.map(([reason]) => reason)).toContain('Syntax error');

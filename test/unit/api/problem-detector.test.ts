@@ -1,11 +1,9 @@
-import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { parseGood, problemsIn } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { setSpec, writeManifest } from './support/small-manifest.ts';
 
-const policy = (nodeProblemDetector: unknown): string =>
-  `${stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name: 'demo' }, spec: { clusterName: 'demo', nodeProblemDetector } })}---\n${writeManifest()}`;
+const policy = (nodeProblemDetector: unknown): string => writeManifest(setSpec('RemediationPolicy', { nodeProblemDetector }));
 
 /** A monitor as in node-problem-detector's own configuration files. */
 const log = {
@@ -43,8 +41,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
   });
 
   test('adding node-problem-detector changes existing Machines in place', () => {
-    const [without, having] = [undefined, {}].map((detector) => parseGood(policy(detector)).cluster);
-    expect(without === undefined || having === undefined ? [] : compareDesired(without, having)).toEqual([
+    expect(compareDesired(parseGood(policy(undefined)).cluster, parseGood(policy({})).cluster)).toEqual([
       { field: 'RemediationPolicy(Cluster/demo).spec.nodeProblemDetector', from: undefined, to: { monitors: [] }, effect: 'nodes' },
     ]);
   });

@@ -1,16 +1,16 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   createCertificateAuthority,
   createServiceAccountKeys,
   type CertificateAndKey,
 } from '../../../activities/pki/certificate-authority.ts';
 import { signClientCertificate } from '../../../activities/pki/client-certificate.ts';
-import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
-import { parseGood } from './support/parse-good.ts';
+import { parseGood, problemsOf } from './support/parse-good.ts';
 import { secret, writeWith } from './support/provided-documents.ts';
+import type { Fields } from './support/small-manifest.ts';
 
 const DAY = 24 * 3600 * 1000;
 const now = Date.now();
@@ -21,18 +21,11 @@ const rsa = (modulusLength: number) =>
     publicKeyEncoding: { type: 'spki', format: 'pem' },
   });
 
-let ca: CertificateAndKey;
-let other: CertificateAndKey;
-let expired: CertificateAndKey;
-let leaf: CertificateAndKey;
 const serviceAccount = createServiceAccountKeys();
-
-beforeAll(async () => {
-  ca = await createCertificateAuthority({ commonName: 'mine', now });
-  other = await createCertificateAuthority({ commonName: 'other', now });
-  expired = await createCertificateAuthority({ commonName: 'old', now: now - 11 * 366 * DAY });
-  leaf = await signClientCertificate({ ca, commonName: 'leaf', organizations: [], now, notAfter: now + DAY });
-});
+const ca = await createCertificateAuthority({ commonName: 'mine', now });
+const other = await createCertificateAuthority({ commonName: 'other', now });
+const expired = await createCertificateAuthority({ commonName: 'old', now: now - 11 * 366 * DAY });
+const leaf = await signClientCertificate({ ca, commonName: 'leaf', organizations: [], now, notAfter: now + DAY });
 
 type Pair = readonly [certificate: string, key: string];
 const pairOf = ({ certificatePem, privateKeyPem }: CertificateAndKey): Pair => [certificatePem, privateKeyPem];
@@ -85,68 +78,59 @@ describe('certificates that the user provides', () => {
     expect(parseGood(writeWith([certificates('sa', curve)])).cluster.pki).toHaveProperty('sa');
   });
 
-  test.for<readonly [string, () => readonly object[], RegExp]>([
+  test.for<readonly [string, Fields, RegExp]>([
     [
       'without their key',
-      () => [secret('demo-ca', { stringData: { 'tls.crt': ca.certificatePem } })],
+      secret('demo-ca', { stringData: { 'tls.crt': ca.certificatePem } }),
       /data\[tls\.key\]: Required value.*is missing: Slipway needs it to sign the machines' certificates/,
     ],
-    [
-      'without the certificate',
-      () => [secret('demo-ca', { stringData: { 'tls.key': ca.privateKeyPem } })],
-      /data\[tls\.crt\]: Required value/,
-    ],
+    ['without the certificate', secret('demo-ca', { stringData: { 'tls.key': ca.privateKeyPem } }), /data\[tls\.crt\]: Required value/],
     [
       'with a key that does not match',
-      () => [certificates('ca', [ca.certificatePem, other.privateKeyPem])],
+      certificates('ca', [ca.certificatePem, other.privateKeyPem]),
       /tls\.crt\]: Invalid value: \(hidden\): does not belong to tls\.key/,
     ],
     [
       "that are not a certificate authority's",
-      () => [certificates('proxy', pairOf(leaf))],
+      certificates('proxy', pairOf(leaf)),
       /tls\.crt\]: .*is not the certificate of a certificate authority/,
     ],
-    ['that have expired', () => [certificates('etcd', pairOf(expired))], /tls\.crt\]: .*expired at 20/],
-    ['that are not PEM', () => [certificates('ca', ['canary', ca.privateKeyPem])], /tls\.crt\]: .*is not a certificate in PEM/],
-    [
-      'whose key is not PEM',
-      () => [certificates('ca', [ca.certificatePem, 'canary'])],
-      /tls\.key\]: .*is not an unencrypted private key in PEM/,
-    ],
+    ['that have expired', certificates('etcd', pairOf(expired)), /tls\.crt\]: .*expired at 20/],
+    ['that are not PEM', certificates('ca', ['canary', ca.privateKeyPem]), /tls\.crt\]: .*is not a certificate in PEM/],
+    ['whose key is not PEM', certificates('ca', [ca.certificatePem, 'canary']), /tls\.key\]: .*is not an unencrypted private key in PEM/],
     [
       'whose key is a public one',
-      () => [certificates('sa', [serviceAccount.publicKeyPem, serviceAccount.publicKeyPem])],
+      certificates('sa', [serviceAccount.publicKeyPem, serviceAccount.publicKeyPem]),
       /tls\.key\]: .*is not an unencrypted private key/,
     ],
     [
       'with a private key in place of the public one',
-      () => [certificates('sa', [serviceAccount.privateKeyPem, serviceAccount.privateKeyPem])],
+      certificates('sa', [serviceAccount.privateKeyPem, serviceAccount.privateKeyPem]),
       /tls\.crt\]: .*is not a public key in PEM/,
     ],
     [
       'with a public key that does not match',
-      () => [certificates('sa', [createServiceAccountKeys().publicKeyPem, serviceAccount.privateKeyPem])],
+      certificates('sa', [createServiceAccountKeys().publicKeyPem, serviceAccount.privateKeyPem]),
       /tls\.crt\]: .*does not belong to tls\.key/,
     ],
     [
       'with weak keys',
-      () => [certificates('sa', [rsa(1024).publicKey, rsa(1024).privateKey])],
+      certificates('sa', [rsa(1024).publicKey, rsa(1024).privateKey]),
       /tls\.key\]: .*is an RSA key of fewer than 2048 bits/,
     ],
     [
       'in a Secret of another type',
-      () => [certificates('ca', pairOf(ca), { type: 'example.com/own' })],
+      certificates('ca', pairOf(ca), { type: 'example.com/own' }),
       /type: Unsupported value.*use "cluster\.x-k8s\.io\/secret"/,
     ],
     [
       'of another cluster',
-      () => [secret('other-ca', { stringData: { 'tls.crt': ca.certificatePem, 'tls.key': ca.privateKeyPem } })],
+      secret('other-ca', { stringData: { 'tls.crt': ca.certificatePem, 'tls.key': ca.privateKeyPem } }),
       /Unused document.*a cluster's certificates are called CLUSTER-ca/,
     ],
-  ])('refuses provided certificates %s', ([, documents, expected]) => {
-    const result = parseManifest(writeWith(documents().map((document) => ({ ...document }))));
-    const problems = result.ok ? [] : result.problems.map(describeProblem);
-    expect(problems).toEqual([expect.stringMatching(expected)]);
+  ])('refuses provided certificates %s', ([, document, expected]) => {
+    const result = parseManifest(writeWith([document]));
+    expect(problemsOf(result)).toEqual([expect.stringMatching(expected)]);
     expect(JSON.stringify(result)).not.toMatch(/canary|-----|MII|MHc/);
   });
 });

@@ -1,16 +1,14 @@
-import { stringify } from 'yaml';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { generateRemediationPolicy } from '../../../api/generate/remediation-policy.ts';
 import { BUILT_IN_RULES } from '../../../api/remediation.ts';
-import { parseGood, problemsIn } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { clusterOf, parseGood, problemsIn } from './support/parse-good.ts';
+import { setSpec, writeManifest } from './support/small-manifest.ts';
 
-const policy = (spec: object, name = 'demo'): string =>
-  `${stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name }, spec: { clusterName: 'demo', ...spec } })}---\n`;
-const withPolicy = (spec: object) => parseGood(policy(spec) + writeManifest()).cluster;
+const policy = (spec: object): string => writeManifest(setSpec('RemediationPolicy', spec));
+const withPolicy = (spec: object) => parseGood(policy(spec)).cluster;
 const withRule = (rule: object) => withPolicy({ rules: [rule] }).remediation?.rules;
-const WITHOUT = parseGood(writeManifest()).cluster;
+const WITHOUT = clusterOf();
 
 describe('RemediationPolicy', () => {
   test('the generated RemediationPolicy has the built-in rules, and gives the same cluster as none', async () => {
@@ -74,6 +72,59 @@ describe('RemediationPolicy', () => {
   });
 
   const rule = { signal: 'Ready=Unknown', action: 'restart' };
+  test.for<readonly [what: string, rule: object, field: string, expected: string]>([
+    [
+      'a restart of a Machine that is gone',
+      { signal: 'MachineGone', action: 'restart' },
+      'action',
+      'use "reprovision", "breakfix" or "ignore"',
+    ],
+    ['a restart for a Node that is gone', { signal: 'NodeGone', action: 'restart' }, 'action', 'use "reprovision", "breakfix" or "ignore"'],
+    ['a rule that matches every healthy Node', { ...rule, signal: 'Ready' }, 'signal', 'use the status "False" or "Unknown"'],
+    ['a signal in the wrong letter case', { ...rule, signal: 'ready=Unknown' }, 'signal', 'use "Ready"'],
+    [
+      'a mistyped signal',
+      { ...rule, signal: 'MachineStoped' },
+      'signal',
+      'use "MachineStopped", or "MachineStoped=True" for a condition of that name',
+    ],
+    [
+      'an alert in the wrong letter case',
+      { ...rule, signal: 'alert/kubeNodeNotReady', action: 'ignore' },
+      'signal',
+      'use "alert/KubeNodeNotReady"',
+    ],
+    ['an alert without a name', { ...rule, signal: 'alert/' }, 'signal', 'write one such as "alert/KubeNodeNotReady"'],
+    ['a status for a signal that has none', { ...rule, signal: 'MachineStopped=True' }, 'signal', 'use "MachineStopped"'],
+    ['an unknown status', { ...rule, signal: 'Ready=Maybe' }, 'signal', 'write "Ready=Unknown", with True, False or Unknown'],
+    ['a rule without a signal', { ...rule, signal: '' }, 'signal', 'write one such as "Ready" or "KernelDeadlock"'],
+    ['a rule without an action', { signal: 'Ready=Unknown' }, 'action', 'add it: "restart", "reprovision", "breakfix" or "ignore"'],
+    ['an action that does not exist', { ...rule, action: 'pray' }, 'action', 'use "restart", "reprovision", "breakfix" or "ignore"'],
+    [
+      'a wrong action under the older name rung',
+      { signal: 'Own', rung: 'pray' },
+      'rung',
+      'use "restart", "reprovision", "breakfix" or "ignore"',
+    ],
+    [
+      'a restart of a Machine that is gone, under the older name rung',
+      { signal: 'MachineGone', rung: 'restart' },
+      'rung',
+      'use "reprovision", "breakfix" or "ignore"',
+    ],
+    ['a rule with both action and rung', { ...rule, rung: 'ignore' }, 'rung', 'leave it out'],
+    ['an unknown field', { ...rule, colour: 'red' }, 'colour', 'use one of signal, action, after, taint'],
+    ['a duration with an unknown unit', { ...rule, after: '5 parsecs' }, 'after', 'write a duration such as "90s", "10m" or "1h30m"'],
+    [
+      'a taint reserved by Kubernetes',
+      { ...rule, taint: { key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' } },
+      'taint.key',
+      'use a domain of your own, such as "example.com/disk"',
+    ],
+  ])('%s is refused', ([, wrong, field, expected]) => {
+    expect(problemsIn(policy({ rules: [wrong] }))).toMatchObject([{ path: `spec.rules[0].${field}`, expected }]);
+  });
+
   test.for<readonly [what: string, spec: object, path: string, expected: string]>([
     [
       'a signal named twice',
@@ -85,99 +136,6 @@ describe('RemediationPolicy', () => {
       },
       'spec.rules[1]',
       'keep one of them',
-    ],
-    [
-      'a restart of a Machine that is gone',
-      { rules: [{ signal: 'MachineGone', action: 'restart' }] },
-      'spec.rules[0].action',
-      'use "reprovision", "breakfix" or "ignore"',
-    ],
-    [
-      'a restart for a Node that is gone',
-      { rules: [{ signal: 'NodeGone', action: 'restart' }] },
-      'spec.rules[0].action',
-      'use "reprovision", "breakfix" or "ignore"',
-    ],
-    [
-      'a rule that matches every healthy Node',
-      { rules: [{ ...rule, signal: 'Ready' }] },
-      'spec.rules[0].signal',
-      'use the status "False" or "Unknown"',
-    ],
-    ['a signal in the wrong letter case', { rules: [{ ...rule, signal: 'ready=Unknown' }] }, 'spec.rules[0].signal', 'use "Ready"'],
-    [
-      'a mistyped signal',
-      { rules: [{ ...rule, signal: 'MachineStoped' }] },
-      'spec.rules[0].signal',
-      'use "MachineStopped", or "MachineStoped=True" for a condition of that name',
-    ],
-    [
-      'an alert in the wrong letter case',
-      { rules: [{ ...rule, signal: 'alert/kubeNodeNotReady', action: 'ignore' }] },
-      'spec.rules[0].signal',
-      'use "alert/KubeNodeNotReady"',
-    ],
-    [
-      'an alert without a name',
-      { rules: [{ ...rule, signal: 'alert/' }] },
-      'spec.rules[0].signal',
-      'write one such as "alert/KubeNodeNotReady"',
-    ],
-    [
-      'a status for a signal that has none',
-      { rules: [{ ...rule, signal: 'MachineStopped=True' }] },
-      'spec.rules[0].signal',
-      'use "MachineStopped"',
-    ],
-    [
-      'an unknown status',
-      { rules: [{ ...rule, signal: 'Ready=Maybe' }] },
-      'spec.rules[0].signal',
-      'write "Ready=Unknown", with True, False or Unknown',
-    ],
-    [
-      'a rule without a signal',
-      { rules: [{ ...rule, signal: '' }] },
-      'spec.rules[0].signal',
-      'write one such as "Ready" or "KernelDeadlock"',
-    ],
-    [
-      'a rule without an action',
-      { rules: [{ signal: 'Ready=Unknown' }] },
-      'spec.rules[0].action',
-      'add it: "restart", "reprovision", "breakfix" or "ignore"',
-    ],
-    [
-      'an action that does not exist',
-      { rules: [{ ...rule, action: 'pray' }] },
-      'spec.rules[0].action',
-      'use "restart", "reprovision", "breakfix" or "ignore"',
-    ],
-    [
-      'a wrong action under the older name rung',
-      { rules: [{ signal: 'Own', rung: 'pray' }] },
-      'spec.rules[0].rung',
-      'use "restart", "reprovision", "breakfix" or "ignore"',
-    ],
-    [
-      'a restart of a Machine that is gone, under the older name rung',
-      { rules: [{ signal: 'MachineGone', rung: 'restart' }] },
-      'spec.rules[0].rung',
-      'use "reprovision", "breakfix" or "ignore"',
-    ],
-    ['a rule with both action and rung', { rules: [{ ...rule, rung: 'ignore' }] }, 'spec.rules[0].rung', 'leave it out'],
-    ['an unknown field', { rules: [{ ...rule, colour: 'red' }] }, 'spec.rules[0].colour', 'use one of signal, action, after, taint'],
-    [
-      'a duration with an unknown unit',
-      { rules: [{ ...rule, after: '5 parsecs' }] },
-      'spec.rules[0].after',
-      'write a duration such as "90s", "10m" or "1h30m"',
-    ],
-    [
-      'a taint reserved by Kubernetes',
-      { rules: [{ ...rule, taint: { key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' } }] },
-      'spec.rules[0].taint.key',
-      'use a domain of your own, such as "example.com/disk"',
     ],
     [
       'one taint with two values',
@@ -194,12 +152,13 @@ describe('RemediationPolicy', () => {
     ['a value of remediation that is neither on nor off', { remediation: 'half' }, 'spec.remediation', 'use "on" or "off"'],
     ['the name of another cluster', { clusterName: 'other' }, 'spec.clusterName', 'use "demo"'],
   ])('%s is refused', ([, spec, path, expected]) => {
-    expect(problemsIn(policy(spec) + writeManifest())).toMatchObject([{ path, expected }]);
+    expect(problemsIn(policy(spec))).toMatchObject([{ path, expected }]);
   });
 
   test('refuses a second RemediationPolicy for one cluster', () => {
-    expect(problemsIn(policy({}, 'one') + policy({}, 'two') + writeManifest())).toMatchObject([
-      { document: 2, path: 'kind', message: 'a cluster has one RemediationPolicy' },
+    const second = policy({}).split('---\n').at(-1)?.replace('demo-policy', 'other');
+    expect(problemsIn(`${policy({})}---\n${second}`)).toMatchObject([
+      { document: 8, path: 'kind', message: 'a cluster has one RemediationPolicy' },
     ]);
   });
 

@@ -2,13 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
 import { parseGood, problemsOf } from './support/parse-good.ts';
 import { configMap, NAMESPACE, NETWORK, resourceSet, secret, SET_TYPE, writeWith } from './support/provided-documents.ts';
+import { set, type Fields } from './support/small-manifest.ts';
 
 const named = (kind: string, name: string) => ({ kind, name });
-const annotated = (value: string) => ({
-  kind: 'Cluster',
-  path: ['metadata', 'annotations'],
-  value: { 'slipway.dev/network-addon': value },
-});
+const annotated = (value: string) => set('Cluster', 'metadata.annotations', { 'slipway.dev/network-addon': value });
+
+const open = configMap('open', { a: NAMESPACE });
+/** A ClusterResourceSet that delivers the ConfigMap `open`. */
+const extras = (rest: Fields = {}) => resourceSet('extras', [named('ConfigMap', 'open')], rest);
 
 describe('a ClusterResourceSet that selects the Cluster', () => {
   test('applies its ConfigMaps and Secrets in the listed order, and the texts in each sorted by key', () => {
@@ -55,10 +56,7 @@ describe('a ClusterResourceSet that selects the Cluster', () => {
       false,
     ],
   ])('decides whether the Cluster is selected %s', ([, clusterSelector, isSelected]) => {
-    const manifest = writeWith([
-      resourceSet('extras', [named('ConfigMap', 'open')], { clusterSelector }),
-      configMap('open', { a: NAMESPACE }),
-    ]);
+    const manifest = writeWith([extras({ clusterSelector }), open]);
     const { cluster, warnings } = parseGood(manifest);
     expect(cluster.resourceSets?.map(({ name }) => name)).toEqual(isSelected ? ['extras'] : undefined);
     expect(warnings.map((warning) => warning.includes("Not used: the selector does not match the Cluster's labels"))).toEqual(
@@ -67,10 +65,7 @@ describe('a ClusterResourceSet that selects the Cluster', () => {
   });
 
   test('accepts the strategy Reconcile', () => {
-    const text = writeWith([
-      resourceSet('extras', [named('ConfigMap', 'open')], { strategy: 'Reconcile' }),
-      configMap('open', { a: NAMESPACE }),
-    ]);
+    const text = writeWith([extras({ strategy: 'Reconcile' }), open]);
     expect(parseGood(text).cluster.resourceSets).toMatchObject([{ strategy: 'Reconcile' }]);
   });
 });
@@ -98,16 +93,14 @@ describe('whether Slipway installs its own network add-on beside a ClusterResour
 });
 
 describe('errors about a ClusterResourceSet and its resources', () => {
-  const open = configMap('open', { a: NAMESPACE });
-  const set = resourceSet('extras', [named('ConfigMap', 'open')]);
   const setOf = (name: string) => resourceSet('extras', [named('Secret', name)]);
-  test.for<readonly [string, readonly Parameters<typeof writeWith>[0][number][], RegExp]>([
+  test.for<readonly [string, readonly Fields[], RegExp]>([
     [
       'a missing ConfigMap',
-      [set],
+      [extras()],
       /spec\.resources\[0\]\.name: Not found: "open": there is no ConfigMap of this name in the manifest; add a document of kind ConfigMap/,
     ],
-    ['a ConfigMap with a mistyped name', [set, configMap('opem', { a: NAMESPACE })], /use "opem", or add a document/],
+    ['a ConfigMap with a mistyped name', [extras(), configMap('opem', { a: NAMESPACE })], /use "opem", or add a document/],
     [
       'an unused ConfigMap',
       [open],
@@ -128,28 +121,25 @@ describe('errors about a ClusterResourceSet and its resources', () => {
       [setOf('s'), secret('s', { type: SET_TYPE, data: { a: 'canary canary' } })],
       /data\.a: Invalid value: \(hidden\): is not base64/,
     ],
-    ['an empty resource', [set, configMap('open', {})], /data: Required value: \(hidden\): this ConfigMap delivers nothing/],
+    ['an empty resource', [extras(), configMap('open', {})], /data: Required value: \(hidden\): this ConfigMap delivers nothing/],
     [
       'a text that is not a Kubernetes object',
-      [set, configMap('open', { a: 'canary: {' })],
+      [extras(), configMap('open', { a: 'canary: {' })],
       /data\.a: Invalid value: \(hidden\): is not a list of Kubernetes objects/,
     ],
     [
       'an object without a name',
-      [set, configMap('open', { a: 'apiVersion: v1\nkind: Namespace\n' })],
+      [extras(), configMap('open', { a: 'apiVersion: v1\nkind: Namespace\n' })],
       /data\.a: Invalid value: \(hidden\): is not a list/,
     ],
     [
       'a selector that selects nothing',
-      [resourceSet('extras', [named('ConfigMap', 'open')], { clusterSelector: {} }), open],
+      [extras({ clusterSelector: {} }), open],
       /spec\.clusterSelector: Required value: must not be empty/,
     ],
     [
       'a selector without values',
-      [
-        resourceSet('extras', [named('ConfigMap', 'open')], { clusterSelector: { matchExpressions: [{ key: 'a', operator: 'In' }] } }),
-        open,
-      ],
+      [extras({ clusterSelector: { matchExpressions: [{ key: 'a', operator: 'In' }] } }), open],
       /matchExpressions\[0\]\.values: Required value/,
     ],
     [
@@ -162,11 +152,11 @@ describe('errors about a ClusterResourceSet and its resources', () => {
       [resourceSet('extras', [named('Deployment', 'open')]), open],
       /spec\.resources\[0\]\.kind: Unsupported value: "Deployment"/,
     ],
-    ['binary data', [set, configMap('open', { a: NAMESPACE }, { binaryData: { b: 'AAAA' } })], /binaryData: Forbidden/],
-    ['a value that is not text', [set, { ...open, data: { a: 7 } }], /data\.a: Invalid value: \(hidden\): must be a string/],
+    ['binary data', [extras(), configMap('open', { a: NAMESPACE }, { binaryData: { b: 'AAAA' } })], /binaryData: Forbidden/],
+    ['a value that is not text', [extras(), { ...open, data: { a: 7 } }], /data\.a: Invalid value: \(hidden\): must be a string/],
     [
       'an invalid key',
-      [set, { ...open, data: { 'canary passphrase': 'x', a: NAMESPACE } }],
+      [extras(), { ...open, data: { 'canary passphrase': 'x', a: NAMESPACE } }],
       /data: Invalid value: \(hidden\): a key is not valid/,
     ],
   ])('%s', ([, documents, expected]) => {

@@ -3,13 +3,12 @@ import { approvalGates } from '../../../api/approval-gates.ts';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { parseDateTime } from '../../../api/validation/dates.ts';
-import { adviceOf, parseGood } from './support/parse-good.ts';
-import { writeManifest, type Setting } from './support/small-manifest.ts';
-import { toV1Beta2, withField } from './support/to-v1beta2.ts';
+import { adviceOf, clusterOf, parseGood } from './support/parse-good.ts';
+import { set, writeManifest, type Setting } from './support/small-manifest.ts';
+import { toV1Beta2, writeV1Beta2 } from './support/to-v1beta2.ts';
 
-const set = (kind: string, field: string, value: unknown): Setting => ({ kind, path: ['spec', ...field.split('.')], value });
-const ofControlPlane = (field: string, value: unknown) => set('KubeadmControlPlane', field, value);
-const ofWorkers = (field: string, value: unknown) => set('MachineDeployment', field, value);
+const ofControlPlane = (field: string, value: unknown) => set('KubeadmControlPlane', `spec.${field}`, value);
+const ofWorkers = (field: string, value: unknown) => set('MachineDeployment', `spec.${field}`, value);
 const SURGE = 'rolloutStrategy.rollingUpdate.maxSurge';
 const STRATEGY = 'strategy.rollingUpdate';
 
@@ -89,8 +88,7 @@ describe('rollout settings of workers', () => {
     const advice = 'with OnDelete a machine is replaced only when you delete it; leave it out';
     expect(warningsOf(text)).toEqual([`spec.${STRATEGY}.maxSurge: ${advice}`, `spec.${STRATEGY}.maxUnavailable: ${advice}`]);
     expect(warningsOf(toV1Beta2(text))).toHaveLength(2);
-    const result = parseManifest(text);
-    expect(result.ok && result.cluster.machineDeployments[0]?.rollout).toEqual({ strategy: 'OnDelete' });
+    expect(parseGood(text).cluster.machineDeployments[0]?.rollout).toEqual({ strategy: 'OnDelete' });
   });
 
   test.for<readonly [maxSurge: unknown, maxUnavailable: unknown, isGood: boolean]>([
@@ -192,8 +190,7 @@ describe('approval gates', () => {
   });
 });
 
-const change = (...settings: readonly Setting[]) =>
-  compareDesired(parseGood(writeManifest()).cluster, parseGood(writeManifest(...settings)).cluster);
+const change = (...settings: readonly Setting[]) => compareDesired(clusterOf(), clusterOf(...settings));
 const control = (field: string) => `KubeadmControlPlane/demo-cp.spec.${field}`;
 
 describe('a change of rollout settings', () => {
@@ -212,17 +209,15 @@ describe('a change of rollout settings', () => {
   });
 
   test('the time limits of kubeadm join apply to the next join, other changes of join replace Machines', () => {
-    const text = toV1Beta2(writeManifest());
-    const join = (value: unknown) =>
-      parseGood(withField(text, { kind: 'KubeadmControlPlane', path: ['spec', 'kubeadmConfigSpec', 'joinConfiguration'], value })).cluster;
-    const effects = (value: unknown) => compareDesired(parseGood(text).cluster, join(value)).map(({ effect }) => effect);
+    const join = (value: unknown) => parseGood(writeV1Beta2(ofControlPlane('kubeadmConfigSpec.joinConfiguration', value))).cluster;
+    const effects = (value: unknown) => compareDesired(clusterOf(), join(value)).map(({ effect }) => effect);
     expect(effects({ timeouts: { controlPlaneComponentHealthCheckSeconds: 100 } })).toEqual(['record']);
     expect(effects({ timeouts: { discoverySeconds: 100 } })).toEqual(['rollout']);
     expect(effects({ skipPhases: ['preflight'] })).toEqual(['rollout']);
   });
 
   test('a cluster cannot be moved to the simulator', () => {
-    const { cluster } = parseGood(writeManifest());
+    const cluster = clusterOf();
     const infrastructure = { ...cluster.controlPlane.infrastructure, inMemory: {} };
     const simulated = { ...cluster, controlPlane: { ...cluster.controlPlane, infrastructure } };
     expect(compareDesired(cluster, simulated)).toContainEqual({

@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
 import { isMap } from '../../../api/read/manifest-document.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { parseGood, problemsIn } from './support/parse-good.ts';
+import { readValues } from './support/to-v1beta2.ts';
 
-const objects = parseAllDocuments(FULL).map((document): unknown => document.toJS());
+const objects = readValues(FULL);
 
 /** Adds the fields that an API server adds to an object. */
 const save = (object: unknown): unknown => {
@@ -78,7 +77,7 @@ test.each([
 });
 
 test("a Cluster's controlPlaneEndpoint is refused if the user has written it", () => {
-  expect(
-    problemsIn(parseManifest(FULL.replace('spec:\n', 'spec:\n  controlPlaneEndpoint: {host: 192.0.2.7, port: 6443}\n'))),
-  ).toMatchObject([{ path: 'spec.controlPlaneEndpoint', reason: 'Forbidden' }]);
+  expect(problemsIn(FULL.replace('spec:\n', 'spec:\n  controlPlaneEndpoint: {host: 192.0.2.7, port: 6443}\n'))).toMatchObject([
+    { path: 'spec.controlPlaneEndpoint', reason: 'Forbidden' },
+  ]);
 });

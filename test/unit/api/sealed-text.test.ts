@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 import { readSealedText, sealText } from '../../../api/secrets/sealed-text.ts';
+import { LIMITS } from '../../../api/limits.ts';
 
 const { publicKey, privateKey } = createSealingKeyPair();
 const roundTrip = (text: string): string => readSealedText(unseal(privateKey, sealText(publicKey, text, 'manifest'), 'manifest'));
@@ -21,6 +22,6 @@ test('the manifest of a network add-on is compressed before it is encrypted', ()
   expect(sealText(publicKey, text, 'manifest').length).toBeLessThan(60_000);
 });
 
-test('unsealing refuses a compressed text that would fill the memory when unpacked', () => {
-  expect(() => readSealedText(gzipSync(Buffer.alloc(64 * 1024 * 1024)))).toThrow(RangeError);
+test('unsealing refuses a compressed text that unpacks to more than a manifest may have', () => {
+  expect(() => readSealedText(gzipSync(Buffer.alloc(LIMITS.manifestBytes + 1)))).toThrow(RangeError);
 });

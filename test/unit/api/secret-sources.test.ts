@@ -1,28 +1,19 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { collectSecrets, mapSecrets } from '../../../api/secrets/map-secrets.ts';
-import { parseGood, problemsIn } from './support/parse-good.ts';
+import { parseGood, problemsOf } from './support/parse-good.ts';
 import { secret, writeWith } from './support/provided-documents.ts';
-import { readFixture } from './support/edit-manifest.ts';
-import type { Setting } from './support/small-manifest.ts';
+import { readExample } from './support/edit-manifest.ts';
+import { set, type Fields, type Setting } from './support/small-manifest.ts';
 
 const from = (key: string) => ({ secret: { name: 'mine', key } });
-const file = (rest: object): Setting => ({
-  kind: 'KubeadmControlPlane',
-  path: ['spec', 'kubeadmConfigSpec', 'files'],
-  value: [{ path: '/etc/a', ...rest }],
-});
-const user = (rest: object): Setting => ({
-  kind: 'KubeadmConfigTemplate',
-  path: ['spec', 'template', 'spec', 'users'],
-  value: [{ name: 'ann', lockPassword: false, ...rest }],
-});
+const file = (rest: object) => set('KubeadmControlPlane', 'spec.kubeadmConfigSpec.files', [{ path: '/etc/a', ...rest }]);
+const user = (rest: object) => set('KubeadmConfigTemplate', 'spec.template.spec.users', [{ name: 'ann', lockPassword: false, ...rest }]);
 const base64 = (content: string | Uint8Array): string => Buffer.from(content).toString('base64');
 const bytes = new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xff, 0xfe]);
 
 describe('an entry of "files" in a kubeadm configuration', () => {
-  test.for<readonly [string, Readonly<Record<string, unknown>>, object, object]>([
+  test.for<readonly [string, Fields, object, object]>([
     [
       "takes its content from a Secret's stringData",
       { stringData: { k: 'text' } },
@@ -70,7 +61,7 @@ test("reads a user's password from a Secret, without the line end after it", () 
 
 describe('secret sources that are refused', () => {
   const mine = secret('mine', { stringData: { k: 'canary' } });
-  test.for<readonly [string, readonly ReturnType<typeof secret>[], Setting, RegExp]>([
+  test.for<readonly [string, readonly Fields[], Setting, RegExp]>([
     ['a missing Secret', [], file({ contentFrom: from('k') }), /contentFrom\.secret\.name: Not found: .*there is no Secret of this name/],
     [
       'a key that the Secret does not have',
@@ -110,14 +101,14 @@ describe('secret sources that are refused', () => {
       /is not encoded as gzip\+base64/,
     ],
   ])('%s', ([, documents, setting, expected]) => {
-    const problems = problemsIn(writeWith(documents, setting)).map(describeProblem);
+    const problems = problemsOf(writeWith(documents, setting));
     expect(problems).toContainEqual(expect.stringMatching(expected));
     expect(problems.join('\n')).not.toContain('canary');
   });
 });
 
 test("converting the secrets of a cluster's specification changes nothing but secrets", () => {
-  const { cluster } = parseGood(readFixture('../../../examples/every-option.yaml'));
+  const { cluster } = parseGood(readExample('every-option.yaml'));
   expect(collectSecrets(cluster).length).toBeGreaterThan(6);
   expect(mapSecrets(cluster, (value) => value)).toEqual(cluster);
 });

@@ -1,16 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
-import { describeProblem } from '../../../api/read/manifest-problem.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { providerOf } from '../../../api/provider-name.ts';
-import { parseGood, problemsIn } from './support/parse-good.ts';
-import { bare, writeManifest, type Setting } from './support/small-manifest.ts';
+import { clusterOf, parseGood, problemsOf } from './support/parse-good.ts';
+import { bare, set, writeManifest, type Setting } from './support/small-manifest.ts';
 import { toV1Beta2 } from './support/to-v1beta2.ts';
 
-const cluster = (value: unknown): Setting => ({ kind: 'SSHCluster', path: ['spec'], value });
-const machines = (value: unknown): Setting => ({ kind: 'SSHMachineTemplate', path: ['spec', 'template', 'spec'], value });
-const replicas = (value: number): Setting => ({ kind: 'KubeadmControlPlane', path: ['spec', 'replicas'], value });
-const port = (value: number): Setting => ({ kind: 'Cluster', path: ['spec', 'clusterNetwork', 'apiServerPort'], value });
+const cluster = (value: unknown) => set('SSHCluster', 'spec', value);
+const machines = (value: unknown) => set('SSHMachineTemplate', 'spec.template.spec', value);
+const replicas = (value: number) => set('KubeadmControlPlane', 'spec.replicas', value);
+const port = (value: number) => set('Cluster', 'spec.clusterNetwork.apiServerPort', value);
 
 const controlPlaneEndpoint = { host: '192.0.2.10' };
 const shared = { controlPlaneEndpoint, loadBalancer: { hosts: ['node-1', 'node-2'], virtualRouterID: 51 } };
@@ -18,10 +16,7 @@ const shared = { controlPlaneEndpoint, loadBalancer: { hosts: ['node-1', 'node-2
 /** An SSHCluster without an endpoint. */
 const alone = cluster({});
 
-const read = (...settings: readonly Setting[]) => parseGood(writeManifest(bare('SSHCluster'), ...settings)).cluster;
-const problemsOf = (text: string): readonly string[] => {
-  return problemsIn(parseManifest(text, { source: 'f' })).map(describeProblem);
-};
+const read = (...settings: readonly Setting[]) => clusterOf(bare('SSHCluster'), ...settings);
 
 describe('SSHCluster', () => {
   test('without settings, a cluster may use any hosts', () => {
@@ -76,7 +71,7 @@ describe('SSHCluster', () => {
   });
 
   test('accepts an endpoint in an object that an API server has saved', () => {
-    const saved: Setting = { kind: 'SSHCluster', path: ['metadata', 'uid'], value: '5d0c6d0e' };
+    const saved = set('SSHCluster', 'metadata.uid', '5d0c6d0e');
     expect(read(cluster(shared), saved).endpoint).toEqual(read(cluster(shared)).endpoint);
   });
 });
@@ -174,7 +169,7 @@ describe('the effect of a change to a cluster of SSH hosts', () => {
   });
 
   test('a cluster cannot move from containers to hosts', () => {
-    const changes = compareDesired(parseGood(writeManifest()).cluster, read(alone));
+    const changes = compareDesired(clusterOf(), read(alone));
     expect(changes.filter(({ effect }) => effect === 'immutable')).toEqual([
       { field: 'Cluster/demo.spec.infrastructureRef.kind', from: 'DevCluster', to: 'SSHCluster', effect: 'immutable' },
     ]);

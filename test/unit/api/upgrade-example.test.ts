@@ -1,12 +1,12 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { approvalGates } from '../../../api/approval-gates.ts';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { decideClusterVersions } from '../../../domain/version/decide-cluster-versions.ts';
 import { knownReleases, newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { parseGood } from './support/parse-good.ts';
+import { readExample } from './support/edit-manifest.ts';
 
-const text = readFileSync(new URL('../../../examples/upgrade.yaml', import.meta.url), 'utf8');
+const text = readExample('upgrade.yaml');
 const { cluster } = parseGood(text);
 const upgraded = parseGood(text.replaceAll(releaseBefore, newestRelease)).cluster;
 

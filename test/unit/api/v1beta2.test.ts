@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL, FULL_V1BETA2, readFixture } from './support/edit-manifest.ts';
-import { parseGood, problemsIn } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
-import { toDevKinds, toV1Beta2, withField } from './support/to-v1beta2.ts';
+import { parseGood, problemsIn, problemsOf } from './support/parse-good.ts';
+import { makeManifest, set, withSettings, writeDocuments, writeManifest, type Setting } from './support/small-manifest.ts';
+import { asDevKind, writeV1Beta2 } from './support/to-v1beta2.ts';
 import { isFull } from '../../how-many.ts';
 
 describe('a manifest in v1beta2', () => {
@@ -43,9 +42,8 @@ describe('a manifest in v1beta2', () => {
 
   test('passes a repeated flag several times, in the order of the list', () => {
     const issuers = ['https://new.example', 'https://old.example'].map((value) => ({ name: 'service-account-issuer', value }));
-    const path = ['spec', 'kubeadmConfigSpec', 'clusterConfiguration', 'apiServer', 'extraArgs'];
     const value = [issuers[0], { name: 'v', value: '2' }, issuers[1]];
-    const text = withField(toV1Beta2(writeManifest()), { kind: 'KubeadmControlPlane', path, value });
+    const text = writeV1Beta2(set('KubeadmControlPlane', 'spec.kubeadmConfigSpec.clusterConfiguration.apiServer.extraArgs', value));
     expect(parseGood(text).cluster.controlPlane.clusterConfiguration.apiServer.extraArgs).toEqual({
       'service-account-issuer': ['https://new.example', 'https://old.example'],
       v: '2',
@@ -53,12 +51,12 @@ describe('a manifest in v1beta2', () => {
   });
 
   test('a warning about an argument names its entry in the list', () => {
-    const path = ['spec', 'template', 'spec', 'joinConfiguration', 'nodeRegistration', 'kubeletExtraArgs'];
+    const field = 'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs';
     const value = [
       { name: 'cgroup-driver', value: 'systemd' },
       { name: 'bootstrap-token', value: 's3cr3t' },
     ];
-    const { warnings } = parseGood(withField(toV1Beta2(writeManifest()), { kind: 'KubeadmConfigTemplate', path, value }));
+    const { warnings } = parseGood(writeV1Beta2(set('KubeadmConfigTemplate', field, value)));
     expect(warnings).toEqual([
       expect.stringContaining('kubeletExtraArgs[0]: Not used'),
       expect.stringContaining('kubeletExtraArgs[1]: Insecure: looks like a secret'),
@@ -73,16 +71,13 @@ describe('a manifest in v1beta2', () => {
       .replace('node-cidr-mask-size\n            value: "25"', 'node-cidr-mask-size\n            value: "8"')
       .replace('- name: max-pods', '- nmae: max-pods')
       .replace('  replicas: 4\n', '  replicas: 4\n  minReadySeconds: 0\n');
-    const result = parseManifest(spoilt, { source: 'cluster.yaml' });
-    const text = result.ok ? '' : result.problems.map(describeProblem).join('\n');
+    const text = problemsOf(parseManifest(spoilt, { source: 'cluster.yaml' })).join('\n');
     await expect(`${text}\n`).toMatchFileSnapshot('../../golden/api/problems-v1beta2.txt');
   });
 });
 
-const withTimeLimit = (configuration: string, field: string, value: unknown): string => {
-  const path = ['spec', 'kubeadmConfigSpec', configuration, 'timeouts', `${field}Seconds`];
-  return withField(toV1Beta2(writeManifest()), { kind: 'KubeadmControlPlane', path, value });
-};
+const withTimeLimit = (configuration: string, field: string, value: unknown): string =>
+  writeV1Beta2(set('KubeadmControlPlane', `spec.kubeadmConfigSpec.${configuration}.timeouts.${field}Seconds`, value));
 
 describe('kubeadm timeouts in v1beta2', () => {
   const FIELDS = [
@@ -101,30 +96,29 @@ describe('kubeadm timeouts in v1beta2', () => {
 
   test.for(FIELDS)('refuses the timeout %s unless it is a whole number of seconds', (field) => {
     for (const value of ['4m', -1, 0.5]) {
-      const result = parseManifest(withTimeLimit('joinConfiguration', field, value));
       const path = `spec.kubeadmConfigSpec.joinConfiguration.timeouts.${field}Seconds`;
-      expect(result.ok ? [] : result.problems).toMatchObject([{ path, reason: 'Invalid value' }]);
+      expect(problemsIn(withTimeLimit('joinConfiguration', field, value))).toMatchObject([{ path, reason: 'Invalid value' }]);
     }
   });
 });
 
-const backendOf = (kind: string): readonly string[] =>
-  kind === 'DevCluster' ? ['spec', 'backend'] : ['spec', 'template', 'spec', 'backend'];
+const writeDev = (...settings: readonly Setting[]): string =>
+  writeDocuments(makeManifest().map((document) => withSettings(asDevKind(document), ...settings)));
 
 describe('DevCluster and DevMachineTemplate', () => {
-  const DEV = toDevKinds(writeManifest());
+  const DEV = writeDev();
 
   test('give the same cluster as DockerCluster and DockerMachineTemplate', () => {
     expect(parseGood(DEV)).toEqual(parseGood(writeManifest()));
   });
 
   test.for([
-    ['DevCluster', ['spec'], null],
-    ['DevCluster', ['spec', 'backend'], {}],
-    ['DevMachineTemplate', ['spec', 'template', 'spec', 'backend'], null],
-    ['DevMachineTemplate', ['spec', 'template', 'spec', 'backend'], { docker: null }],
-  ] as const)('without a backend, the machines are Docker containers: %s %j %j', ([kind, path, value]) => {
-    expect(parseGood(withField(DEV, { kind, path, value }))).toEqual(parseGood(DEV));
+    ['DevCluster', 'spec', null],
+    ['DevCluster', 'spec.backend', {}],
+    ['DevMachineTemplate', 'spec.template.spec.backend', null],
+    ['DevMachineTemplate', 'spec.template.spec.backend', { docker: null }],
+  ] as const)('without a backend, the machines are Docker containers: %s %s %j', ([kind, field, value]) => {
+    expect(parseGood(writeDev(set(kind, field, value)))).toEqual(parseGood(DEV));
   });
 
   test.for([
@@ -135,15 +129,13 @@ describe('DevCluster and DevMachineTemplate', () => {
   ] as const)(
     'the error for a field of a Docker kind in a Dev kind, or the reverse, says where it belongs: %s %s',
     ([kind, field, expected]) => {
-      const text = kind.startsWith('Dev') ? DEV : writeManifest();
-      expect(problemsIn(withField(text, { kind, path: field.split('.'), value: 'any' }))).toMatchObject([
-        { path: field, reason: 'Unknown field', expected },
-      ]);
+      const write = kind.startsWith('Dev') ? writeDev : writeManifest;
+      expect(problemsIn(write(set(kind, field, 'any')))).toMatchObject([{ path: field, reason: 'Unknown field', expected }]);
     },
   );
 
   test('may be used beside Docker kinds with the same names', () => {
-    const machine = { kind: 'DockerMachineTemplate', path: ['spec', 'template', 'spec', 'customImage'], value: 'example.com/node:1' };
+    const machine = set('DockerMachineTemplate', 'spec.template.spec.customImage', 'example.com/node:1');
     const dev = DEV.split('---\n').find((document) => document.includes('\nkind: DevMachineTemplate\n')) ?? '';
     const text = `${writeManifest(machine).replace('kind: DockerMachineTemplate\n      name', 'kind: DevMachineTemplate\n      name')}---\n${dev}`;
     const { cluster } = parseGood(text);
@@ -152,11 +144,11 @@ describe('DevCluster and DevMachineTemplate', () => {
   });
 
   test.for([
-    ['DevCluster', { docker: {}, inMemory: {} }, 'inMemory', 'leave out docker or inMemory'],
-    ['DevMachineTemplate', { dokcer: {} }, 'dokcer', 'did you mean docker?'],
-  ] as const)('%s with the backend %j is refused', ([kind, value, field, expected]) => {
-    const result = parseManifest(withField(DEV, { kind, path: backendOf(kind), value }));
-    const path = [...backendOf(kind), field].join('.');
-    expect(result.ok ? [] : result.problems).toContainEqual(expect.objectContaining({ path, expected }));
+    ['DevCluster', 'spec.backend', { docker: {}, inMemory: {} }, 'inMemory', 'leave out docker or inMemory'],
+    ['DevMachineTemplate', 'spec.template.spec.backend', { dokcer: {} }, 'dokcer', 'did you mean docker?'],
+  ] as const)('%s with %s %j is refused', ([kind, backend, value, field, expected]) => {
+    expect(problemsIn(writeDev(set(kind, backend, value)))).toContainEqual(
+      expect.objectContaining({ path: `${backend}.${field}`, expected }),
+    );
   });
 });

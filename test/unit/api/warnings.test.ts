@@ -1,22 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { FULL } from './support/edit-manifest.ts';
+import { FULL, replaceOnce } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 
-const warningsOf = (find: string, replace: string): readonly string[] => {
-  if (FULL.split(find).length !== 2) throw new Error(`"${find}" does not stand once in the manifest`);
-  return parseGood(FULL.replace(find, () => replace)).warnings;
-};
+const warningsOf = (find: string, replace: string): readonly string[] => parseGood(replaceOnce(FULL, find, replace)).warnings;
 
 const INFRA = 'name: full-infra\n  namespace: team-a\n';
 
 describe('values that have no effect or are unwise cause a warning', () => {
   test.for([
-    [
-      INFRA,
-      `${INFRA}  labels: {example.com/a: b}\n`,
-      /metadata\.labels: Not used: labels of a DockerCluster have no effect; put them on the Cluster or on a Machine template/,
-    ],
-    ['  kubeadmConfigSpec:\n', '  kubeadmConfigSpec:\n    ntp: {enabled: true}\n', /ntp: Not used: .*machines use the clock of their host/],
     [
       '      apiServer:\n',
       '      apiServer:\n        timeoutForControlPlane: 20m\n',

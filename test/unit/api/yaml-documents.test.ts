@@ -2,21 +2,22 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { readObjects } from '../../../api/delivered-objects.ts';
 import { readDocuments } from '../../../api/read/yaml-documents.ts';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { FULL } from './support/edit-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
-import { writeManifest } from './support/small-manifest.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
+import { set, writeManifest } from './support/small-manifest.ts';
 
 const findingsOf = (text: string) =>
   readDocuments(text).problems.map(({ document, line, column, reason, message }) => [document, line, column, reason, message]);
 
+const withFiles = (files: readonly object[]): string => writeManifest(set('KubeadmControlPlane', 'spec.kubeadmConfigSpec.files', files));
+
+const TOO_LARGE = [{ reason: 'Too long', message: 'the cluster takes more than 1048576 bytes' }];
+
 describe("limits of a manifest's size", () => {
   test('refuses a manifest of more than 2 MiB before parsing it', () => {
-    const result = parseManifest(`${FULL}# ${'x'.repeat(5 * 1024 * 1024)}`);
-    expect(result).toMatchObject({
-      ok: false,
-      problems: [{ reason: 'Too long', message: 'the manifest is larger than 2 MiB' }],
-    });
+    expect(problemsIn(`${FULL}# ${'x'.repeat(5 * 1024 * 1024)}`)).toMatchObject([
+      { reason: 'Too long', message: 'the manifest is larger than 2 MiB' },
+    ]);
   });
 
   test('the size limit counts bytes, not characters', () => {
@@ -63,22 +64,14 @@ describe("limits of a manifest's size", () => {
 
   test('refuses ten thousand labels', () => {
     const labels = Array.from({ length: 10_000 }, (_, index) => `    example.com/l${index}: a`).join('\n');
-    const result = parseManifest(FULL.replace('    example.com/team: a', labels));
-    expect(result).toMatchObject({
-      ok: false,
-      problems: [{ path: 'metadata.labels', reason: 'Too long', message: 'has 10000 entries', expected: 'use at most 128' }],
-    });
+    expect(problemsIn(FULL.replace('    example.com/team: a', labels))).toMatchObject([
+      { path: 'metadata.labels', reason: 'Too long', message: 'has 10000 entries', expected: 'use at most 128' },
+    ]);
   });
 
   test('refuses files that together are too large, even if each one is small enough', () => {
-    const files = Array.from({ length: 150 }, (_, index) => `      - {path: /etc/f${index}, content: ${'x'.repeat(9000)}}`).join('\n');
-    const result = parseManifest(
-      FULL.replace('    files:\n      - path: /etc/example/plain.conf', `    files:\n${files}\n      - path: /etc/example/plain.conf`),
-    );
-    expect(result).toMatchObject({
-      ok: false,
-      problems: [{ reason: 'Too long', message: 'the cluster takes more than 1048576 bytes' }],
-    });
+    const files = Array.from({ length: 150 }, (_, index) => ({ path: `/etc/f${index}`, content: 'x'.repeat(9000) }));
+    expect(problemsIn(withFiles(files))).toMatchObject(TOO_LARGE);
   });
 
   const packed = { encoding: 'gzip+base64', content: gzipSync(Buffer.alloc(900_000)).toString('base64') };
@@ -89,16 +82,12 @@ describe("limits of a manifest's size", () => {
     ['a value that two files name', named, secret],
   ] as const)('the limit applies to the size after unpacking and copying: %s', ([, file, more]) => {
     const files = ['/etc/a', '/etc/b'].map((path) => ({ path, ...file }));
-    const result = parseManifest(
-      writeManifest({ kind: 'KubeadmControlPlane', path: ['spec', 'kubeadmConfigSpec', 'files'], value: files }) + more,
-    );
-    expect(result).toMatchObject({ ok: false, problems: [{ reason: 'Too long', message: 'the cluster takes more than 1048576 bytes' }] });
+    expect(problemsIn(withFiles(files) + more)).toMatchObject(TOO_LARGE);
   });
 });
 
 /** Returns the MachineDeployment of a manifest that has an unquoted 1_0 at `path`. */
-const pool = (path: readonly string[]) =>
-  parseGood(writeManifest({ kind: 'MachineDeployment', path, value: '1_0' })).cluster.machineDeployments[0];
+const pool = (path: string) => parseGood(writeManifest(set('MachineDeployment', path, '1_0'))).cluster.machineDeployments[0];
 
 describe('YAML as kubectl reads it', () => {
   test('reads leading zeros as octal, keys as text, and a List whose items are null', () => {
@@ -110,8 +99,7 @@ describe('YAML as kubectl reads it', () => {
     ['yes', true],
     ['Off', false],
   ] as const)('reads %s as a boolean only where a field is one', ([word, append]) => {
-    const files = [{ path: '/etc/a', content: word, append: word }];
-    const text = writeManifest({ kind: 'KubeadmControlPlane', path: ['spec', 'kubeadmConfigSpec', 'files'], value: files });
+    const text = withFiles([{ path: '/etc/a', content: word, append: word }]);
     expect(parseGood(text).cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: word }, append }]);
   });
 
@@ -141,9 +129,9 @@ describe('YAML as kubectl reads it', () => {
   });
 
   test('reads 1_0 as a number only where a field is one', () => {
-    expect(pool(['spec', 'replicas'])?.replicas).toBe(10);
-    expect(JSON.stringify(pool(['spec', 'strategy', 'rollingUpdate', 'maxSurge']))).toContain('"maxSurge":10');
-    expect(JSON.stringify(pool(['metadata', 'labels', 'build']))).toContain('"build":"1_0"');
+    expect(pool('spec.replicas')?.replicas).toBe(10);
+    expect(JSON.stringify(pool('spec.strategy.rollingUpdate.maxSurge'))).toContain('"maxSurge":10');
+    expect(JSON.stringify(pool('metadata.labels.build'))).toContain('"build":"1_0"');
   });
 
   test('gives unquoted words in the objects of a ClusterResourceSet the types that kubectl gives them', () => {
@@ -251,14 +239,17 @@ describe('invalid YAML', () => {
     const items = FULL.split('---\n').map((document) => `- ${document.trimEnd().replaceAll('\n', '\n  ')}\n`);
     const list = `apiVersion: v1\nkind: List\nitems:\n${items.join('')}`;
     expect(parseGood(list).cluster).toEqual(parseGood(FULL).cluster);
-    const result = parseManifest(list.replace('replicas: 3', 'replicas: 2'));
     const line = list.split('\n').findIndex((text) => text.includes('replicas: 3')) + 1;
-    expect(result.ok ? [] : result.problems).toMatchObject([{ kind: 'KubeadmControlPlane', path: 'spec.replicas', line, value: '2' }]);
+    expect(problemsIn(list.replace('replicas: 3', 'replicas: 2'))).toMatchObject([
+      { kind: 'KubeadmControlPlane', path: 'spec.replicas', line, value: '2' },
+    ]);
   });
 
-  test('accepts label names that have a meaning in JavaScript, and refuses a field called __proto__', () => {
+  test('accepts names of labels and arguments that have a meaning in JavaScript, and refuses a field called __proto__', () => {
     const text = FULL.replace('    example.com/team: a', '    constructor: b\n    toString: c');
     expect(parseGood(text).cluster.metadata.labels).toEqual({ constructor: 'b', toString: 'c' });
+    expect(problemsIn(text.replace('constructor: b', 'constructor: 1'))).toMatchObject([{ message: 'must be a string' }]);
+    expect(problemsIn(FULL.replace('audit-log-maxage', 'constructor'))).toEqual([]);
     expect(findingsOf('__proto__: {a: b}')).toEqual([[1, 1, 1, 'Forbidden', 'no field is called __proto__']]);
   });
 });

@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 
 export const readFixture = (name: string): string => readFileSync(new URL(`../../../fixtures/manifests/${name}`, import.meta.url), 'utf8');
 
+export const readExample = (name: string): string => readFileSync(new URL(`../../../../examples/${name}`, import.meta.url), 'utf8');
+
 /** A valid manifest that sets every field that Slipway supports. */
 export const FULL = readFixture('full.yaml');
 
@@ -10,14 +12,16 @@ export const FULL_V1BETA2 = readFixture('full-v1beta2.yaml');
 
 export type Edited = { readonly text: string; readonly line: number; readonly column: number };
 
-/**
- * Replaces the only occurrence of `find`, and throws an error if there is not exactly one. A "«" in the replacement
- * marks where a problem is expected, and is removed.
- */
-export const edit = (text: string, find: string, replace: string): Edited => {
+/** Replaces the only occurrence of `find`, and throws an error if there is not exactly one. */
+export const replaceOnce = (text: string, find: string, replace: string): string => {
   const parts = text.split(find);
   if (parts.length !== 2) throw new Error(`"${find}" stands ${parts.length - 1} times in the manifest, not once`);
-  const marked = parts.join(replace);
+  return parts.join(replace);
+};
+
+/** Works as `replaceOnce`. A "«" in the replacement marks where a problem is expected, and is removed. */
+export const edit = (text: string, find: string, replace: string): Edited => {
+  const marked = replaceOnce(text, find, replace);
   const offset = marked.indexOf('«');
   if (offset < 0) throw new Error(`"${replace}" does not mark the place of the problem`);
   const before = marked.slice(0, offset).split('\n');

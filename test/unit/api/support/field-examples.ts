@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { formatPath } from '../../../../api/validation/hidden.ts';
 import { REMOVED_FIELDS } from '../../../../api/validation/renamed-fields.ts';
+import { readPath } from './small-manifest.ts';
 
 /** Examples of fields, grouped by the place of the fields, such as "KubeadmControlPlane spec, MachineDeployment spec". */
 const rows = z.record(z.string(), z.array(z.tuple([z.string(), z.unknown(), z.unknown().optional()])));
@@ -41,10 +42,6 @@ export const listFields = (word: 'honoured' | 'agrees' | 'warned' | 'refused'): 
       return examples.map(([path, value, outcome]) => ({ kind, path: [...readPath(prefix), ...readPath(path)], value, outcome }));
     }),
   );
-
-/** Splits a path such as "files[0].path" into its parts. */
-export const readPath = (text: string): readonly (string | number)[] =>
-  [...text.matchAll(/[^.[\]]+/g)].map(([part]) => (/^\d+$/.test(part) ? Number(part) : part));
 
 /** True if an example field of v1beta1 also exists in v1beta2 and in the Dev kinds, under any name. */
 export const isEverywhere = ({ kind, path }: FieldExample): boolean =>

@@ -1,8 +1,9 @@
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { isMap } from '../../../../api/read/manifest-document.ts';
 import { describeProblem, type ManifestProblem } from '../../../../api/read/manifest-problem.ts';
-import { type ManifestResult, parseDocuments, parseManifest } from '../../../../api/read/parse-manifest.ts';
-import { bare, makeManifest } from './small-manifest.ts';
+import { parseDocuments, parseManifest, type ManifestResult } from '../../../../api/read/parse-manifest.ts';
+import { bare, makeManifest, type Fields, type Setting } from './small-manifest.ts';
+import type { HostPoolsResult } from '../../../../api/read/parse-host-pools.ts';
 
 type Good = { readonly cluster: DesiredCluster; readonly warnings: readonly string[] };
 
@@ -13,8 +14,6 @@ const takeGood = (result: ManifestResult): Good => {
 
 /** Parses a manifest that must be valid. Warnings are returned as text. */
 export const parseGood = (text: string): Good => takeGood(parseManifest(text));
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Copies the fields through JSON, which removes undefined ones. */
 const copyOf = (fields: Fields): Fields => {
@@ -33,17 +32,20 @@ export const parseFields = (documents: readonly Fields[]): ManifestResult => {
 
 export const parseGoodFields = (documents: readonly Fields[]): Good => takeGood(parseFields(documents));
 
+/** Returns the cluster of the smallest valid manifest with these fields set. */
+export const clusterOf = (...settings: readonly Setting[]): DesiredCluster => parseGoodFields(makeManifest(...settings)).cluster;
+
 const bareClusters = new Map<string, DesiredCluster>();
 
 /** Returns the cluster parsed from the smallest manifest that contains this kind. It is cached, because many tests compare with it. */
 export const bareCluster = (kind: string): DesiredCluster => {
-  const cluster = bareClusters.get(kind) ?? parseGoodFields(makeManifest(bare(kind))).cluster;
+  const cluster = bareClusters.get(kind) ?? clusterOf(bare(kind));
   bareClusters.set(kind, cluster);
   return cluster;
 };
 
 /** Returns the problems of a manifest, or of what was parsed already; none if it is valid. */
-export const problemsIn = (manifest: string | ManifestResult): readonly ManifestProblem[] => {
+export const problemsIn = (manifest: string | ManifestResult | HostPoolsResult): readonly ManifestProblem[] => {
   const result = typeof manifest === 'string' ? parseManifest(manifest) : manifest;
   return result.ok ? [] : result.problems;
 };
@@ -52,4 +54,5 @@ export const problemsIn = (manifest: string | ManifestResult): readonly Manifest
 export const adviceOf = (text: string): readonly string[] =>
   problemsIn(text).map(({ path, message, expected }) => `${path}: ${message}; ${expected}`);
 
-export const problemsOf = (text: string): readonly string[] => problemsIn(text).map(describeProblem);
+export const problemsOf = (manifest: string | ManifestResult | HostPoolsResult): readonly string[] =>
+  problemsIn(manifest).map(describeProblem);

@@ -1,9 +1,7 @@
 import { stringify } from 'yaml';
-import { writeManifest, type Setting } from './small-manifest.ts';
+import { makeManifest, set, writeDocuments, type Fields, type Setting } from './small-manifest.ts';
 
 export const SET_TYPE = 'addons.cluster.x-k8s.io/resource-set';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 export const configMap = (name: string, data: Readonly<Record<string, string>>, rest: Fields = {}): Fields => ({
   apiVersion: 'v1',
@@ -23,14 +21,11 @@ export const resourceSet = (name: string, resources: readonly Fields[], rest: Fi
   spec: { clusterSelector: { matchLabels: { addons: 'all' } }, resources, ...rest },
 });
 
-const LABELLED: Setting = { kind: 'Cluster', path: ['metadata', 'labels'], value: { addons: 'all' } };
+const LABELLED = set('Cluster', 'metadata.labels', { addons: 'all' });
 
 /** The small manifest with its Cluster labelled `addons: all`, followed by the given documents. */
 export const writeWith = (documents: readonly Fields[], ...settings: readonly Setting[]): string =>
-  [
-    writeManifest(LABELLED, ...settings).trimEnd(),
-    ...documents.map((document) => stringify(document, { aliasDuplicateObjects: false }).trimEnd()),
-  ].join('\n---\n');
+  writeDocuments([...makeManifest(LABELLED, ...settings), ...documents]);
 
 export const NAMESPACE = 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: extra\n';
 

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
-import { apiVersionOf, isKind, type Kind } from '../../../../api/kinds.ts';
+import { apiVersionOf, type Kind } from '../../../../api/kinds.ts';
 import { isMap } from '../../../../api/read/manifest-document.ts';
 
-type Fields = { [key: string]: unknown };
+export type Fields = Readonly<Record<string, unknown>>;
 
 /** Name of the object of each kind. */
 const NAMES = {
@@ -16,10 +16,12 @@ const NAMES = {
   KubeadmConfigTemplate: 'demo-config',
   MachineHealthCheck: 'demo-check',
   RemediationPolicy: 'demo-policy',
+  BackupSchedule: 'nightly',
+  ClusterAutoscaler: 'demo',
 } as const satisfies Partial<Record<Kind, string>>;
 
 type SmallKind = keyof typeof NAMES;
-const isSmallKind = (kind: string): kind is SmallKind => isKind(kind) && Object.hasOwn(NAMES, kind);
+const isSmallKind = (kind: string): kind is SmallKind => Object.hasOwn(NAMES, kind);
 
 const refer = (kind: SmallKind) => ({ apiVersion: apiVersionOf(kind), kind, name: NAMES[kind] });
 
@@ -54,10 +56,12 @@ const makeSpecs = ([cluster, machine]: typeof DOCKER | typeof SSH): Readonly<Rec
   KubeadmConfigTemplate: { template: { spec: {} } },
   MachineHealthCheck: { clusterName: NAMES.Cluster, selector: { matchLabels: { 'cluster.x-k8s.io/cluster-name': NAMES.Cluster } } },
   RemediationPolicy: { clusterName: NAMES.Cluster },
+  BackupSchedule: { clusterName: NAMES.Cluster },
+  ClusterAutoscaler: { clusterName: NAMES.Cluster },
 });
 
 /** Optional kinds of objects. The test manifest has one only if a test sets one of its fields. */
-const OPTIONAL: ReadonlySet<string> = new Set(['MachineHealthCheck', 'RemediationPolicy']);
+const OPTIONAL: ReadonlySet<string> = new Set(['MachineHealthCheck', 'RemediationPolicy', 'BackupSchedule', 'ClusterAutoscaler']);
 
 /** Returns a field setting that only makes the test manifest include an object of this optional kind. */
 export const bare = (kind: string): Setting => ({ kind, path: ['kind'], value: kind });
@@ -69,59 +73,47 @@ export type Setting = {
   readonly value: unknown;
 };
 
-const areOfHosts = (settings: readonly Setting[]): boolean => settings.some(({ kind }) => SSH.some((one) => one === kind));
+/** Splits a path such as "files[0].path" into its parts. */
+export const readPath = (text: string): Setting['path'] =>
+  [...text.matchAll(/[^.[\]]+/g)].map(([part]) => (/^\d+$/.test(part) ? Number(part) : part));
+
+export const set = (kind: string, field: string, value: unknown): Setting => ({ kind, path: readPath(field), value });
+
+/** Sets the spec of one of Slipway's own kinds, which all name their Cluster. */
+export const setSpec = (kind: string, spec: object): Setting => set(kind, 'spec', { clusterName: NAMES.Cluster, ...spec });
 
 /**
  * Returns the documents of the smallest valid manifest with these fields set. It uses SSH kinds if a setting names
  * one, and creates missing parent objects.
  */
 export const makeManifest = (...settings: readonly Setting[]): readonly Fields[] => {
-  const isOfHosts = areOfHosts(settings);
+  const isOfHosts = settings.some(({ kind }) => kind.startsWith('SSH'));
   const others: readonly string[] = isOfHosts ? DOCKER : SSH;
   const specs = makeSpecs(isOfHosts ? SSH : DOCKER);
   const wanted = Object.entries(specs).filter(
     ([kind]) => !others.includes(kind) && (!OPTIONAL.has(kind) || settings.some((setting) => setting.kind === kind)),
   );
-  const documents = wanted.map(([kind, spec]): Fields => {
+  const missing = settings.find(({ kind }) => !wanted.some(([one]) => one === kind));
+  if (missing !== undefined) throw new Error(`There is no ${missing.kind} in the manifest`);
+  return wanted.map(([kind, spec]) => {
     if (!isSmallKind(kind)) throw new Error(`There is no kind ${kind}`);
-    return { apiVersion: apiVersionOf(kind), kind, metadata: { name: NAMES[kind] }, spec };
+    return withSettings({ apiVersion: apiVersionOf(kind), kind, metadata: { name: NAMES[kind] }, spec }, ...settings);
   });
-  for (const { kind, path, value } of settings) {
-    const document = documents.find((one) => one['kind'] === kind);
-    if (document === undefined) throw new Error(`There is no ${kind} in the manifest`);
-    setAt(document, path, value);
-  }
-  return documents;
+};
+
+/** Returns the document with the settings for its kind applied. */
+export const withSettings = (document: Fields, ...settings: readonly Setting[]): Fields =>
+  settings.reduce((changed, { kind, path, value }) => (kind === document['kind'] ? setAt(changed, path, value) : changed), document);
+
+const setAt = (map: Fields, [part, ...rest]: Setting['path'], value: unknown): Fields => {
+  const key = String(part);
+  if (rest.length === 0) return { ...map, [key]: value };
+  if (rest.length === 1 && rest[0] === 0) return { ...map, [key]: [value] };
+  return { ...map, [key]: setAt(isMap(map[key]) ? map[key] : {}, rest, value) };
 };
 
 /** Returns the manifest of `makeManifest` as text. */
-export const writeManifest = (...settings: readonly Setting[]): string => {
-  const isOfHosts = areOfHosts(settings);
-  const isSet = new Set(settings.map(({ kind }) => kind));
-  return makeManifest(...settings)
-    .map((document) => (isOfHosts || isSet.has(String(document['kind'])) ? writeDocument(document) : writeUnset(document)))
-    .join('---\n');
-};
+export const writeManifest = (...settings: readonly Setting[]): string => writeDocuments(makeManifest(...settings));
 
-const writeDocument = (document: Fields): string => stringify(document, { aliasDuplicateObjects: false });
-
-const unset = new Map<unknown, string>();
-
-/** Returns an unchanged document as text. Each is written only once, because most manifests contain it. */
-const writeUnset = (document: Fields): string => {
-  const text = unset.get(document['kind']) ?? writeDocument(document);
-  unset.set(document['kind'], text);
-  return text;
-};
-
-export const setAt = (map: Fields, [part, ...rest]: readonly (string | number)[], value: unknown): void => {
-  const key = String(part);
-  const [next] = rest;
-  if (next === undefined) map[key] = value;
-  else if (next === 0 && rest.length === 1) map[key] = [value];
-  else {
-    const inner: Fields = isMap(map[key]) ? { ...map[key] } : {};
-    setAt(inner, rest, value);
-    map[key] = inner;
-  }
-};
+export const writeDocuments = (documents: readonly Fields[]): string =>
+  documents.map((document) => stringify(document, { aliasDuplicateObjects: false })).join('---\n');

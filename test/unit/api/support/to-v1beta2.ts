@@ -1,18 +1,13 @@
-import { parseAllDocuments, stringify } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { isMap } from '../../../../api/read/manifest-document.ts';
-import type { Setting } from './small-manifest.ts';
-
-export type Fields = Readonly<Record<string, unknown>>;
+import { makeManifest, withSettings, writeDocuments, type Fields, type Setting } from './small-manifest.ts';
+import { defined } from '../../../../api/defined.ts';
 
 /**
  * Converts a v1beta1 manifest to v1beta2. It is written by hand after Cluster API's conversion functions, so that
  * tests do not compare the product with itself. Fields that v1beta2 lacks stay unchanged.
  */
-export const toV1Beta2 = (text: string, { isDev = false }: { readonly isDev?: boolean } = {}): string =>
-  (isDev ? toDevV1Beta2 : toDockerV1Beta2)(text);
-
-/** Replaces the Docker kinds with the Dev kinds, in either version. */
-export const toDevKinds = (text: string): string => toDockerDev(text);
+export const toV1Beta2 = (text: string): string => writeDocuments(readValues(text).map(asV1Beta2));
 
 /** Returns the documents of a text as plain values. */
 export const readValues = (text: string): readonly Fields[] =>
@@ -20,40 +15,13 @@ export const readValues = (text: string): readonly Fields[] =>
     .map((document) => mapOf(document.toJS()))
     .filter((document) => Object.keys(document).length > 0);
 
-const write = (documents: readonly Fields[]): string =>
-  documents.map((document) => stringify(document, { aliasDuplicateObjects: false })).join('---\n');
-
-/** Returns the manifest with one field set, in any API version. */
-export const withField = (text: string, { kind, path, value }: Setting): string =>
-  parseAllDocuments(text)
-    .map((document) => {
-      if (document.get('kind') === kind) document.setIn(path, value);
-      return document.toString();
-    })
-    .join('---\n')
-    .replaceAll('---\n---\n', '---\n');
-
-/** Returns a manifest converter that caches each converted document, because most manifests in these tests differ in one field. */
-const ofEachDocument = (convertOne: (document: Fields) => Fields): ((text: string) => string) => {
-  const known = new Map<string, string>();
-  const convertText = (text: string): string => {
-    const converted = known.get(text) ?? write(readValues(text).map(convertOne));
-    known.set(text, converted);
-    return converted;
-  };
-  return (text) =>
-    text
-      .split(/^---\n/m)
-      .map(convertText)
-      .filter((converted) => converted !== '')
-      .join('---\n');
-};
+/** Returns the smallest valid manifest in v1beta2, with these fields of v1beta2 set. */
+export const writeV1Beta2 = (...settings: readonly Setting[]): string =>
+  writeDocuments(makeManifest().map((document) => withSettings(asV1Beta2(document), ...settings)));
 
 const mapOf = (value: unknown): Fields => (isMap(value) ? value : {});
 
-/** Builds a map without its undefined fields. */
-const set = (fields: Fields): Fields => Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-const setOrNone = (fields: Fields): Fields | undefined => (Object.keys(set(fields)).length === 0 ? undefined : set(fields));
+const unlessEmpty = (fields: Fields): Fields | undefined => (Object.keys(defined(fields)).length === 0 ? undefined : defined(fields));
 
 /** Converts one document to v1beta2. */
 export const asV1Beta2 = (document: Fields): Fields => {
@@ -81,7 +49,7 @@ const convertValues = (value: unknown): unknown => {
       }
       if (key.endsWith('Ref') && isMap(inner) && inner['kind'] !== undefined) {
         const { apiVersion, kind, name } = inner;
-        return [key, set({ apiGroup: String(apiVersion).split('/')[0], kind, name })];
+        return [key, defined({ apiGroup: String(apiVersion).split('/')[0], kind, name })];
       }
       return [key, convertValues(inner)];
     }),
@@ -95,12 +63,12 @@ const toSeconds = (duration: unknown): unknown => {
 };
 
 const moveTimeouts = ({ nodeDrainTimeout, nodeVolumeDetachTimeout, nodeDeletionTimeout, ...fields }: Fields): Fields =>
-  set({
+  defined({
     ...fields,
-    deletion: setOrNone({
-      nodeDrainTimeoutSeconds: nodeDrainTimeout === undefined ? undefined : toSeconds(nodeDrainTimeout),
-      nodeVolumeDetachTimeoutSeconds: nodeVolumeDetachTimeout === undefined ? undefined : toSeconds(nodeVolumeDetachTimeout),
-      nodeDeletionTimeoutSeconds: nodeDeletionTimeout === undefined ? undefined : toSeconds(nodeDeletionTimeout),
+    deletion: unlessEmpty({
+      nodeDrainTimeoutSeconds: toSeconds(nodeDrainTimeout),
+      nodeVolumeDetachTimeoutSeconds: toSeconds(nodeVolumeDetachTimeout),
+      nodeDeletionTimeoutSeconds: toSeconds(nodeDeletionTimeout),
     }),
   });
 
@@ -108,11 +76,11 @@ const convertControlPlane = (spec: Fields): Fields => {
   const { machineTemplate, kubeadmConfigSpec, rolloutBefore, rolloutAfter, rolloutStrategy, ...rest } = spec;
   const { remediationStrategy, machineNamingStrategy, ...fields } = rest;
   const { metadata, ...machine } = mapOf(machineTemplate);
-  return set({
+  return defined({
     ...fields,
-    machineTemplate: set({ metadata, spec: moveTimeouts(machine) }),
+    machineTemplate: defined({ metadata, spec: moveTimeouts(machine) }),
     kubeadmConfigSpec: moveTimeLimit(mapOf(kubeadmConfigSpec)),
-    rollout: setOrNone({ before: rolloutBefore, after: rolloutAfter, strategy: rolloutStrategy }),
+    rollout: unlessEmpty({ before: rolloutBefore, after: rolloutAfter, strategy: rolloutStrategy }),
     remediation: isMap(remediationStrategy) ? convertRemediation(remediationStrategy) : remediationStrategy,
     machineNaming: machineNamingStrategy,
   });
@@ -135,23 +103,21 @@ const convertDeployment = (spec: Fields): Fields => {
   const { rollingUpdate, remediation, ...rollout } = mapOf(strategy);
   const { deletePolicy, ...amounts } = mapOf(rollingUpdate);
   const { metadata, spec: machine } = mapOf(template);
-  return set({
+  return defined({
     ...fields,
-    template: set({ metadata, spec: set({ ...moveTimeouts(mapOf(machine)), minReadySeconds }) }),
-    rollout: setOrNone({
+    template: defined({ metadata, spec: defined({ ...moveTimeouts(mapOf(machine)), minReadySeconds }) }),
+    rollout: unlessEmpty({
       after: rolloutAfter,
-      strategy: setOrNone({ ...rollout, rollingUpdate: setOrNone(amounts) }),
+      strategy: unlessEmpty({ ...rollout, rollingUpdate: unlessEmpty(amounts) }),
     }),
-    deletion: setOrNone({ order: deletePolicy }),
+    deletion: unlessEmpty({ order: deletePolicy }),
     remediation,
     machineNaming: machineNamingStrategy,
   });
 };
 
-const secondsOf = (duration: unknown): unknown => (duration === undefined ? undefined : toSeconds(duration));
-
 const convertRemediation = ({ retryPeriod, minHealthyPeriod, ...fields }: Fields): Fields =>
-  set({ ...fields, retryPeriodSeconds: secondsOf(retryPeriod), minHealthyPeriodSeconds: secondsOf(minHealthyPeriod) });
+  defined({ ...fields, retryPeriodSeconds: toSeconds(retryPeriod), minHealthyPeriodSeconds: toSeconds(minHealthyPeriod) });
 
 const convertHealthCheck = (spec: Fields): Fields => {
   const {
@@ -166,21 +132,21 @@ const convertHealthCheck = (spec: Fields): Fields => {
   const unhealthyNodeConditions = Array.isArray(unhealthyConditions)
     ? unhealthyConditions.map((condition) => {
         const { timeout, ...rest } = mapOf(condition);
-        return set({ ...rest, timeoutSeconds: secondsOf(timeout) });
+        return defined({ ...rest, timeoutSeconds: toSeconds(timeout) });
       })
     : unhealthyConditions;
-  return set({
+  return defined({
     ...fields,
-    checks: setOrNone({ unhealthyNodeConditions, unhealthyMachineConditions, nodeStartupTimeoutSeconds: secondsOf(nodeStartupTimeout) }),
-    remediation: setOrNone({
-      triggerIf: setOrNone({ unhealthyLessThanOrEqualTo: maxUnhealthy, unhealthyInRange: unhealthyRange }),
+    checks: unlessEmpty({ unhealthyNodeConditions, unhealthyMachineConditions, nodeStartupTimeoutSeconds: toSeconds(nodeStartupTimeout) }),
+    remediation: unlessEmpty({
+      triggerIf: unlessEmpty({ unhealthyLessThanOrEqualTo: maxUnhealthy, unhealthyInRange: unhealthyRange }),
       templateRef: remediationTemplate,
     }),
   });
 };
 
 const convertDomains = ({ failureDomains, ...spec }: Fields): Fields =>
-  set({
+  defined({
     ...spec,
     failureDomains: isMap(failureDomains)
       ? Object.entries(failureDomains).map(([name, domain]) => ({ name, ...mapOf(domain) }))
@@ -209,9 +175,9 @@ export const asDevKind = (document: Fields): Fields => {
 };
 
 /** Moves all fields except `outside` to `backend.docker`, where the Dev kinds have them. */
-const moveBackend = ({ ...fields }: Fields, outside: string): Fields => {
+const moveBackend = (fields: Fields, outside: string): Fields => {
   const { [outside]: kept, ...docker } = fields;
-  return set({ [outside]: kept, backend: { docker } });
+  return defined({ [outside]: kept, backend: { docker } });
 };
 
 const renameReferences = (value: unknown): unknown => {
@@ -225,7 +191,3 @@ const renameReferences = (value: unknown): unknown => {
     }),
   );
 };
-
-const toDockerV1Beta2 = ofEachDocument(asV1Beta2);
-const toDevV1Beta2 = ofEachDocument((document) => asDevKind(asV1Beta2(document)));
-const toDockerDev = ofEachDocument(asDevKind);
