@@ -40,8 +40,8 @@ for (let round = 0; round < rounds; round += 1) {
   const storedAt = Date.now();
   await tell(fleet.client, before, id);
   const asked = await findRequest(fleet.client, storedAt);
-  measured.push(['its input is stored', storedAt - decidedAt], ...asked, [
-    'decision → first Machine asked for',
+  measured.push(['the input is stored', storedAt - decidedAt], ...asked, [
+    'decision → request for the first Machine',
     storedAt - decidedAt + (asked.at(-1)?.[1] ?? 0),
   ]);
 }
@@ -88,7 +88,7 @@ async function findRequest(client: Client, since: number): Promise<readonly (rea
     if (first < 0) continue;
     const accepted = state.operations.at(-1)?.startedAt ?? since;
     return [
-      ['the cluster has heard of it', accepted - since],
+      ['the cluster accepts the decision', accepted - since],
       ...spans.slice(0, first + 1).map(({ step, phase, startedAt }) => [`${step}: ${phase}`, startedAt - since] as const),
     ];
   }

@@ -58,12 +58,12 @@ type Memory = { readonly before: number; readonly most: number; readonly growth:
 
 /** Measures the worker's memory continuously while `work` runs. */
 async function watchMemory<T>(work: () => Promise<T>): Promise<{ readonly result: T; readonly memory: Memory }> {
-  const before = await installation.workerMemory();
+  const before = (await installation.workerCost()).residentMiB;
   let most = before;
   const ended = new AbortController();
   const watching = (async () => {
     while (!ended.signal.aborted) {
-      most = Math.max(most, await installation.workerMemory());
+      most = Math.max(most, (await installation.workerCost()).residentMiB);
       await delay(everyMs);
     }
   })();

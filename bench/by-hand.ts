@@ -1,7 +1,6 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import Docker from 'dockerode';
 import { flannelObjects } from '../activities/addons/flannel.ts';
 import { machineRights, type EngineLimits } from '../activities/docker/container-spec.ts';
@@ -10,12 +9,11 @@ import { flannelImage, haproxyImage, nodeImage, releaseOf, versions } from '../n
 import { runCommand } from './run-command.ts';
 import type { Size } from './size.ts';
 
-const script = (name: string): string => fileURLToPath(new URL(`by-hand/${name}`, import.meta.url));
+const script = (file: string): string => join(import.meta.dirname, 'by-hand', file);
 
 export type ByHand = AsyncDisposable & {
-  /** Creates a cluster, and returns the seconds until all Nodes are Ready. */
-  readonly create: (name: string, size: Size) => Promise<number>;
-  readonly delete: (name: string) => Promise<void>;
+  /** Creates a cluster and deletes it again. Returns the seconds until all its Nodes were Ready. */
+  readonly measure: (size: Size) => Promise<number>;
 };
 
 /** Prepares clusters made by hand with kubeadm, using the images and container rights of Slipway's machines. */
@@ -36,12 +34,12 @@ export async function prepareByHand(): Promise<ByHand> {
     RUN_FLAGS: runFlags(limits).join(' '),
     ...(release.etcdImageTagIsDefault ? {} : { ETCD_IMAGE_TAG: release.etcdImageTag }),
   };
+  const name = 'bench-by-hand';
+  const remove = () => runCommand(script('delete.sh'), [name], env);
   return {
-    async create(name, size) {
-      return (await runCommand(script('create.sh'), [name, String(size.controlPlanes), String(size.workers)], env)).seconds;
-    },
-    async delete(name) {
-      await runCommand(script('delete.sh'), [name], env);
+    async measure({ controlPlanes, workers }) {
+      await remove();
+      return (await runCommand(script('create.sh'), [name, String(controlPlanes), String(workers)], env).finally(remove)).seconds;
     },
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   };

@@ -1,8 +1,14 @@
 import { startTestHosts } from '../test/full/hosts/test-hosts.ts';
-import { compareHosts, type HostRound, perHost } from './host-results.ts';
+import { compareHosts, perHost, type HostRound } from './host-results.ts';
 import { startInstallation } from './installation.ts';
-import { createOnHosts, measureJoin } from './measure-hosts.ts';
 import { describeRun, parseWhole, print, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
+import { writeFile } from 'node:fs/promises';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+import { versions } from '../node-image/versions.mjs';
+import { docker, readInside } from '../test/e2e/harness/docker.ts';
+import { applyManifest, scaleBySlipway } from './by-slipway.ts';
 
 /**
  * Measures what it costs to turn hosts into workers, with few and with many at the same time. The hosts are systemd
@@ -13,17 +19,22 @@ import { describeRun, parseWhole, print, printTable, readFlags, removeOnSignals,
 const flags = readFlags({ counts: '2,10', rounds: 3, port: 19_350, 'ui-port': 19_351 });
 const counts = flags.counts.split(',').map((count) => parseWhole('counts', count));
 
+const name = 'bench-hosts';
+
+/** Script that removes the programs and images that Slipway has put on a host. The distribution's packages stay. */
+const forgetSoftware = 'systemctl stop containerd; rm -rf /var/lib/slipway /var/lib/containerd/*; systemctl start containerd';
+
 removeOnSignals();
 await using installation = await startInstallation(flags);
-const lent = await startTestHosts({ count: 1 + Math.max(...counts), label: 'bench-hosts' });
+const lent = await startTestHosts({ count: 1 + Math.max(...counts), label: name });
 await using _hosts = { [Symbol.asyncDispose]: () => lent.remove() };
-await createOnHosts(installation, lent);
+await createOnHosts();
 // The first join also extracts the software from its image, so it is not measured.
-await measureJoin(installation, lent, 1);
+await measureJoin(1);
 const rounds: HostRound[] = [];
 for (let round = 1; round <= flags.rounds; round += 1) {
   for (const count of counts) {
-    rounds.push(await measureJoin(installation, lent, count));
+    rounds.push(await measureJoin(count));
     say(`round ${round}: ${JSON.stringify(rounds.at(-1))}`);
   }
 }
@@ -36,3 +47,46 @@ printTable(['HOSTS AT ONCE', 'CPU A HOST', 'OF THE WORKER', 'OF THE HOST', 'WALL
 const { ratio, met } = compareHosts(rounds);
 print(`CPU of a host among many, over one among few: ${ratio.toFixed(2)} (aimed at: at most 1.20, ${met ? 'met' : 'not met'})`);
 await writeResults({ ...(await describeRun()), rounds }, 'hosts');
+
+/** Creates a cluster with the first host as control plane. The other hosts stay free for workers. */
+async function createOnHosts(): Promise<void> {
+  const { slipway, root } = installation;
+  const { hosts, user, key } = lent;
+  const [keyFile, list] = [join(root, 'owner-key'), join(root, 'hosts.csv')];
+  await writeFile(keyFile, key.privateKey, { mode: 0o600 });
+  await writeFile(
+    list,
+    `address,user,name,key file,pool\n${hosts.map((host, index) => `${host.address},${user},${host.name},${keyFile},${index === 0 ? 'control-plane' : 'workers'}\n`).join('')}`,
+  );
+  await slipway('host', 'import', '-f', list, '--trust-on-first-use');
+  const options = ['--infrastructure', 'ssh', '--kubernetes-version', versions.kubernetes, '--worker-machine-count', '0'];
+  const documents = [...parseAllDocuments((await slipway('generate', 'cluster', name, ...options)).output)];
+  for (const template of documents.filter((document) => document.get('kind') === 'SSHMachineTemplate')) {
+    const pool = String(template.getIn(['metadata', 'name'])).endsWith('-control-plane') ? 'control-plane' : 'workers';
+    template.setIn(['spec', 'template', 'spec', 'pool'], pool);
+  }
+  await applyManifest(installation, name, documents.map(String).join('---\n'));
+}
+
+/** Lets `count` hosts join at the same time, and then restores them to their state before. */
+async function measureJoin(count: number): Promise<HostRound> {
+  const workers = lent.hosts.slice(1);
+  const [load = Number.NaN] = loadavg();
+  const cost = async () => ({
+    worker: (await installation.workerCost()).cpuSeconds,
+    hosts: (await Promise.all(workers.map((host) => readCpuSeconds(host.name)))).reduce((sum, each) => sum + each, 0),
+  });
+  const scale = (replicas: number) => scaleBySlipway(installation, `machinedeployment/${name}-md-0`, replicas);
+  const before = await cost();
+  const seconds = await scale(count);
+  const after = await cost();
+  await scale(0);
+  await Promise.all(workers.map((host) => readInside(host.name, forgetSoftware)));
+  return { count, seconds, workerCpu: after.worker - before.worker, hostCpu: after.hosts - before.hosts, load };
+}
+
+/** Returns the CPU seconds of everything in a container since its start. */
+async function readCpuSeconds(container: string): Promise<number> {
+  const stats = await docker.getContainer(container).stats({ stream: false, 'one-shot': true });
+  return stats.cpu_stats.cpu_usage.total_usage / 1e9;
+}

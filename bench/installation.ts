@@ -1,4 +1,4 @@
-import { readFile, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,8 +16,6 @@ export type Installation = AsyncDisposable & {
   readonly root: string;
   readonly slipway: (...args: string[]) => Promise<Timed>;
   readonly client: Client;
-  /** Returns the resident memory of the worker process in MiB. */
-  readonly workerMemory: () => Promise<number>;
   readonly workerCost: () => Promise<ProcessCost>;
 };
 
@@ -37,11 +35,6 @@ export async function startInstallation(
     root,
     slipway,
     client: new Client({ connection, dataConverter: compactPayloads }),
-    async workerMemory() {
-      const worker = runningRecord(localHome(env), 'worker');
-      const status = worker === undefined ? '' : await readFile(`/proc/${worker.pid}/status`, 'utf8');
-      return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? Number.NaN) / 1024;
-    },
     async workerCost() {
       const worker = runningRecord(localHome(env), 'worker');
       if (worker === undefined) throw new Error('no worker runs');

@@ -6,6 +6,7 @@ const ticksPerSecond = 100;
 export type ProcessCost = {
   /** CPU seconds of the process and of its child processes that have ended. */
   readonly cpuSeconds: number;
+  readonly residentMiB: number;
   readonly peakMiB: number;
 };
 
@@ -18,5 +19,6 @@ export async function readProcessCost(pid: number): Promise<ProcessCost> {
     .split(' ')
     .map(Number);
   const ticks = [14, 15, 16, 17].reduce((sum, field) => sum + (fields[field - 3] ?? 0), 0);
-  return { cpuSeconds: ticks / ticksPerSecond, peakMiB: Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1] ?? Number.NaN) / 1024 };
+  const mebibytes = (field: string): number => Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) / 1024;
+  return { cpuSeconds: ticks / ticksPerSecond, residentMiB: mebibytes('VmRSS'), peakMiB: mebibytes('VmHWM') };
 }

@@ -1,12 +1,20 @@
 import { renderTable } from '../cli/render/table.ts';
 import type { CreateResults, Round, SizeResults } from './results.ts';
-import { median } from './statistics.ts';
+import { formatSeconds, formatShare, median } from './statistics.ts';
 
 /** Returns the results of a run as text for a terminal. */
 export function renderReport(results: CreateResults): string {
   const summary = results.sizes.map((size) => {
     const { byHand, slipway, removal, ratio, outside } = mediansOf(size);
-    return [size.size, seconds(byHand), seconds(slipway), ratio.toFixed(2), seconds(removal), percent(outside), String(size.rounds.length)];
+    return [
+      size.size,
+      formatSeconds(byHand),
+      formatSeconds(slipway),
+      ratio.toFixed(2),
+      formatSeconds(removal),
+      formatShare(outside),
+      String(size.rounds.length),
+    ];
   });
   const { workerMemory, idleTasksPerMinute } = results;
   const beside = results.sizes.flatMap((size) => renderPeer(size));
@@ -41,7 +49,7 @@ function renderPeer(results: SizeResults): readonly string[][] {
   const measured = results.rounds.flatMap(({ peer }) => peer ?? []);
   if (measured.length === 0) return [];
   const { slipway } = mediansOf(results);
-  return [[results.size, seconds(median(measured)), seconds(slipway), (slipway / median(measured)).toFixed(2)]];
+  return [[results.size, formatSeconds(median(measured)), formatSeconds(slipway), (slipway / median(measured)).toFixed(2)]];
 }
 
 /** Returns the round with the median duration, or the next longer one. */
@@ -54,20 +62,12 @@ function renderPath(results: SizeResults): string {
   const middle = middleRound(results);
   if (middle === undefined) return '';
   const { path, slipway } = middle;
-  const share = (ms: number) => [seconds(ms / 1000), percent(ms / path.totalMs)];
+  const share = (ms: number) => [formatSeconds(ms / 1000), formatShare(ms / path.totalMs)];
   const rows = [
     ...path.phases.map(({ phase, ms }) => [phase, ...share(ms)]),
     ['outside activities', ...share(path.outsideMs)],
     ['all of it', ...share(path.totalMs)],
-    ['and the command line before and after', seconds(slipway - path.totalMs / 1000), ''],
+    ['and the command line before and after', formatSeconds(slipway - path.totalMs / 1000), ''],
   ];
-  return `Critical path of ${results.size} (the round of ${seconds(slipway)}):\n\n${renderTable({ header: ['PHASE', 'TOOK', 'SHARE'], rows })}`;
-}
-
-function seconds(value: number): string {
-  return `${value.toFixed(1)} s`;
-}
-
-function percent(share: number): string {
-  return `${(share * 100).toFixed(1)} %`;
+  return `Critical path of ${results.size} (the round of ${formatSeconds(slipway)}):\n\n${renderTable({ header: ['PHASE', 'TOOK', 'SHARE'], rows })}`;
 }

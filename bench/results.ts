@@ -1,24 +1,34 @@
-import type { PathSummary } from './critical-path.ts';
-import type { BenchRun } from './run-bench.ts';
+import { z } from 'zod';
+
+/** Durations in seconds, in the order of their measurement. */
+const round = z.object({
+  byHand: z.number(),
+  /** The program given with --peer. */
+  peer: z.number().exactOptional(),
+  slipway: z.number(),
+  delete: z.number(),
+  /** See PathSummary. */
+  path: z.object({
+    totalMs: z.number(),
+    outsideMs: z.number(),
+    phases: z.array(z.object({ phase: z.string(), ms: z.number() })).readonly(),
+  }),
+  /** The host's load average at the start of the round. */
+  load: z.number(),
+});
 
 /** Results of `npm run bench:create`, stored as bench/results/DATE-create.json. */
-export type CreateResults = BenchRun & {
-  readonly sizes: readonly SizeResults[];
+export const createResultsSchema = z.object({
+  date: z.string(),
+  machine: z.object({ cores: z.number(), memoryGiB: z.number(), kernel: z.string(), docker: z.string() }),
+  kubernetes: z.string(),
+  sizes: z.array(z.object({ size: z.string(), rounds: z.array(round).readonly() })).readonly(),
   /** Memory of the worker process in MiB: before the first cluster, and the maximum with one. */
-  readonly workerMemory: { readonly empty: number; readonly most: number };
+  workerMemory: z.object({ empty: z.number(), most: z.number() }),
   /** Workflow tasks per minute of one idle cluster. */
-  readonly idleTasksPerMinute?: number;
-};
+  idleTasksPerMinute: z.number().exactOptional(),
+});
 
-export type SizeResults = { readonly size: string; readonly rounds: readonly Round[] };
-
-/** Durations in seconds, in the order of their measurement. `load` is the host's load average at the start of the round. */
-export type Round = {
-  readonly byHand: number;
-  /** Seconds of the program given with --peer. */
-  readonly peer?: number;
-  readonly slipway: number;
-  readonly delete: number;
-  readonly path: PathSummary;
-  readonly load: number;
-};
+export type CreateResults = z.infer<typeof createResultsSchema>;
+export type SizeResults = CreateResults['sizes'][number];
+export type Round = z.infer<typeof round>;

@@ -1,5 +1,5 @@
 import type { BenchRun } from './run-bench.ts';
-import { median } from './statistics.ts';
+import { formatSeconds, formatShare, median } from './statistics.ts';
 
 /** Results of `npm run bench:rollout`, stored as bench/results/DATE-rollout.json. */
 export type RolloutResults = BenchRun & {
@@ -34,8 +34,7 @@ export type Replaced = {
 export type SimulatedRollout = { readonly controlPlane: Replaced; readonly workers: Replaced; readonly maxSurge: string };
 
 const aimedOverhead = 0.05;
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
-const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
+const inSeconds = (ms: number): string => formatSeconds(ms / 1000);
 
 export type RolloutRow = { readonly what: string; readonly aim: string; readonly value: string; readonly met: string };
 
@@ -49,12 +48,12 @@ export function summarizeRollouts({ rounds, upgrade, simulated }: RolloutResults
     const all = rounds.map((round) => round[owner]);
     const overhead = median(all.map(overheadOf));
     return [
-      plain(`${what} replaced`, seconds(median(all.map(({ ms, machines }) => ms / machines)))),
-      plain('  of it waits that the rules ask for', seconds(median(all.map(({ heldMs, machines }) => heldMs / machines)))),
+      plain(`${what} replaced`, inSeconds(median(all.map(({ ms, machines }) => ms / machines)))),
+      plain('  of that, required waits', inSeconds(median(all.map(({ heldMs, machines }) => heldMs / machines)))),
       {
-        what: '  other time outside activities, over them',
-        aim: `at most ${percent(aimedOverhead)}`,
-        value: percent(overhead),
+        what: '  other time outside activities, per time in them',
+        aim: `at most ${formatShare(aimedOverhead)}`,
+        value: formatShare(overhead),
         met: overhead <= aimedOverhead ? 'yes' : 'no',
       },
     ];
@@ -62,9 +61,9 @@ export function summarizeRollouts({ rounds, upgrade, simulated }: RolloutResults
   const { controlPlane, workers, maxSurge } = simulated;
   return [
     ...docker,
-    plain(`${upgrade.machines} simulated Machines upgraded, each as slow as a container`, seconds(upgrade.ms)),
-    plain(`${controlPlane.machines} simulated control-plane Machines replaced`, seconds(controlPlane.ms)),
-    plain(`${workers.machines} simulated workers replaced, maxSurge ${maxSurge}`, seconds(workers.ms)),
+    plain(`${upgrade.machines} simulated Machines upgraded, each as slow as a container`, inSeconds(upgrade.ms)),
+    plain(`${controlPlane.machines} simulated control-plane Machines replaced`, inSeconds(controlPlane.ms)),
+    plain(`${workers.machines} simulated workers replaced, maxSurge ${maxSurge}`, inSeconds(workers.ms)),
   ];
 }
 

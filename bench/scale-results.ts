@@ -1,5 +1,5 @@
 import type { BenchRun } from './run-bench.ts';
-import { median } from './statistics.ts';
+import { formatSeconds, median } from './statistics.ts';
 
 /** Results of `npm run bench:scale`, stored as bench/results/DATE-scale.json. */
 export type ScaleResults = BenchRun & {
@@ -27,8 +27,6 @@ export type Growth = { readonly cluster: number; readonly machines: number; read
 
 export type Aim = { readonly what: string; readonly aim: string; readonly value: string; readonly met: boolean };
 
-const seconds = (value: number): string => `${value.toFixed(1)} s`;
-
 /** Compares the median durations of scaling with their targets. */
 export function compareWithAims({ rounds, growth }: ScaleResults): readonly Aim[] {
   const limits: readonly (readonly [string, number, (round: ScaleRound) => number])[] = [
@@ -43,7 +41,7 @@ export function compareWithAims({ rounds, growth }: ScaleResults): readonly Aim[
   return [
     ...limits.map(([what, limit, of]) => {
       const value = median(rounds.map(of));
-      return { what, aim: `at most ${limit} s`, value: seconds(value), met: value <= limit };
+      return { what, aim: `at most ${limit} s`, value: formatSeconds(value), met: value <= limit };
     }),
     {
       what: `one simulated worker more, with ${many.machines} machines instead of ${few.machines}`,
