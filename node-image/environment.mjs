@@ -8,14 +8,13 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_HOME: {
     for: 'this host',
     default: '~/.slipway',
-    meaning:
-      "what runs here: records of processes, logs, Temporal's database, keys; and the store and the backups unless they have a place of their own",
+    meaning: "folder for process records, logs, Temporal's database and keys, and by default for the store and the backups",
   },
-  SLIPWAY_CACHE: { for: 'this host', default: '~/.cache/slipway', meaning: 'what set-up has built or downloaded' },
+  SLIPWAY_CACHE: { for: 'this host', default: '~/.cache/slipway', meaning: 'folder for what set-up has built or downloaded' },
   SLIPWAY_TEMPORAL_PORT: {
     for: 'this host',
     default: '7233',
-    meaning: 'port of the Temporal server that `slipway up` starts, which keeps the one that it had; `--port` wins',
+    meaning: 'port of the Temporal server that `slipway up` starts; a server that ran before keeps its port; `--port` wins',
   },
   SLIPWAY_UI_PORT: { for: 'this host', default: '8233', meaning: 'port of its Web UI; `--ui-port` wins' },
   SLIPWAY_CALL_STACKS: {
@@ -26,8 +25,7 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_TEMPORAL_TOKEN_FILE: {
     for: 'commands and the worker',
     default: '',
-    meaning:
-      'a file with the bearer token for Temporal, in the place of `TEMPORAL_API_KEY`; read again while they run, so it may be replaced',
+    meaning: 'a file with the bearer token for Temporal, instead of `TEMPORAL_API_KEY`; read again while they run, so it may be replaced',
   },
   SLIPWAY_PAYLOAD_KEYS_FILE: {
     for: 'commands and the worker',
@@ -45,11 +43,11 @@ export const variables = /** @type {const} */ ({
     default: 'SLIPWAY_HOME/keys/store.json',
     meaning: "the file with the key of the store's secrets; only the default file is created, and only for a new store",
   },
-  SLIPWAY_STORE_KEY: { for: 'the worker', default: '', meaning: 'the content of that file, in its place' },
+  SLIPWAY_STORE_KEY: { for: 'the worker', default: '', meaning: 'the key itself, instead of `SLIPWAY_STORE_KEY_FILE`' },
   SLIPWAY_STORE_KEY_COMMAND: {
     for: 'the worker',
     default: '',
-    meaning: 'a shell command that prints that content, in its place; it runs once, when the worker starts',
+    meaning: 'a shell command that prints the key, instead of `SLIPWAY_STORE_KEY_FILE`; it runs once, when the worker starts',
   },
   SLIPWAY_BACKUPS: {
     for: 'the worker',
@@ -67,7 +65,7 @@ export const variables = /** @type {const} */ ({
     default: '',
     meaning: "with a store on PostgreSQL: the Docker engine that this provider host had before, as the worker's refusal names it",
   },
-  SLIPWAY_METRICS_ADDRESS: { for: 'the worker', default: '', meaning: '`host:port` at which it serves Prometheus metrics' },
+  SLIPWAY_METRICS_ADDRESS: { for: 'the worker', default: '', meaning: '`host:port` at which the worker serves Prometheus metrics' },
   SLIPWAY_WEBHOOK_URL: {
     for: 'the worker',
     default: '',
@@ -81,7 +79,7 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_ALERTS_ADDRESS: {
     for: 'the worker',
     default: '',
-    meaning: '`host:port` at which it takes alerts of Prometheus Alertmanager; needs the next',
+    meaning: '`host:port` at which the worker receives alerts from Prometheus Alertmanager; requires `SLIPWAY_ALERTS_TOKEN_FILE`',
   },
   SLIPWAY_ALERTS_TOKEN_FILE: {
     for: 'the worker',
@@ -104,7 +102,7 @@ export const variables = /** @type {const} */ ({
     meaning: 'the Chromium or Google Chrome that the test of the Web UI uses',
   },
   SLIPWAY_TEST_FULL: { for: 'tests', default: '', meaning: '`1`: also what `npm run test:full` adds' },
-  SLIPWAY_TEST_SEED: { for: 'tests', default: '', meaning: 'repeats what a test has chosen by chance, and printed' },
+  SLIPWAY_TEST_SEED: { for: 'tests', default: '', meaning: 'the seed that a test has printed, to repeat its random choices' },
 });
 
 /** @typedef {keyof typeof variables} VariableName */

@@ -3,26 +3,24 @@ import { cell, code, page, table } from './markdown.ts';
 
 /** Returns the reference of Slipway's environment variables, and of other tools' variables that it reads. */
 export function printEnvironment(): string {
-  const groups = [...new Set(Object.values(variables).map((variable) => variable.for))];
+  const groups = Map.groupBy(Object.entries(variables), ([, variable]) => variable.for);
   return page('Environment variables', {
     from: 'node-image/environment.mjs',
     parts: [
       '`slipway up` hands its own environment to the worker that it starts. A worker takes its variables when it starts.\n',
-      ...groups.flatMap((group) => [
-        `## Of ${group}\n`,
+      ...[...groups].flatMap(([group, members]) => [
+        `## For ${group}\n`,
         table(
           ['variable', 'unless set', 'meaning'],
-          Object.entries(variables)
-            .filter(([, variable]) => variable.for === group)
-            .map(([name, variable]) => [code(name), cell(variable.default), cell(variable.meaning)]),
+          members.map(([name, variable]) => [code(name), cell(variable.default), cell(variable.meaning)]),
         ),
       ]),
-      '## Of others\n',
+      '## Variables of other tools\n',
       table(
         ['variable', 'meaning'],
         others.map(([names, meaning]) => [names.map(code).join(', '), cell(meaning)]),
       ),
-      '`docker-compose.yml` has some of its own, and says at its head which.\n',
+      '`docker-compose.yml` has more variables, and lists them in its first comment.\n',
     ],
   });
 }
@@ -43,8 +41,8 @@ const others: readonly (readonly [readonly string[], string])[] = [
   ],
   [['AWS_REGION', 'AWS_DEFAULT_REGION'], 'the region of that bucket, where neither `SLIPWAY_BACKUPS` nor the bucket itself says it'],
   [['AWS_CA_BUNDLE'], "a file of certificate authorities, in PEM, that the worker trusts beside Node's for that bucket's server"],
-  [['NODE_EXTRA_CA_CERTS'], 'such a file for webhooks, as Node takes it'],
-  [['http_proxy', 'https_proxy', 'grpc_proxy', 'no_proxy'], 'how another host is reached; never used for this one, in any spelling'],
-  [['NO_COLOR', 'FORCE_COLOR'], 'never, or always, colour; `NO_COLOR` wins'],
-  [['CI', 'TERM=dumb'], 'lines in the place of a live tree'],
+  [['NODE_EXTRA_CA_CERTS'], 'a file of certificate authorities, in PEM, that the worker also trusts for webhooks'],
+  [['http_proxy', 'https_proxy', 'grpc_proxy', 'no_proxy'], 'proxies for other hosts; connections to this host never use one'],
+  [['NO_COLOR', 'FORCE_COLOR'], 'turn colour off, or on; `NO_COLOR` wins'],
+  [['CI', 'TERM=dumb'], 'print plain lines instead of a tree that is redrawn'],
 ];

@@ -66,14 +66,14 @@ export function printFields(): string {
         ['kind', 'in v1beta1', 'in v1beta2'],
         RENAMED_FIELDS.flatMap(({ kinds, v1beta1, v1beta2 }) => kinds.map((kind) => [code(kind), code(v1beta1), code(v1beta2)])),
       ),
-      'These are in v1beta1 alone:\n',
+      'Only v1beta1 has these:\n',
       table(
         ['kind', 'in v1beta1', 'in v1beta2'],
         REMOVED_FIELDS.flatMap(({ kinds, v1beta1, instead }) => kinds.map((kind) => [code(kind), code(v1beta1), cell(instead)])),
       ),
       '## Limits\n',
       table(
-        ['what', 'most'],
+        ['what', 'at most'],
         limits.map(([what, most]) => [what, String(most)]),
       ),
     ],
@@ -89,7 +89,7 @@ const limits: readonly (readonly [string, number])[] = [
   ["characters of a file's content, and of a command", LIMITS.textLength],
   ['bytes of the annotations of an object', LIMITS.annotationBytes],
   ['bytes of a manifest', LIMITS.manifestBytes],
-  ['bytes of the cluster that is read of it, as JSON', LIMITS.clusterBytes],
+  ['bytes of the parsed cluster, as JSON', LIMITS.clusterBytes],
   ['values in a manifest', LIMITS.yamlNodes],
   ['levels of nesting', LIMITS.yamlDepth],
   ['problems that are listed', LIMITS.problems],
@@ -112,7 +112,9 @@ function section(title: string, fields: readonly SchemaRow[], findEffect: (path:
     cell(description),
     refused ? '' : findEffect(path),
   ]);
-  return [`## ${title}\n`, ...(text === undefined ? [] : [`${text}\n`]), table(['field', 'takes', '', 'a change'], rows)].join('\n');
+  return [`## ${title}\n`, ...(text === undefined ? [] : [`${text}\n`]), table(['field', 'takes', '', 'effect of a change'], rows)].join(
+    '\n',
+  );
 }
 
 function effectOf(kind: Kind, path: string): string {

@@ -18,5 +18,5 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
 
 /** Returns a generated page, with a note that names the source to change instead of it. */
 export function page(title: string, { from, parts }: { readonly from: string; readonly parts: readonly string[] }): string {
-  return [`# ${title}\n`, `<!-- Made of ${from} by "npm run docs": change it there. -->\n`, ...parts].join('\n');
+  return [`# ${title}\n`, `<!-- Generated from ${from} by "npm run docs". Edit the source, not this file. -->\n`, ...parts].join('\n');
 }

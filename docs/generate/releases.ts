@@ -1,37 +1,36 @@
 import { readFileSync } from 'node:fs';
 import { kubernetesMinors, newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
+import { code, page, table } from './markdown.ts';
 
 type Dropped = (typeof kubernetesMinors)[string]['dropped'];
 
 /** Returns the page that lists each minor version of Kubernetes with its components. */
 export function printReleases(): string {
   const rows = Object.entries(kubernetesMinors).toReversed();
-  return [
-    '# Kubernetes versions',
-    '',
-    'Made from `api/kubernetes-releases.mjs` by `npm run docs`. Other patch releases of these minor versions can be built',
-    'as well: `slipway setup --kubernetes-version vX.Y.Z`.',
-    '',
-    '| minor | release | supported until | etcd | CoreDNS | pause | containerd |',
-    '|---|---|---|---|---|---|---|',
-    ...rows.map(
-      ([minor, { release, endOfSupport, etcd, coredns, pause, containerd = "Debian's" }]) =>
-        `| ${minor} | ${release} | ${endOfSupport} | ${etcd} | ${coredns} | ${pause} | ${containerd} |`,
-    ),
-    '',
-    '## Dropped',
-    '',
-    'What a version no longer has. A manifest that names it is refused for that version and later ones.',
-    '',
-    '| version | |',
-    '|---|---|',
-    ...rows.flatMap(([minor, { dropped }]) => describeDropped(dropped).map((what) => `| ${minor} | ${what} |`)),
-    '',
-  ].join('\n');
+  const components = rows.map(([minor, row]) => [
+    minor,
+    row.release,
+    row.endOfSupport,
+    row.etcd,
+    row.coredns,
+    row.pause,
+    row.containerd ?? "Debian's",
+  ]);
+  const removed = rows.flatMap(([minor, { dropped }]) => describeDropped(dropped).map((what) => [minor, what]));
+  return page('Kubernetes versions', {
+    from: 'api/kubernetes-releases.mjs',
+    parts: [
+      'Other patch releases of these minor versions can be built as well: `slipway setup --kubernetes-version vX.Y.Z`.\n',
+      table(['minor', 'release', 'supported until', 'etcd', 'CoreDNS', 'pause', 'containerd'], components),
+      '## Dropped\n',
+      'What a version no longer has. A manifest that names it is refused for that version and later ones.\n',
+      table(['version', ''], removed),
+    ],
+  });
 }
 
 const list = (what: string, names: readonly string[]): readonly string[] =>
-  names.length === 0 ? [] : [`${what}: ${names.map((name) => `\`${name}\``).join(', ')}`];
+  names.length === 0 ? [] : [`${what}: ${names.map(code).join(', ')}`];
 
 function describeDropped({ featureGates = [], kubeadmFeatureGates = [], etcd = [], flags = {} }: Dropped): readonly string[] {
   return [
