@@ -1,17 +1,17 @@
+import { loadavg } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Client } from '@temporalio/client';
 import { defined } from '../api/defined.ts';
 import { prepareByHand } from './by-hand.ts';
+import { applyGenerated, deleteBySlipway, lastOperation, readState } from './by-slipway.ts';
+import { criticalPath, summarizePath } from './critical-path.ts';
 import { startInstallation } from './installation.ts';
+import { readSpans } from './read-spans.ts';
 import { renderReport } from './report.ts';
 import type { CreateResults, Round } from './results.ts';
 import { describeRun, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
-import { formatSize, parseSize, type Size } from './size.ts';
-import { loadavg } from 'node:os';
-import { applyGenerated, deleteBySlipway, lastOperation, readState } from './by-slipway.ts';
-import { criticalPath, summarizePath } from './critical-path.ts';
-import { readSpans } from './read-spans.ts';
-import { setTimeout as delay } from 'node:timers/promises';
-import type { Client } from '@temporalio/client';
 import { runCommand } from './run-command.ts';
+import { formatSize, parseSize, type Size } from './size.ts';
 
 /**
  * Measures how long the creation of a cluster takes: kubeadm by hand and Slipway by turns, on this machine with the

@@ -1,14 +1,14 @@
-import { startTestHosts } from '../test/full/hosts/test-hosts.ts';
-import { compareHosts, perHost, type HostRound } from './host-results.ts';
-import { startInstallation } from './installation.ts';
-import { describeRun, parseWhole, print, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { versions } from '../node-image/versions.mjs';
 import { docker, readInside } from '../test/e2e/harness/docker.ts';
+import { startTestHosts } from '../test/full/hosts/test-hosts.ts';
 import { applyManifest, scaleBySlipway } from './by-slipway.ts';
+import { compareHosts, perHost, type HostRound } from './host-results.ts';
+import { startInstallation } from './installation.ts';
+import { describeRun, parseWhole, print, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 
 /**
  * Measures what it costs to turn hosts into workers, with few and with many at the same time. The hosts are systemd

@@ -1,17 +1,17 @@
+import { loadavg } from 'node:os';
+import type { Client } from '@temporalio/client';
 import { releaseBefore } from '../api/kubernetes-releases.mjs';
 import { versions } from '../node-image/versions.mjs';
+import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
+import { applyGenerated, applyManifest, deleteAtEnd, lastOperation, readState } from './by-slipway.ts';
 import { startInstallation, type Installation } from './installation.ts';
+import { coveredMs, type Interval } from './intervals.ts';
+import { activitiesOf, timersOf } from './read-spans.ts';
 import { summarizeRollouts, type Replaced, type RolloutRound, type SimulatedRollout } from './rollout-results.ts';
 import { describeRun, inRounds, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { runCommand } from './run-command.ts';
-import { parseSize, type Size } from './size.ts';
-import { loadavg } from 'node:os';
-import { applyGenerated, applyManifest, deleteAtEnd, lastOperation, readState } from './by-slipway.ts';
 import { simulatedManifest } from './simulated-manifest.ts';
-import type { Client } from '@temporalio/client';
-import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
-import { coveredMs, type Interval } from './intervals.ts';
-import { activitiesOf, timersOf } from './read-spans.ts';
+import { parseSize, type Size } from './size.ts';
 
 /**
  * Measures how long it takes to replace Machines on this machine, and how much of that is Slipway's own time. With

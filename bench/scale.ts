@@ -1,11 +1,11 @@
-import { startInstallation } from './installation.ts';
-import { describeRun, inRounds, printTable, readFlags, removeOnSignals, writeResults } from './run-bench.ts';
-import { compareWithAims, type Growth, type GrowthResults, type ScaleRound } from './scale-results.ts';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { writeSequence } from '../test/e2e/harness/write-sequence.ts';
 import { applyGenerated, applyManifest, deleteAtEnd, deleteBySlipway, lastOperation, readState, scaleBySlipway } from './by-slipway.ts';
+import { startInstallation } from './installation.ts';
+import { describeRun, inRounds, printTable, readFlags, removeOnSignals, writeResults } from './run-bench.ts';
+import { compareWithAims, type Growth, type GrowthResults, type ScaleRound } from './scale-results.ts';
 import { simulatedManifest } from './simulated-manifest.ts';
 
 /**

@@ -31,7 +31,7 @@ export function dockerEndpoint(env = process.env) {
   const host = readJson(join(folder, 'contexts', 'meta', id, 'meta.json'))?.Endpoints?.docker?.Host;
   if (typeof host !== 'string' || host === '') {
     throw new Error(
-      `Docker's context "${context}" is not there (${env['DOCKER_CONTEXT'] ? 'DOCKER_CONTEXT' : join(folder, 'config.json')} names it). Choose another: docker context use default`,
+      `Docker's context "${context}" does not exist (${env['DOCKER_CONTEXT'] ? 'DOCKER_CONTEXT' : join(folder, 'config.json')} names it). Choose another: docker context use default`,
     );
   }
   const certificates = join(folder, 'contexts', 'tls', id, 'docker');

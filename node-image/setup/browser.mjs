@@ -1,10 +1,9 @@
 // @ts-check
 /** Finds the browser with which Slipway's tests check the Web UI. Installs one only if this user is allowed to. */
 import { existsSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { installDebianPackages } from './apt.mjs';
+import { join } from 'node:path';
 import { exitCodes, SetupProblem } from './problems.mjs';
-import { isProgram } from './run-command.mjs';
+import { foldersOnPath, isProgram } from './run-command.mjs';
 
 /** Names of suitable browsers, which all accept the same flags. The first one found is used. */
 const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
@@ -19,8 +18,7 @@ const macPrograms = ['Google Chrome', 'Chromium'].map((name) => `/Applications/$
 export function findBrowser(env = process.env, os = process.platform) {
   const named = env['SLIPWAY_TEST_BROWSER'];
   if (named) return isProgram(named) ? named : undefined;
-  const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  const onPath = names.flatMap((name) => folders.map((folder) => join(folder, name)));
+  const onPath = names.flatMap((name) => foldersOnPath(env).map((folder) => join(folder, name)));
   return [...onPath, ...(os === 'darwin' ? macPrograms : [])].find(isProgram);
 }
 
@@ -50,11 +48,6 @@ export function browserFacts() {
     debian: existsSync(release) && /^ID=debian$/m.test(readFileSync(release, 'utf8')),
     named: process.env['SLIPWAY_TEST_BROWSER'],
   };
-}
-
-/** @param {{log: string, detail: (text: string) => void}} task */
-export function installBrowser({ log, detail }) {
-  return installDebianPackages({ packages: ['chromium'], log, detail });
 }
 
 /**

@@ -10,8 +10,8 @@ import { removeManuals } from '../debian-packages.mjs';
 import { cacheDir } from '../tool-paths.mjs';
 import { versions } from '../versions.mjs';
 import { installDebianPackages } from './apt.mjs';
-import { containerName, contentLabel, docker } from './docker-cli.mjs';
-import { exitCodes, again, registryProblem, SetupProblem } from './problems.mjs';
+import { containerName, contentLabel, docker, findOrPull } from './docker-cli.mjs';
+import { again, exitCodes, registryProblem, SetupProblem } from './problems.mjs';
 import { CommandError, runCommand, tryCommand } from './run-command.mjs';
 
 const pullMs = 5 * 60_000;
@@ -31,24 +31,9 @@ const pullMs = 5 * 60_000;
 export async function makeDebianImage(wanted) {
   const base = `debian:${versions.debian}-slim`;
   wanted.detail(`looking for ${base}`);
-  const local = (await tryCommand('docker', ['image', 'inspect', base])) !== undefined;
-  if (local || (await pull(base, wanted.log))) return await installInto({ ...wanted, base });
+  if (await findOrPull(base, { log: wanted.log, timeoutMs: pullMs })) return await installInto({ ...wanted, base });
   if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) throw noWay(base);
   return await bootstrap(wanted);
-}
-
-/**
- * @param {string} image
- * @param {string} log
- */
-async function pull(image, log) {
-  try {
-    await docker(['pull', '--quiet', image], { log, timeoutMs: pullMs });
-    return true;
-  } catch (error) {
-    if (error instanceof CommandError) return false;
-    throw error;
-  }
 }
 
 /**

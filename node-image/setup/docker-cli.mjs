@@ -76,6 +76,17 @@ export async function imageContent(reference) {
   return (await tryCommand('docker', ['image', 'inspect', '--format', format, reference]))?.trim();
 }
 
+/**
+ * Pulls an image unless the engine has it. Returns false if it cannot be pulled.
+ * @param {string} image
+ * @param {import('./run-command.mjs').CommandOptions} options
+ */
+export async function findOrPull(image, options) {
+  const found =
+    (await tryCommand('docker', ['image', 'inspect', image])) ?? (await tryCommand('docker', ['pull', '--quiet', image], options));
+  return found !== undefined;
+}
+
 /** @type {Promise<void> | undefined} */
 let removed;
 

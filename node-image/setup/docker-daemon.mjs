@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { slipwayHome } from '../tool-paths.mjs';
+import { foldersOnPath } from './run-command.mjs';
 
 /** Returns where dockerd's log and process ID are stored. */
 export function daemonPaths() {
@@ -21,11 +22,12 @@ export async function startDaemon() {
   if (path === undefined) throw new Error('dockerd is not on PATH though its package is installed');
   const { folder, log, pid } = daemonPaths();
   await mkdir(folder, { recursive: true });
-  if (await daemonRuns(pid)) return;
+  if ((await processName(pid)) === 'dockerd') return;
   // Removes the stale PID file, because dockerd does not start if it names any running process. After a reboot that can be a different
   // program.
   await rm(pid, { force: true });
-  await removeStalePid('/var/run/docker/containerd/containerd.pid', 'containerd');
+  const containerdPid = '/var/run/docker/containerd/containerd.pid';
+  if (existsSync(containerdPid) && (await processName(containerdPid)) !== 'containerd') await rm(containerdPid, { force: true });
   const output = await open(log, 'a');
   try {
     const child = spawn(path, ['--pidfile', pid], { detached: true, stdio: ['ignore', output.fd, output.fd] });
@@ -38,23 +40,7 @@ export async function startDaemon() {
 
 /** Returns the path of the installed dockerd, which may be missing from the user's PATH. */
 export function findDaemon() {
-  for (const dir of [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/bin', '/usr/local/bin']) {
-    if (dir !== '' && existsSync(join(dir, 'dockerd'))) return join(dir, 'dockerd');
-  }
-  return undefined;
-}
-
-/** @param {string} pidFile */
-async function daemonRuns(pidFile) {
-  return (await processName(pidFile)) === 'dockerd';
-}
-
-/**
- * @param {string} pidFile
- * @param {string} name
- */
-async function removeStalePid(pidFile, name) {
-  if (existsSync(pidFile) && (await processName(pidFile)) !== name) await rm(pidFile, { force: true });
+  return [...foldersOnPath(), '/usr/sbin', '/usr/bin', '/usr/local/bin'].map((folder) => join(folder, 'dockerd')).find(existsSync);
 }
 
 /** @param {string} pidFile */

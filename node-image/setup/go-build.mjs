@@ -195,7 +195,7 @@ async function changeVendored({ build: { leaveOut = [], changes = [] }, vendor }
   }
   for (const { file, from, to } of changes) {
     const parts = (await readFile(join(vendor, file), 'utf8')).split(from);
-    if (parts.length !== 2) throw new TypeError(`"${from}" is not once in ${file}`);
+    if (parts.length !== 2) throw new TypeError(`"${from}" does not occur exactly once in ${file}`);
     await writeFile(join(vendor, file), parts.join(to));
   }
 }

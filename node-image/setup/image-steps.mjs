@@ -6,51 +6,36 @@ import { makeLoadBalancerImage } from './load-balancer-image.mjs';
 import { makeMachineImage } from './machine-image.mjs';
 import { step } from './step.mjs';
 
-/** @typedef {import('./step.mjs').Step} Step */
-
 /**
  * @param {{found: import('./survey.mjs').Survey, release: import('../versions.mjs').KubernetesRelease}} wanted
  */
 export function planImages({ found, release }) {
   const { machineParts: parts } = found;
-  const image = nodeImage(release.kubernetes);
-  /** @type {Step[]} */
-  const steps = [];
-  if (!found.machineImage) {
-    const base = step({
-      name: 'base',
-      after: ['docker'],
-      title: "Debian with a machine's packages",
-      run: (log, detail) => makeBaseImage({ log, detail }),
-    });
-    const after = ['base', ...parts.map(({ name }) => name)];
-    const run = async (/** @type {string} */ log, /** @type {(text: string) => void} */ detail) => {
-      await removeLeftContainers();
-      const arch = parts[0]?.platform.split('-')[1] ?? 'amd64';
-      await makeMachineImage({ release, arch, parts, log, detail });
-      await removeReplacedImages();
-    };
-    steps.push(base, step({ name: 'machine-image', after, title: `machine image ${image}`, run }));
-  }
-  if (!found.loadBalancerImage) {
-    steps.push(
-      step({
-        name: 'load-balancer-image',
-        after: ['docker', 'base'],
-        title: `load balancer image ${haproxyImage}`,
-        run: replaceLoadBalancerImage,
-      }),
-    );
-  }
-  return steps;
+  const arch = parts[0]?.platform.split('-')[1] ?? 'amd64';
+  const base = step({
+    name: 'base',
+    after: ['docker'],
+    title: "Debian with a machine's packages",
+    run: (log, detail) => makeBaseImage({ log, detail }),
+  });
+  const machine = step({
+    name: 'machine-image',
+    after: ['base', ...parts.map(({ name }) => name)],
+    title: `machine image ${nodeImage(release.kubernetes)}`,
+    run: (log, detail) => replaceImage(() => makeMachineImage({ release, arch, parts, log, detail })),
+  });
+  const loadBalancer = step({
+    name: 'load-balancer-image',
+    after: ['docker', 'base'],
+    title: `load balancer image ${haproxyImage}`,
+    run: (log, detail) => replaceImage(() => makeLoadBalancerImage({ log, detail })),
+  });
+  return [...(found.machineImage ? [] : [base, machine]), ...(found.loadBalancerImage ? [] : [loadBalancer])];
 }
 
-/**
- * @param {string} log
- * @param {(text: string) => void} detail
- */
-async function replaceLoadBalancerImage(log, detail) {
+/** @param {() => Promise<void>} make */
+async function replaceImage(make) {
   await removeLeftContainers();
-  await makeLoadBalancerImage({ log, detail });
+  await make();
   await removeReplacedImages();
 }

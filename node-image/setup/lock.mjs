@@ -125,7 +125,7 @@ async function processStart(pid) {
 function busy(pid, path) {
   return new SetupProblem({
     code: exitCodes.busy,
-    what: `another set-up (process ${pid}) is still at work`,
+    what: `another set-up (process ${pid}) is still running`,
     unchanged: 'nothing was started',
     next: ['wait for it, or end it', `its lock is ${path}; it is ignored once that process is gone`],
   });

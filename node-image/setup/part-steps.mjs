@@ -29,11 +29,6 @@ function comesWith({ alsoIn, version, platform }, others) {
   return others.some((other) => other.name === alsoIn && other.version === version && other.platform === platform);
 }
 
-/** @param {Part} part */
-export function comesWithPip({ pythonPackage, platform }) {
-  return pythonPackage?.sha256[platform] !== undefined;
-}
-
 /**
  * Plans a set-up step for each missing component, such as etcd. All run in parallel, but those that are built use the compiler one after
  * the other.

@@ -1,10 +1,9 @@
 // @ts-check
 /** Finds PostgreSQL's server, which Slipway's tests start for the store. Installs it only if this user is allowed to. */
 import { existsSync, readdirSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { installDebianPackages } from './apt.mjs';
+import { join } from 'node:path';
 import { exitCodes, SetupProblem } from './problems.mjs';
-import { isProgram } from './run-command.mjs';
+import { foldersOnPath, isProgram } from './run-command.mjs';
 
 /** Folders with one installation for each major version. Debian and Homebrew keep the server's programs off PATH. */
 const installations = ['/usr/lib/postgresql', '/opt/homebrew/opt', '/usr/local/opt'];
@@ -16,14 +15,13 @@ const installations = ['/usr/lib/postgresql', '/opt/homebrew/opt', '/usr/local/o
  * @returns {string | undefined}
  */
 export function findPostgresql(env = process.env, parents = installations) {
-  const onPath = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   const installed = parents.filter(existsSync).flatMap((parent) =>
     readdirSync(parent)
       .filter((name) => /^(postgresql@)?\d+$/.test(name))
       .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }))
       .map((name) => join(parent, name, 'bin')),
   );
-  return [...onPath, ...installed].find((folder) => ['initdb', 'postgres'].every((name) => isProgram(join(folder, name))));
+  return [...foldersOnPath(env), ...installed].find((folder) => ['initdb', 'postgres'].every((name) => isProgram(join(folder, name))));
 }
 
 /** @typedef {{root: boolean, apt: boolean}} PostgresqlFacts */
@@ -49,9 +47,4 @@ export function requirePostgresqlInstallable({ root, apt }) {
       'then run: npm test',
     ],
   });
-}
-
-/** @param {{log: string, detail: (text: string) => void}} task */
-export function installPostgresql({ log, detail }) {
-  return installDebianPackages({ packages: ['postgresql'], log, detail });
 }

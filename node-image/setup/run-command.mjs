@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { accessSync, constants, createWriteStream, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { finished } from 'node:stream/promises';
-import { dirname } from 'node:path';
+import { delimiter, dirname } from 'node:path';
 
 const keptLines = 20;
 
@@ -57,7 +57,7 @@ export async function runCommand(command, args, { cwd, env, log, timeoutMs = 45 
   try {
     return await new Promise((resolve, reject) => {
       const child = spawn(command, args, {
-        ...(cwd === undefined ? {} : { cwd }),
+        cwd,
         env: { ...process.env, ...env },
         stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
         // The program gets a process group of its own, so that its children can be ended with it.
@@ -90,11 +90,8 @@ export async function runCommand(command, args, { cwd, env, log, timeoutMs = 45 
         clearTimeout(timer);
         running.delete(child);
         if (code === 0 && !timedOut) return resolve(stdout);
-        const status = timedOut
-          ? `no end after ${Math.round(timeoutMs / 1000)} s`
-          : signal === null
-            ? `exit status ${code}`
-            : `ended by ${signal}`;
+        const ended = signal === null ? `exit status ${code}` : `ended by ${signal}`;
+        const status = timedOut ? `timed out after ${Math.round(timeoutMs / 1000)} s` : ended;
         reject(new CommandError({ command: name, status, tail }));
       });
     });
@@ -143,6 +140,11 @@ function splitLines(take) {
     rest = lines.pop() ?? '';
     for (const line of lines) if (line.trim() !== '') take(line);
   };
+}
+
+/** @param {NodeJS.ProcessEnv} [env] */
+export function foldersOnPath(env = process.env) {
+  return (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
 }
 
 /**

@@ -1,25 +1,26 @@
 // @ts-check
 /** Plans the steps for everything that is missing, after checking that each of them is possible. */
-import { rm, readdir } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { cacheDir } from '../tool-paths.mjs';
 import { releaseOf, versions } from '../versions.mjs';
-import { browserFacts, installBrowser, requireInstallable } from './browser.mjs';
-import { docker } from './docker-cli.mjs';
+import { browserFacts, requireInstallable } from './browser.mjs';
+import { docker, findOrPull } from './docker-cli.mjs';
 import { decideEngine, engineFacts, provideEngine } from './docker-engine.mjs';
 import { describeEstimate, estimateSeconds } from './estimate.mjs';
 import { buildInTurn, containerGo, findGo } from './go-toolchain.mjs';
 import { planImages } from './image-steps.mjs';
 import { installPackages } from './npm-packages.mjs';
-import { chooseSources, comesWithPip, planParts } from './part-steps.mjs';
-import { installPostgresql, postgresqlFacts, requirePostgresqlInstallable } from './postgresql.mjs';
+import { chooseSources, planParts } from './part-steps.mjs';
+import { postgresqlFacts, requirePostgresqlInstallable } from './postgresql.mjs';
 import { checkDisks, measureDisks, neededBytes } from './preflight.mjs';
 import { measureSlowness } from './measure-speed.mjs';
 import { goProblem } from './problems.mjs';
-import { tryCommand } from './run-command.mjs';
 import { step } from './step.mjs';
 import { checkout } from './survey.mjs';
+import { comesWithPip } from './part-sources.mjs';
+import { installDebianPackages } from './apt.mjs';
 
 /** @typedef {import('./survey.mjs').Survey} Survey */
 /** @typedef {import('./go-toolchain.mjs').Go} Go */
@@ -48,12 +49,7 @@ export async function planSteps(found, kubernetesVersion) {
   const decision = engine === undefined ? 'use' : decideEngine(await engineFacts(engine));
   // Set-up cannot see which images exist until Docker runs. This plan therefore starts Docker, and a second plan does the rest.
   if (decision === 'start') {
-    const start = step({
-      name: 'docker',
-      title: 'Docker engine: starting',
-      run: (log, detail) => provideEngine({ decision, log, detail }),
-    });
-    return { steps: [start], estimate: [], looksAgain: true };
+    return { steps: [engineStep(decision)], estimate: [], looksAgain: true };
   }
   if (!found.postgresql) requirePostgresqlInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
@@ -70,38 +66,11 @@ export async function planSteps(found, kubernetesVersion) {
 
   const steps = [
     ...(found.packages ? [] : [step({ name: 'npm', title: 'npm packages', run: (log) => installPackages({ checkout, log }) })]),
-    ...(decision === 'install'
-      ? [
-          step({
-            name: 'docker',
-            title: 'Docker engine: installing and starting',
-            run: (log, detail) => provideEngine({ decision, log, detail }),
-          }),
-        ]
-      : []),
+    ...(decision === 'install' ? [engineStep(decision)] : []),
     ...planParts({ sources, go }),
     ...planImages({ found, release }),
-    ...(found.postgresql
-      ? []
-      : [
-          step({
-            name: 'postgresql',
-            // Waits for the other steps that may run apt-get, because only one apt-get can run at a time.
-            after: ['docker', 'base', 'load-balancer-image'],
-            title: 'PostgreSQL for tests',
-            run: (log, detail) => installPostgresql({ log, detail }),
-          }),
-        ]),
-    ...(found.browser
-      ? []
-      : [
-          step({
-            name: 'browser',
-            after: ['docker', 'base', 'load-balancer-image', 'postgresql'],
-            title: 'browser for tests',
-            run: (log, detail) => installBrowser({ log, detail }),
-          }),
-        ]),
+    ...(found.postgresql ? [] : [packageStep('postgresql', 'PostgreSQL for tests', 'postgresql')]),
+    ...(found.browser ? [] : [packageStep('browser', 'browser for tests', 'chromium')]),
   ];
   const cores = availableParallelism();
   const seconds = estimateSeconds(steps, cores);
@@ -115,6 +84,23 @@ export async function planSteps(found, kubernetesVersion) {
     withPip: names(toBuild.filter(comesWithPip)),
   });
   return { steps, estimate, looksAgain: false };
+}
+
+/** @param {'start' | 'install'} decision */
+function engineStep(decision) {
+  const title = `Docker engine: ${decision === 'start' ? 'starting' : 'installing and starting'}`;
+  return step({ name: 'docker', title, run: (log, detail) => provideEngine({ decision, log, detail }) });
+}
+
+/**
+ * @param {string} name
+ * @param {string} title
+ * @param {string} debianPackage
+ */
+function packageStep(name, title, debianPackage) {
+  // Waits for the earlier steps that may run apt-get, because only one apt-get can run at a time.
+  const after = ['docker', 'base', 'load-balancer-image', 'postgresql'].filter((other) => other !== name);
+  return step({ name, after, title, run: (log, detail) => installDebianPackages({ packages: [debianPackage], log, detail }) });
 }
 
 /** @param {readonly Part[]} parts */
@@ -139,11 +125,7 @@ async function planGo({ toBuild, engineReady }) {
   const { image } = versions.go;
   const inTurn = buildInTurn(go ?? containerGo(image));
   if (go !== undefined) return async () => inTurn;
-  const pullable =
-    toBuild.length > 0 &&
-    engineReady &&
-    ((await tryCommand('docker', ['image', 'inspect', image])) !== undefined ||
-      (await tryCommand('docker', ['pull', '--quiet', image], { timeoutMs: 10 * 60_000 })) !== undefined);
+  const pullable = toBuild.length > 0 && engineReady && (await findOrPull(image, { timeoutMs: 10 * 60_000 }));
   const withPip = names(toBuild.filter(comesWithPip));
   const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild), withPip });
   if (toBuild.length > 0 && !pullable) throw problem;

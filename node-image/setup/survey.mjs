@@ -24,7 +24,6 @@ export const checkout = fileURLToPath(new URL('../..', import.meta.url)).replace
  * @typedef {object} Survey
  * @property {boolean} packages true if the npm packages are installed
  * @property {import('./docker-cli.mjs').EngineState | undefined} engine undefined if this set-up needs no engine
- * @property {boolean} engineNeeded
  * @property {readonly Part[]} missingTools
  * @property {boolean} postgresql true if installed or not requested
  * @property {boolean} browser true if installed or not requested
@@ -63,7 +62,6 @@ export async function survey({ only, kubernetesVersion }) {
   return {
     packages,
     engine,
-    engineNeeded,
     postgresql: postgresql !== undefined || !only.has('postgresql'),
     browser: browser !== undefined || !only.has('browser'),
     missingTools: tools.filter(({ present }) => !present).map(({ part }) => part),

@@ -1,20 +1,19 @@
-import { spawn } from 'node:child_process';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { spawnSync } from 'node:child_process';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { withLock } from '../../../node-image/setup/lock.mjs';
 import { exitCodes } from '../../../node-image/setup/problems.mjs';
+import { scratchOfTest } from '../../scratch.ts';
 
 describe("the lock of set-up's cache", () => {
   let folder: string;
   let path: string;
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'slipway-lock-'));
+  beforeEach(() => {
+    folder = scratchOfTest();
     path = join(folder, 'setup.lock');
   });
-  afterEach(() => rm(folder, { recursive: true }));
 
   const options = () => ({ path, waitMs: 10_000, onWait: () => undefined });
 
@@ -38,10 +37,7 @@ describe("the lock of set-up's cache", () => {
   });
 
   test('is taken over from a process that was killed', async () => {
-    const child = spawn(process.execPath, ['-e', '']);
-    await new Promise((resolve) => {
-      child.once('exit', resolve);
-    });
+    const child = spawnSync(process.execPath, ['-e', '']);
     await writeFile(path, JSON.stringify({ pid: child.pid, startedAt: '1' }));
     expect(await withLock(options(), async () => 'mine')).toBe('mine');
   });

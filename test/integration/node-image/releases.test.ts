@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../node-image/setup/problems.mjs';
 import { downloadRelease, findChecksum, releasesReachable } from '../../../node-image/setup/releases.mjs';
 import { listen } from '../../listen.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 const digest = (content: Buffer | string) => createHash('sha256').update(content).digest('hex');
 const quiet = () => undefined;
@@ -20,7 +20,7 @@ describe('downloads of official releases', () => {
   const served = new Map<string, Buffer | string>();
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'slipway-releases-'));
+    folder = scratchOfTest();
     served.clear();
     server = createServer((request, response) => {
       const content = served.get(request.url ?? '');
@@ -30,18 +30,17 @@ describe('downloads of official releases', () => {
     site = `http://127.0.0.1:${port}`;
   });
 
-  afterEach(async () => {
-    await new Promise((resolve) => {
-      server.close(resolve);
-    });
-    await rm(folder, { recursive: true });
-  });
+  afterEach(() => server[Symbol.asyncDispose]());
+
+  const downloadKubectl = () => {
+    const file = { url: `${site}/kubectl`, checksumUrl: `${site}/kubectl.sha256`, programs: { kubectl: '' } };
+    return downloadRelease({ file, into: folder, detail: quiet });
+  };
 
   test('a program with the right checksum is made executable', async () => {
     served.set('/kubectl', 'program');
     served.set('/kubectl.sha256', digest('program'));
-    const file = { url: `${site}/kubectl`, checksumUrl: `${site}/kubectl.sha256`, programs: { kubectl: '' } };
-    expect(await downloadRelease({ file, into: folder, detail: quiet })).toBe(true);
+    expect(await downloadKubectl()).toBe(true);
     expect(await readFile(join(folder, 'kubectl'), 'utf8')).toBe('program');
     expect((await stat(join(folder, 'kubectl'))).mode & 0o777).toBe(0o755);
   });
@@ -62,8 +61,7 @@ describe('downloads of official releases', () => {
   test('a wrong checksum stops set-up and leaves no file', async () => {
     served.set('/kubectl', 'tampered');
     served.set('/kubectl.sha256', digest('program'));
-    const file = { url: `${site}/kubectl`, checksumUrl: `${site}/kubectl.sha256`, programs: { kubectl: '' } };
-    await expect(downloadRelease({ file, into: folder, detail: quiet })).rejects.toMatchObject({
+    await expect(downloadKubectl()).rejects.toMatchObject({
       code: exitCodes.checksum,
       message: expect.stringContaining(`expected ${digest('program')}, got ${digest('tampered')}`),
     });
@@ -76,8 +74,7 @@ describe('downloads of official releases', () => {
     ['its line among the checksums', { '/kubectl': 'program', '/kubectl.sha256': `${digest('x')}  other\n` }],
   ])('if %s is not published, the next source is used', async (_, files) => {
     for (const [path, content] of Object.entries(files)) served.set(path, content);
-    const file = { url: `${site}/kubectl`, checksumUrl: `${site}/kubectl.sha256`, programs: { kubectl: '' } };
-    expect(await downloadRelease({ file, into: folder, detail: quiet })).toBe(false);
+    expect(await downloadKubectl()).toBe(false);
     expect(await readdir(folder)).toEqual([]);
   });
 

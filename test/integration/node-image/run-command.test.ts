@@ -29,7 +29,7 @@ describe('running programs', () => {
   });
 
   test('a program that exceeds its timeout is ended with its child processes', async () => {
-    await expect(runCommand('sh', ['-c', 'sleep 60 & wait'], { timeoutMs: 50 })).rejects.toThrow(/no end after/);
+    await expect(runCommand('sh', ['-c', 'sleep 60 & wait'], { timeoutMs: 50 })).rejects.toThrow(/timed out after/);
   });
 
   test('a missing program gives undefined from tryCommand and an error from runCommand', async () => {

@@ -44,7 +44,7 @@ describe("the worker's Docker engine", () => {
 
   test('causes an error if the chosen context does not exist', () => {
     useContext('gone');
-    expect(() => dockerEndpoint(env())).toThrow(/context "gone" is not there .*config\.json names it/);
-    expect(() => dockerEndpoint(env({ DOCKER_CONTEXT: 'away' }))).toThrow(/context "away" is not there \(DOCKER_CONTEXT names it/);
+    expect(() => dockerEndpoint(env())).toThrow(/context "gone" does not exist .*config\.json names it/);
+    expect(() => dockerEndpoint(env({ DOCKER_CONTEXT: 'away' }))).toThrow(/context "away" does not exist \(DOCKER_CONTEXT names it/);
   });
 });

@@ -1,18 +1,23 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { chmod, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
+import { once } from 'node:events';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { scratchOfTest } from '../../../scratch.ts';
 
 const setup = fileURLToPath(new URL('../../../../node-image/setup.mjs', import.meta.url));
 const noNetwork = fileURLToPath(new URL('no-network.mjs', import.meta.url));
+
+type Child = ChildProcessByStdio<null, Readable, Readable>;
 
 export type Host = {
   readonly folder: string;
   readonly cache: string;
   /** Adds a program to PATH, given as a shell script. */
   readonly install: (name: string, script: string) => Promise<void>;
-  readonly start: (args: readonly string[], env?: NodeJS.ProcessEnv) => ChildProcess;
+  readonly start: (args: readonly string[], env?: NodeJS.ProcessEnv) => Child;
   readonly run: (args: readonly string[], env?: NodeJS.ProcessEnv) => Promise<Outcome>;
 };
 
@@ -20,7 +25,7 @@ export type Outcome = { readonly code: number | null; readonly stdout: string; r
 
 /** Creates an environment with only Node.js and basic shell tools: its own PATH, home and cache, and no network. */
 export async function makeHost(): Promise<Host> {
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-host-'));
+  const folder = scratchOfTest();
   const bin = join(folder, 'bin');
   const cache = join(folder, 'cache');
   await mkdir(bin);
@@ -32,21 +37,12 @@ export async function makeHost(): Promise<Host> {
     folder,
     cache,
     start,
-    install: async (name, script) => {
-      await writeFile(join(bin, name), `#!/bin/sh\nPATH=/usr/bin:/bin\n${script}\n`);
-      await chmod(join(bin, name), 0o755);
-    },
+    install: (name, script) => writeFile(join(bin, name), `#!/bin/sh\nPATH=/usr/bin:/bin\n${script}\n`, { mode: 0o755 }),
     run: (args, env) => outcomeOf(start(args, env)),
   };
 }
 
-export async function outcomeOf(child: ChildProcess): Promise<Outcome> {
-  let stdout = '';
-  let stderr = '';
-  child.stdout?.on('data', (text: Buffer) => (stdout += text.toString()));
-  child.stderr?.on('data', (text: Buffer) => (stderr += text.toString()));
-  const code = await new Promise<number | null>((resolve) => {
-    child.once('close', resolve);
-  });
-  return { code, stdout, stderr };
+export async function outcomeOf(child: Child): Promise<Outcome> {
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  return { code: child.exitCode, stdout, stderr };
 }
