@@ -37,11 +37,11 @@ test('a rollout benchmark counts as overhead the time outside of activities, wit
   };
   expect(summarizeRollouts(results).map(({ what, value, met }) => [what.trim(), value, met])).toEqual([
     ['a control-plane Machine replaced', '30.0 s', ''],
-    ['of it waits that the rules ask for', '5.0 s', ''],
-    ['other time outside activities, over them', '4.2 %', 'yes'],
+    ['of that, required waits', '5.0 s', ''],
+    ['other time outside activities, per time in them', '4.2 %', 'yes'],
     ['a worker replaced', '30.0 s', ''],
-    ['of it waits that the rules ask for', '5.0 s', ''],
-    ['other time outside activities, over them', '25.0 %', 'no'],
+    ['of that, required waits', '5.0 s', ''],
+    ['other time outside activities, per time in them', '25.0 %', 'no'],
     ['5 simulated Machines upgraded, each as slow as a container', '60.0 s', ''],
     ['2 simulated control-plane Machines replaced', '60.0 s', ''],
     ['97 simulated workers replaced, maxSurge 10%', '60.0 s', ''],

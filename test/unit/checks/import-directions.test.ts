@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
+import { scratchOfFile } from '../../scratch.ts';
 
 /** Runs the import check and its lint rule on a source tree that breaks every rule, to show that they find each fault. */
 
@@ -51,9 +51,8 @@ const reportSchema = z.object({
   summary: z.object({ violations: z.array(z.object({ from: z.string(), rule: z.object({ name: z.string() }) })) }),
 });
 
-let tree = '';
+const tree = scratchOfFile();
 beforeAll(() => {
-  tree = mkdtempSync(join(tmpdir(), 'slipway-imports-'));
   const write = (file: string, content: string): void => {
     mkdirSync(dirname(join(tree, file)), { recursive: true });
     writeFileSync(join(tree, file), content);
@@ -66,7 +65,6 @@ beforeAll(() => {
   write('domain/cycle-b.ts', "export * from './cycle-a.ts';\n");
   for (const file of ['node_modules', 'tsconfig.json', 'package.json']) symlinkSync(join(checkout, file), join(tree, file));
 });
-afterAll(() => rmSync(tree, { recursive: true }));
 
 const bin = (name: string): string => join(checkout, 'node_modules', '.bin', name);
 
