@@ -38,7 +38,7 @@ export const cleanSchema = (schema: unknown): Parts => {
   const parts = mapValues(written, (part) => spread(part, written));
   const properties = spread(isMap(schema) ? schema['properties'] : {}, written);
   const names = nameParts(properties, parts);
-  const named = (part: unknown): unknown => refer({ schema: part, parts, names });
+  const named = (part: unknown): unknown => refer(part, parts, names);
   const shared = Object.fromEntries([...names].map(([part, name]) => [name, named(parts[part])]));
   const clean = (part: unknown): unknown => allowNull(part, shared);
   return {
@@ -84,23 +84,23 @@ const nameParts = (schema: unknown, parts: JsonSchema): ReadonlyMap<string, stri
 const KEYWORDS = new Set(['properties', 'items', 'allOf', 'anyOf', 'additionalProperties', 'propertyNames', 'required', 'type']);
 
 /** Inlines short subschemas and refers to the others by name. Removes an allOf that contains only one reference. */
-const refer = (context: { readonly schema: unknown; readonly parts: JsonSchema; readonly names: ReadonlyMap<string, string> }): unknown => {
-  const { schema, parts, names } = context;
-  if (Array.isArray(schema)) return schema.map((item: unknown) => refer({ ...context, schema: item }));
+const refer = (schema: unknown, parts: JsonSchema, names: ReadonlyMap<string, string>): unknown => {
+  const within = (inner: unknown): unknown => refer(inner, parts, names);
+  if (Array.isArray(schema)) return schema.map(within);
   if (!isMap(schema)) return schema;
   const { allOf, ...rest } = schema;
   if (Array.isArray(allOf)) {
-    const all = allOf.map((one) => refer({ ...context, schema: one })).filter((one) => isMap(one) && Object.keys(one).length > 0);
-    const others = mapValues(rest, (inner) => refer({ ...context, schema: inner }));
+    const all = allOf.map(within).filter((one) => isMap(one) && Object.keys(one).length > 0);
+    const others = mapValues(rest, within);
     if (all.length === 0) return others;
     const [only] = all;
     const isAlone = all.length === 1 && isMap(only) && (Object.keys(rest).length === 0 || !('$ref' in only));
     return isAlone ? { ...only, ...others } : { ...others, allOf: all };
   }
   const part = partOf(schema['$ref']);
-  if (part === undefined) return mapValues(schema, (inner) => refer({ ...context, schema: inner }));
+  if (part === undefined) return mapValues(schema, within);
   const name = names.get(part);
-  return name === undefined ? refer({ ...context, schema: parts[part] }) : { $ref: `#/definitions/${name}` };
+  return name === undefined ? within(parts[part]) : { $ref: `#/definitions/${name}` };
 };
 
 /** Allows null for optional fields, because Kubernetes and Slipway read null as "not set". */

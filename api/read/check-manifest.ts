@@ -1,6 +1,6 @@
 import { LIMITS } from '../limits.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
-import { readResources, type Resource } from './read-resources.ts';
+import { findResource, readResources, type Resource } from './read-resources.ts';
 import { checkBackends } from '../validation/backend-rules.ts';
 import { checkClusterConfiguration } from '../validation/certificate-rules.ts';
 import { checkClusterNameRules } from '../validation/cluster-name-rules.ts';
@@ -13,33 +13,39 @@ import { checkNetworkRules } from '../validation/network-rules.ts';
 import { checkOpenStack } from '../validation/openstack-rules.ts';
 import { checkProvidedReferences } from '../validation/provided-references.ts';
 import { checkProvidedRules } from '../validation/provided-rules.ts';
-import { checkReferences } from '../validation/references.ts';
+import { checkCoherence, checkTargets, checkUnused } from '../validation/references.ts';
 import { checkRemediationRules } from '../validation/remediation-rules.ts';
 import { checkRepeatedSettings } from '../validation/repeated-settings.ts';
 import { checkRolloutRules } from '../validation/rollout-rules.ts';
 import type { ReadDocuments } from './yaml-documents.ts';
 import { findWarnings } from '../validation/warnings.ts';
 import { warnOfMade, warnOfWritten } from './saved-objects.ts';
+import type { Kind } from '../kinds.ts';
 
 type CheckedManifest = {
   readonly resources: readonly Resource[];
-  /** Problems in the order in which the checks found them. {@link listProblems} sorts them. */
   readonly problems: readonly ManifestProblem[];
-  /** False if a document of the manifest could not be read. An object that seems to be missing may be in that document. */
-  readonly isComplete: boolean;
 };
 
-/** Validates the documents of a manifest. Does not require a Cluster or an SSHHostPool; the callers check for the one that they need. */
-export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedManifest => {
+/**
+ * Validates the documents of a manifest.
+ * @param needed the kind that the caller reads from it, and the problem if there is none
+ */
+export const checkManifest = (
+  { documents, problems }: ReadDocuments,
+  needed: { readonly kind: Kind; readonly problem: ManifestProblem },
+): CheckedManifest => {
   const { resources, problems: shape, hasUnreadable, hasOtherKinds } = readResources(documents);
+  // If a document could not be read, an object that seems to be missing may be in it.
   const isComplete = problems.length === 0 && !hasUnreadable;
   return {
     resources,
-    isComplete,
-    problems: [
+    problems: listProblems([
       ...problems,
       ...shape,
-      ...checkReferences({ resources, isComplete, hasOtherKinds }),
+      ...checkCoherence(resources),
+      ...(isComplete ? checkTargets(resources) : []),
+      ...(isComplete && !hasOtherKinds ? checkUnused(resources) : []),
       ...(isComplete ? checkProvidedReferences(resources) : []),
       ...checkProvidedRules(resources),
       ...checkBackends(resources),
@@ -56,7 +62,8 @@ export const checkManifest = ({ documents, problems }: ReadDocuments): CheckedMa
       ...checkDroppedFeatures(resources),
       ...checkHostPools(resources),
       ...checkOpenStack(resources),
-    ],
+      ...(isComplete && findResource(resources, needed.kind) === undefined ? [needed.problem] : []),
+    ]),
   };
 };
 
@@ -65,8 +72,7 @@ export const listWarnings = ({ documents, warnings }: ReadDocuments, resources: 
   sortProblems([...listProblems(warnings), ...findWarnings(resources), ...warnOfWritten(documents), ...warnOfMade(documents)]);
 
 /** Removes repeated problems, sorts them by file and line, and keeps at most LIMITS.problems. */
-export const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] =>
-  limit(sortProblems(removeRepeated(problems)));
+const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => limit(sortProblems(removeRepeated(problems)));
 
 const limit = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => {
   const last = problems[LIMITS.problems - 1];

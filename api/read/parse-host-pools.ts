@@ -1,10 +1,10 @@
-import { checkManifest, listProblems, listWarnings } from './check-manifest.ts';
+import { checkManifest, listWarnings } from './check-manifest.ts';
 import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
 import type { ProvisionedPool, WantedHost } from '../host-pool.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { problemOfText } from './text-problem.ts';
-import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
-import { findResource } from './read-resources.ts';
+import { readDocuments } from './yaml-documents.ts';
+import type { Wrong } from '../validation/wrong.ts';
 
 export type HostPoolsResult =
   | {
@@ -22,19 +22,13 @@ export type HostPoolsResult =
  */
 export const parseHostPools = (text: string, { source }: { readonly source?: string } = {}): HostPoolsResult => {
   const read = readDocuments(text, source);
-  const { resources, problems, isComplete } = checkManifest(read);
-  const lacking = isComplete && findResource(resources, 'SSHHostPool') === undefined ? [describeNoPool(source, read)] : [];
-  if (problems.length + lacking.length > 0) return { ok: false, problems: listProblems([...problems, ...lacking]) };
+  const lacking: Wrong = {
+    reason: 'Required value',
+    message: read.documents.length === 0 ? 'the file is empty' : 'the file has no SSHHostPool',
+    expected: 'add a document of kind SSHHostPool; examples/hosts.yaml has one',
+  };
+  const { resources, problems } = checkManifest(read, { kind: 'SSHHostPool', problem: problemOfText({ source, wrong: lacking }) });
+  if (problems.length > 0) return { ok: false, problems };
   const warnings = listWarnings(read, resources);
   return { ok: true, hosts: convertHostPools(resources), pools: convertProvisionedPools(resources), warnings };
 };
-
-const describeNoPool = (source: string | undefined, { documents }: ReadDocuments): ManifestProblem =>
-  problemOfText({
-    source,
-    wrong: {
-      reason: 'Required value',
-      message: documents.length === 0 ? 'the file is empty' : 'the file has no SSHHostPool',
-      expected: 'add a document of kind SSHHostPool; examples/hosts.yaml has one',
-    },
-  });

@@ -1,4 +1,4 @@
-import { checkManifest, listProblems, listWarnings } from './check-manifest.ts';
+import { checkManifest, listWarnings } from './check-manifest.ts';
 import { convertCluster } from '../convert/cluster.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
 import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
@@ -10,7 +10,7 @@ import { problemOfText } from './text-problem.ts';
 import { findEndingAuthorities } from '../validation/provided-rules.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
-import { findResource } from './read-resources.ts';
+import type { Wrong } from '../validation/wrong.ts';
 
 export type ManifestResult =
   | {
@@ -34,9 +34,13 @@ export const parseManifest = (text: string, { source }: { readonly source?: stri
 
 /** Does the same as {@link parseManifest} for documents that are parsed already. */
 export const parseDocuments = (read: ReadDocuments, source?: string): ManifestResult => {
-  const { resources, problems, isComplete } = checkManifest(read);
-  const lacking = isComplete && findResource(resources, 'Cluster') === undefined ? [describeNoCluster(source, read)] : [];
-  if (problems.length + lacking.length > 0) return { ok: false, problems: listProblems([...problems, ...lacking]) };
+  const lacking: Wrong = {
+    reason: 'Required value',
+    message: read.documents.length === 0 ? 'the manifest is empty' : 'the manifest has no Cluster',
+    expected: 'add a document of kind Cluster; "slipway generate cluster NAME" prints a whole manifest',
+  };
+  const { resources, problems } = checkManifest(read, { kind: 'Cluster', problem: problemOfText({ source, wrong: lacking }) });
+  if (problems.length > 0) return { ok: false, problems };
   if (expandsTooFar(resources)) return { ok: false, problems: [describeTooLarge(`more than ${LIMITS.clusterBytes}`, source)] };
   const cluster = convertCluster(resources);
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
@@ -49,16 +53,6 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
     warnings,
   };
 };
-
-const describeNoCluster = (source: string | undefined, { documents }: ReadDocuments): ManifestProblem =>
-  problemOfText({
-    source,
-    wrong: {
-      reason: 'Required value',
-      message: documents.length === 0 ? 'the manifest is empty' : 'the manifest has no Cluster',
-      expected: 'add a document of kind Cluster; "slipway generate cluster NAME" prints a whole manifest',
-    },
-  });
 
 const describeTooLarge = (bytes: string, source: string | undefined): ManifestProblem => {
   const expected = `use at most ${LIMITS.clusterBytes}: shorten files and annotations`;

@@ -1,13 +1,7 @@
 /** Reads a whole stream, but stops and closes it when it exceeds `limit` bytes; then returns undefined. */
 export const readUpTo = async (source: AsyncIterable<Uint8Array>, limit: number): Promise<Uint8Array | undefined> => {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of source) {
-    length += chunk.length;
-    if (length > limit) return undefined;
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  const bytes = await readFirst(source, limit + 1);
+  return bytes.length > limit ? undefined : bytes;
 };
 
 /** Reads the first `wanted` bytes of a stream, or fewer if it is shorter, and closes it. */

@@ -16,7 +16,7 @@ const MESSAGES: Readonly<Record<string, readonly [message: string, expected: str
   BAD_PROP_ORDER: ['an anchor or a tag is in the wrong place', 'put it before the value, on the same line'],
   BAD_SCALAR_START: ['a value begins with a character that YAML reserves', 'quote the value'],
   BLOCK_AS_IMPLICIT_KEY: ['a field begins within the line of another one', 'begin it on a line of its own, or quote the value'],
-  BLOCK_IN_FLOW: ['a block stands within [] or {}', 'close the bracket before'],
+  BLOCK_IN_FLOW: ['an indented list or map begins within [] or {}', 'close the bracket before it'],
   IMPOSSIBLE: ['the YAML is not valid here', INDENT],
   KEY_OVER_1024_CHARS: ['a field name is longer than 1024 characters', 'quote the value, or put ":" directly after the name'],
   MISSING_CHAR: ['a character is missing, such as ":", "-" or a closing quote or bracket', 'complete the line, or quote the value'],

@@ -27,7 +27,7 @@ const MERGES_NO_MAP: Wrong = {
   expected: 'write "<<: *NAME" with the anchor of a map, or a list of these',
 };
 
-const PROTO_KEY: Wrong = { reason: 'Forbidden', message: 'no field is called __proto__', expected: 'leave it out' };
+const PROTO_KEY: Wrong = { reason: 'Forbidden', message: 'a field must not be called __proto__', expected: 'leave it out' };
 
 const START: Position = { line: 1, column: 1 };
 

@@ -5,9 +5,7 @@ import { missing, quoteAll, type Wrong } from './wrong.ts';
 export const checkApiVersion = (kind: Kind, apiVersion: unknown): Wrong | undefined => {
   if (findVersion(kind, apiVersion) !== undefined) return undefined;
   const expected = `use ${quoteAll(apiVersionsOf(kind))}`;
-  if (typeof apiVersion !== 'string' || apiVersion === '') {
-    return missing(expected);
-  }
+  if (typeof apiVersion !== 'string' || apiVersion === '') return missing(expected);
   return { reason: 'Unsupported value', message: describe(kind, apiVersion), expected };
 };
 

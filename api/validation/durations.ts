@@ -10,22 +10,14 @@ const UNITS: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
 };
-const PART = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/y;
+const PARTS = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/gy;
 const YEAR = 365 * 24 * 3_600_000;
 
 /** Parses a duration in Go's format ("1h30m", "0.5s", "0") to milliseconds; undefined if it is not valid or is negative. */
 export const parseDuration = (text: string): number | undefined => {
   if (text === '0') return 0;
-  let [position, total] = [0, 0];
-  while (position < text.length) {
-    PART.lastIndex = position;
-    const [part, amount, unit] = PART.exec(text) ?? [];
-    const factor = unit === undefined ? undefined : UNITS[unit];
-    if (part === undefined || factor === undefined) return undefined;
-    total += Number(amount) * factor;
-    position += part.length;
-  }
-  return text === '' ? undefined : total;
+  if (text === '' || text.replace(PARTS, '') !== '') return undefined;
+  return [...text.matchAll(PARTS)].reduce((total, [, amount, unit = '']) => total + Number(amount) * (UNITS[unit] ?? 0), 0);
 };
 
 /** Returns seconds as a short duration: "90s", "10m", "1h". */

@@ -24,4 +24,9 @@ export const checkGoPattern: Check<string> = (pattern) => {
 /** Checks a regular expression that Slipway uses, but that must also work in Go programs. */
 export const checkPattern: Check<string> = (pattern) =>
   checkGoPattern(pattern) ??
-  (FLAGS.test(pattern) ? { message: 'has flags within it', expected: 'write both cases of a letter, such as "[Ss]pot"' } : undefined);
+  (FLAGS.test(pattern)
+    ? {
+        message: 'has inline flags such as "(?i)", which Slipway does not support',
+        expected: 'write both cases of a letter, such as "[Ss]pot"',
+      }
+    : undefined);

@@ -10,8 +10,8 @@ export const checkHostAddress: Check<string> = (address) => {
   if (ipaddr.IPv4.isValidFourPartDecimal(address) || (ipaddr.IPv6.isValid(address) && !address.includes('%'))) return undefined;
   // Texts of digits and dots such as 10.0.0.256 are valid DNS names, but are meant as addresses.
   if (isDnsSubdomain(address.toLowerCase()) && !/^[\d.]+$/.test(address)) return undefined;
-  const [part, field] = address.includes('@') ? ['user', 'user'] : /^[^:]+:\d+$|\]:\d+$/.test(address) ? ['port', 'port'] : [];
-  if (part !== undefined) return { message: `must not have the ${part} in it`, expected: `write it into ${field}` };
+  const part = address.includes('@') ? 'user' : /^[^:]+:\d+$|\]:\d+$/.test(address) ? 'port' : undefined;
+  if (part !== undefined) return { message: `must not have the ${part} in it`, expected: `write it into ${part}` };
   return { message: 'is neither an IP address nor a host name', expected: 'write "192.0.2.11" or "node-1.example.com"' };
 };
 

@@ -42,7 +42,7 @@ export const checkNetworkRules = (resources: readonly Resource[]): readonly Mani
     // A machine count above the limit is reported elsewhere, so it must not also be reported as a Pod network that is too small.
     const machines = counted <= LIMITS.machines ? counted : 1;
     return [
-      ...at(PODS, pods && checkPodNetworkSize({ network: pods, nodeMask, machines })),
+      ...at(PODS, pods && checkPodNetworkSize(pods, nodeMask, machines)),
       ...at(SERVICES, services && checkServiceNetworkSize(services)),
       ...at(SERVICES, pods && services && overlaps(pods, services) ? describeOverlap(podText) : undefined),
       ...at(PODS, pods && findMachineIn(resources, pods, 'Pods')),

@@ -66,22 +66,14 @@ export const checkNetwork: Check<string> = (text) => {
 export const checkServiceNetworkSize: Check<Network> = ({ prefix }) => {
   const expected = 'use a prefix length from /12 to /28';
   if (prefix < 12) return { message: `/${prefix} is too large: kube-apiserver takes at most 2^20 service addresses`, expected };
-  return prefix > 28 ? { message: `/${prefix} is too small: kubeadm wants at least ten service addresses`, expected } : undefined;
+  return prefix > 28 ? { message: `/${prefix} is too small: kubeadm needs at least ten service addresses`, expected } : undefined;
 };
 
 /**
  * Checks the size of the Pod network, from which each Node gets a network of its own. kubeadm refuses more than 2^16
  * Node networks, because the allocator of kube-controller-manager cannot handle them.
  */
-export const checkPodNetworkSize = ({
-  network,
-  nodeMask,
-  machines,
-}: {
-  readonly network: Network;
-  readonly nodeMask: number;
-  readonly machines: number;
-}): Wrong | undefined => {
+export const checkPodNetworkSize = (network: Network, nodeMask: number, machines: number): Wrong | undefined => {
   if (nodeMask - network.prefix > 16) {
     return {
       message: `/${network.prefix} is too large for Node networks of /${nodeMask}: the prefix lengths may differ by at most 16`,

@@ -38,28 +38,11 @@ const REFERENCES: readonly Reference[] = [
 /** Kinds whose objects are unused unless a document refers to them. The others name or select their cluster, or belong to none. */
 const REFERRED: ReadonlySet<Kind> = new Set(REFERENCES.flatMap(({ to }) => to));
 
-/**
- * Checks that the documents of a manifest belong together: one cluster, no duplicates, one namespace, and no missing or
- * unused documents.
- * - isComplete: false if a document could not be read. A document that seems to be missing may be that one, so missing
- * and unused documents are not reported.
- * - hasOtherKinds: true if a document has a kind that Slipway does not read, such as a ClusterClass. It may refer to
- * documents that seem to be unused, so these are not reported.
- */
-export const checkReferences = ({
-  resources,
-  isComplete,
-  hasOtherKinds,
-}: {
-  readonly resources: readonly Resource[];
-  readonly isComplete: boolean;
-  readonly hasOtherKinds: boolean;
-}): readonly ManifestProblem[] => [
+/** Checks that the documents of a manifest belong together: one cluster, no duplicates and one namespace. */
+export const checkCoherence = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...checkSingleCluster(resources),
   ...checkDuplicates(resources),
   ...checkNamespaces(resources),
-  ...(isComplete ? checkTargets(resources) : []),
-  ...(isComplete && !hasOtherKinds ? checkUnused(resources) : []),
 ];
 
 const checkSingleCluster = (resources: readonly Resource[]): readonly ManifestProblem[] =>
@@ -137,7 +120,8 @@ const readTarget = (resource: Resource, { path, to }: Pick<Reference, 'path' | '
   return typeof name === 'string' ? { name, kind: to.find((known) => known === kind) ?? to[0] } : undefined;
 };
 
-const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[] =>
+/** Checks that each reference leads to a document. */
+export const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   resources.flatMap((resource) =>
     referencesOf(resource).flatMap((reference) => {
       const target = readTarget(resource, reference);
@@ -157,7 +141,8 @@ export const notFound = (kind: Kind, nearest: string | undefined): Wrong => {
   return { reason: 'Not found', message: `there is no ${kind} of this name in the manifest`, expected };
 };
 
-const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+/** Checks that something refers to each document that has no effect otherwise. */
+export const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const references = resources.flatMap((resource) =>
     referencesOf(resource).map((reference) => ({ to: reference.to, target: readTarget(resource, reference) })),
   );

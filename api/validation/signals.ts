@@ -21,7 +21,7 @@ export const normalizeSignal = (signal: string): string =>
 
 const checkAlert: Check<string> = (signal) => {
   const name = signal.slice('alert/'.length);
-  if (name.trim() === '') return { message: 'names no alert', expected: 'write one such as "alert/KubeNodeNotReady"' };
+  if (name.trim() === '') return { message: 'has no alert name after "alert/"', expected: 'write one such as "alert/KubeNodeNotReady"' };
   const meant = KNOWN_ALERTS.find((known) => known.toLowerCase() === signal.toLowerCase()) ?? `alert/${name}`;
   return meant === signal ? undefined : { message: 'is spelled differently from the alert that Slipway knows', expected: `use "${meant}"` };
 };

@@ -23,7 +23,7 @@ export function checkGrowth({ desired: before, allocation }: ClusterState, after
   const crowded = allocation?.subnet === undefined ? undefined : checkAddresses(allocation.subnet, before, after);
   if (crowded !== undefined || !grows) return crowded;
   const network = parseNetwork(after.network.podCIDR);
-  const wrong = network === undefined ? undefined : checkPodNetworkSize({ network, nodeMask: nodeMaskOf(after), machines });
+  const wrong = network === undefined ? undefined : checkPodNetworkSize(network, nodeMaskOf(after), machines);
   return wrong === undefined
     ? undefined
     : `the Pod network is too small: ${wrong.message}. It cannot be changed: create a new cluster with a larger spec.clusterNetwork.pods`;

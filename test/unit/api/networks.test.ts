@@ -48,7 +48,7 @@ describe('IPv4 networks', () => {
 
   test('the error for a small Pod network proposes the longest prefix that is large enough', () => {
     const isProposed = property(integer({ min: 1, max: 100 }), integer({ min: 20, max: 30 }), (machines, nodeMask) => {
-      const at = (prefix: number) => checkPodNetworkSize({ network: { address: 0, prefix }, nodeMask, machines });
+      const at = (prefix: number) => checkPodNetworkSize({ address: 0, prefix }, nodeMask, machines);
       const proposed = Number(/\/(\d+)/.exec(at(nodeMask + 1)?.expected ?? '')?.[1]);
       expect(at(proposed)).toBeUndefined();
       expect(at(proposed + 1)).toBeDefined();

@@ -250,6 +250,6 @@ describe('invalid YAML', () => {
     expect(parseGood(text).cluster.metadata.labels).toEqual({ constructor: 'b', toString: 'c' });
     expect(problemsIn(text.replace('constructor: b', 'constructor: 1'))).toMatchObject([{ message: 'must be a string' }]);
     expect(problemsIn(FULL.replace('audit-log-maxage', 'constructor'))).toEqual([]);
-    expect(findingsOf('__proto__: {a: b}')).toEqual([[1, 1, 1, 'Forbidden', 'no field is called __proto__']]);
+    expect(findingsOf('__proto__: {a: b}')).toEqual([[1, 1, 1, 'Forbidden', 'a field must not be called __proto__']]);
   });
 });
