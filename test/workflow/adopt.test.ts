@@ -7,7 +7,7 @@ import { countCalls, desiredCluster, operationOf } from './cluster-fixture.ts';
 import type { FakeWorld } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { env, startWorld, apply, create, untilEnded } = useClusters();
+const { env, startWithCluster, apply, untilEnded } = useClusters();
 
 async function adopt(name: string): Promise<AdoptResult> {
   return env().client.workflow.execute<(input: { readonly name: string; readonly actor: string }) => Promise<AdoptResult>>('adoptCluster', {
@@ -17,14 +17,12 @@ async function adopt(name: string): Promise<AdoptResult> {
   });
 }
 
-/** Creates a cluster and removes its workflow, so that only the store's record is left. */
+/** Removes a cluster's workflow, so that only the store's record is left. */
 async function loseCluster(world: FakeWorld, name: string): Promise<AdoptableCluster> {
-  await create(desiredCluster(name, 1, 1));
   await expect.poll(() => world.recorded.state?.phase).toBe('Provisioned');
   await env().client.workflow.getHandle(clusterWorkflowId(name)).terminate('the database is lost');
   const { state } = world.recorded;
   if (state === undefined) throw new Error('nothing was recorded');
-  world.calls.length = 0;
   const { identity, host, desired, revision, version, createdAt, machines } = state;
   const names = machines.map((machine) => machine.name);
   const seen = { infrastructurePresent: true, provisioned: names, nodes: names };
@@ -53,7 +51,7 @@ const touched = (world: FakeWorld) => world.calls.filter((call) => touchesMachin
 
 describe('adopting a cluster again after its workflow was lost', () => {
   test('brings a cluster back under management and touches no Machine', async () => {
-    await using world = await startWorld();
+    await using world = await startWithCluster('lost', 1, 1);
     world.adoptable = await loseCluster(world, 'lost');
     expect(await adopt('lost')).toEqual({ identity: world.adoptable.identity, machines: 2 });
     const state = await untilEnded('lost');
@@ -64,7 +62,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
   });
 
   test('touches no Machine while the API server does not answer', async () => {
-    await using world = await startWorld();
+    await using world = await startWithCluster('dark', 1, 1);
     world.adoptable = { ...(await loseCluster(world, 'dark')), nodes: [] };
     await adopt('dark');
     expect(operationOf(await untilEnded('dark')).phase).toBe('Succeeded');
@@ -72,7 +70,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
   });
 
   test('finishes a create that the loss of the workflow has interrupted', async () => {
-    await using world = await startWorld();
+    await using world = await startWithCluster('half', 1, 1);
     const found = await loseCluster(world, 'half');
     const machines = found.machines.map(
       (machine) => ({ ...machine, phase: machine.role === 'worker' ? 'Provisioned' : 'Bootstrapping' }) as const,
@@ -85,7 +83,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
   });
 
   test('is refused for a cluster that is still managed, or unknown to the store', async () => {
-    await using world = await startWorld();
+    await using world = await startWithCluster('kept', 1, 1);
     const found = await loseCluster(world, 'kept');
     await expect(adopt('kept')).rejects.toMatchObject({ cause: { cause: { type: 'ClusterNotFoundError' } } });
     world.adoptable = found;

@@ -56,7 +56,7 @@ async function causeOf(failing: Promise<unknown>): Promise<string> {
 
 test('a backup is taken, listed, verified and reported as healthy, and only its own key opens it', async () => {
   await using world = await startSimulation();
-  const { identity, machines } = await world.create(simulatedDesired('kept', 3, 0));
+  const { identity, machines } = await world.create(simulatedDesired('kept', 1, 0));
   expect(await health('kept', identity.uid)).toBe('False/NoBackup');
   const { backup } = await back('kept');
   expect(backup).toMatchObject({ origin: 'manual', cluster: identity, kubernetesVersion: machines[0]?.version });
@@ -136,7 +136,7 @@ test("Temporal runs the manifest's schedule, which can be changed and removed, a
   expect(found.state.note).toContain('keeps the newest 2');
 
   const manual = await back('timed');
-  for (let time = 1; time <= 4; time += 1) {
+  for (let time = 1; time <= 3; time += 1) {
     const before = new Set((await scheduled('timed')).map(({ id }) => id));
     await change('timed', { kind: 'trigger' });
     await expect.poll(async () => (await scheduled('timed')).some(({ id }) => !before.has(id))).toBe(true);

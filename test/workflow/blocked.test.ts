@@ -4,7 +4,7 @@ import { countCalls, desiredCluster, everyPassToo, isBlocked, operationEnded, op
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, apply, create, send, until, untilEnded, handleOf } = useClusters();
+const { startWorld, startWithCluster, apply, create, send, until, untilEnded, handleOf } = useClusters();
 
 const findBackupSource = (): never => {
   throw ApplicationFailure.nonRetryable('there are no backups here');
@@ -193,9 +193,9 @@ describe('the error report of a Blocked operation', () => {
   });
 
   test('a rollout waits for a host that a running removal frees, and keeps its surge', async () => {
-    await using world = await startWorld(createFakeWorld({ control: { findBackupSource } }));
     const name = 'one-spare';
-    const { revision, machines } = await create(desiredCluster(name, 3, 0));
+    await using world = await startWithCluster(name, 3, 0, { world: createFakeWorld({ control: { findBackupSource } }) });
+    const { revision, machines } = world.created;
     let refused = 0;
     world.hanging.add('drainNode');
     world.failing.set('claimPlaces', () => {

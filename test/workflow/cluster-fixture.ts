@@ -18,6 +18,7 @@ import type { CommandAccepted, RefusalType } from '../../domain/commands/command
 import { clusterQuery, clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
 import { isFull } from '../how-many.ts';
 import type { FakeWorld } from './fake-activities.ts';
+import { peekState } from './sandbox.ts';
 import { workflowBundle } from './workflow-bundle.ts';
 
 /** Values of `continueAsNewEveryPass` that tests run with. Only the full run includes true. */
@@ -57,8 +58,8 @@ export async function withWorkers<T>(env: TestWorkflowEnvironment, world: FakeWo
   const common = {
     ...workerOptions(env),
     // Cancellations arrive with heartbeats. The real worker limits these to one per second.
-    maxHeartbeatThrottleInterval: '100 milliseconds',
-    defaultHeartbeatThrottleInterval: '100 milliseconds',
+    maxHeartbeatThrottleInterval: '300 milliseconds',
+    defaultHeartbeatThrottleInterval: '300 milliseconds',
   } as const;
   // Looks up the outcome of steps in Temporal, as the real worker does.
   world.lookUp ??= createStepLookup(env.client.workflow);
@@ -116,8 +117,10 @@ export async function untilState(
   for (;;) {
     await first?.();
     const askedAt = Date.now();
-    const state = await clusterHandle(env, name).query(clusterQuery).catch(ignoreLate);
-    if (state !== undefined && done(state)) return state;
+    // Only a query can end the wait, but it is not sent while the workflow's memory shows that it would not.
+    const peeked = peekState(name);
+    const state = peeked === undefined || done(peeked) ? await clusterHandle(env, name).query(clusterQuery).catch(ignoreLate) : peeked;
+    if (state !== undefined && state !== peeked && done(state)) return state;
     if (state !== undefined && state.version !== version) [version, changedAt] = [state.version, Date.now()];
     if (Date.now() - changedAt > quietMs) throw new Error(`cluster ${name} did not get there: ${JSON.stringify(state, undefined, 1)}`);
     // Polls less often after a slow answer, because on a busy machine queries take CPU time from the workflow under test.

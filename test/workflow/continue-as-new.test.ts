@@ -1,20 +1,17 @@
 import { expect, test } from 'vitest';
 import { sendCommand } from '../../cli/change/send-command.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
-import { desiredCluster, operationEnded, poolOf, refusedAs } from './cluster-fixture.ts';
+import { operationEnded, poolOf, refusedAs } from './cluster-fixture.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { env, startWorld, create, until, untilEnded, handleOf } = useClusters();
+const { env, startWithCluster, until, untilEnded, handleOf } = useClusters();
 
-/** Creates a cluster whose workflow continues as new after every message. */
-async function restless(name: string): Promise<void> {
-  await create(desiredCluster(name, 1, 1), { continueAsNewEveryPass: true });
-}
+/** Starts workers and a cluster whose workflow continues as new after every message. */
+const restless = (name: string) => startWithCluster(name, 1, 1, { continueAsNewEveryPass: true });
 
 test('commands sent between two runs of a workflow are carried out exactly once', async () => {
-  await using _world = await startWorld();
-  await restless('restless');
+  await using _world = await restless('restless');
   const pauses = Array.from({ length: 16 }, (_, index) => ({ paused: index % 2 === 0, actor: `caller-${index}` }));
   for (const command of pauses) {
     const { result } = await sendCommand(sessionOf(env()), { cluster: 'restless', command: 'pause', request: command });
@@ -27,8 +24,7 @@ test('commands sent between two runs of a workflow are carried out exactly once'
 });
 
 test('a command repeated in a later run gets its first answer, and is not refused because of its own effect', async () => {
-  await using _world = await startWorld();
-  await restless('again');
+  await using _world = await restless('again');
   const before = await untilEnded('again');
   const handle = handleOf('again');
   const restart = (updateId: string) =>

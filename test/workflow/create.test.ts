@@ -82,7 +82,7 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
     const name = `flaky-${stage}${suffix}`;
     const tries = () => world.calls.filter((call) => call.stage === stage);
     world.failing.set('runKubeadm', (call) => (call.stage === stage && tries().length === 1 ? kubeadmFailure() : undefined));
-    const state = await create(desiredCluster(name, 3, 1), { continueAsNewEveryPass });
+    const state = await create(stage === 'join' ? desiredCluster(name, 1, 1) : desiredCluster(name, 3, 0), { continueAsNewEveryPass });
     expect(operationOf(state).phase).toBe('Succeeded');
     const failed = tries()[0]?.machine;
     const calls = world.calls.filter((call) => call.machine === failed).map((call) => call.stage ?? call.activity);

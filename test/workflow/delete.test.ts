@@ -3,7 +3,7 @@ import { countCalls, desiredCluster, everyPassToo, isBlocked, operationOf, posit
 import { kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, apply, create, send, until, handleOf } = useClusters();
+const { startWorld, startWithCluster, apply, send, until, handleOf } = useClusters();
 const remove = (name: string) => send(name, 'delete', {});
 
 describe.each(everyPassToo)('deleting a cluster (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
@@ -40,9 +40,8 @@ describe.each(everyPassToo)('deleting a cluster (continue-as-new after every rec
   });
 
   test('requested twice, removes the cluster once', async () => {
-    await using world = await startWorld();
     const name = `twice${suffix}`;
-    await create(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    await using world = await startWithCluster(name, 1, 0, { continueAsNewEveryPass });
     world.hanging.add('deleteInfrastructure');
     const first = await remove(name);
     await expect.poll(() => countCalls(world, 'deleteInfrastructure')).toBe(1);
@@ -58,9 +57,8 @@ describe.each(everyPassToo)('deleting a cluster (continue-as-new after every rec
   });
 
   test('that fails is Blocked, and continues when it is requested again', async () => {
-    await using world = await startWorld();
     const name = `stuck${suffix}`;
-    await create(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    await using world = await startWithCluster(name, 1, 0, { continueAsNewEveryPass });
     world.failing.set('deleteInfrastructure', kubeadmFailure);
     await remove(name);
     const blocked = await until(name, isBlocked);

@@ -8,7 +8,7 @@ import { countCalls, desiredCluster, operationEnded, operationOf, poolOf } from 
 import { createFakeWorld } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, apply, create, send, until, untilEnded, handleOf } = useClusters();
+const { startWorld, startWithCluster, apply, send, until, untilEnded, handleOf } = useClusters();
 const scale = (name: string, replicas: number) => send(name, 'scale', { owner: poolOf(name), replicas });
 const pause = (name: string, paused: boolean) => send(name, 'pause', { paused });
 const hasFailures = ({ failures }: ClusterState): boolean => failures !== undefined;
@@ -17,8 +17,7 @@ const final = () => ApplicationFailure.nonRetryable('that can never be', 'Record
 const managed = (state: ClusterState) => clusterConditions(state).conditions.find(({ type }) => type === 'Managed');
 
 test('a cluster that cannot be observed reports this, accepts commands, and continues when it can be observed again', async () => {
-  await using world = await startWorld();
-  await create(desiredCluster('blind', 1, 2));
+  await using world = await startWithCluster('blind', 1, 2);
   world.failing.set('observePlanFacts', final);
   await scale('blind', 1);
 

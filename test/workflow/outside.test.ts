@@ -7,7 +7,7 @@ import { useClusters } from './use-clusters.ts';
 
 /** Tests the effects of actions in Temporal's Web UI, and of lost or duplicate workflows. */
 
-const { env, startWorld, apply, send, until, untilEnded, handleOf } = useClusters();
+const { env, startWorld, startWithCluster, apply, send, until, untilEnded, handleOf } = useClusters();
 
 test('a step terminated in the Web UI blocks its operation, but not a later delete', async () => {
   await using world = await startWorld();
@@ -23,13 +23,10 @@ test('a step terminated in the Web UI blocks its operation, but not a later dele
 });
 
 test('a step of a lost cluster workflow is stopped before the next one starts', async () => {
-  await using world = await startWorld();
-  const desired = desiredCluster('left', 1, 0);
-  await apply(desired);
-  await untilEnded('left');
+  await using world = await startWithCluster('left', 1, 0);
+  const { identity, desired } = world.created;
   world.hanging.add('deleteInfrastructure');
   const stepId = 'cluster/left/delete';
-  const identity = { installation: 'test', name: 'left', uid: 'uid-left' };
   const earlier = await env().client.workflow.start('deleteCluster', {
     workflowId: stepId,
     taskQueue: controlTaskQueue,

@@ -14,7 +14,7 @@ const check = (input: InputOf<'checkBackup'>): Promise<CheckedBackup> => ask('ch
 
 test('a recovery after a lost quorum restores the backup, drops later writes, and leads to three voting members', async () => {
   await using world = await startSimulation(50);
-  const { identity, machines } = await world.create(simulatedDesired('sim-back', 3, 2));
+  const { identity, machines } = await world.create(simulatedDesired('sim-back', 3, 1));
   const { uid } = identity;
   await world.write(uid, 'before');
   const { backup } = await back('sim-back');

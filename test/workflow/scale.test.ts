@@ -9,7 +9,6 @@ import type { ResumeHow } from '../../domain/commands/resume.ts';
 import { healthyFacts } from '../healthy-facts.ts';
 import {
   countCalls,
-  desiredCluster,
   everyPassToo,
   isBlocked,
   namesOf,
@@ -22,7 +21,7 @@ import {
 import { createFakeWorld } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, apply, create, send, until, untilEnded } = useClusters();
+const { startWithCluster, apply, send, until, untilEnded } = useClusters();
 
 const controlPlane = (name: string): Owner => ({ role: 'control-plane', name: `${name}-control-plane` });
 const scale = (name: string, owner: Owner, replicas: number, seenRevision?: number) =>
@@ -35,8 +34,8 @@ describe.each(everyPassToo)('scaling (continue-as-new after every reconciliation
 
   test('a removed worker is drained, then its container is removed, then its Node', async () => {
     const name = `pool${suffix}`;
-    await using world = await startWorld();
-    const before = await create(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
+    await using world = await startWithCluster(name, 1, 1, { continueAsNewEveryPass });
+    const before = world.created;
     await scale(name, poolOf(name), 3);
     const grown = await until(name, isAtRest('scale'));
     expect(namesOf(grown, 'worker')).toHaveLength(3);
@@ -55,8 +54,7 @@ describe.each(everyPassToo)('scaling (continue-as-new after every reconciliation
 
   test('a control plane grows and shrinks one member at a time, and each removal first moves the etcd leadership to another member', async () => {
     const name = `quorum${suffix}`;
-    await using world = await startWorld();
-    await create(desiredCluster(name, 1, 0), { continueAsNewEveryPass });
+    await using world = await startWithCluster(name, 1, 0, { continueAsNewEveryPass });
     await scale(name, controlPlane(name), 3);
     const grown = await until(name, isAtRest('scale'));
     expect(namesOf(grown, 'control-plane')).toHaveLength(3);
@@ -74,8 +72,8 @@ describe.each(everyPassToo)('scaling (continue-as-new after every reconciliation
 
 test('a scale is refused if it is not allowed, names an unknown control plane or pool, or is based on another revision', async () => {
   const name = 'refused';
-  await using world = await startWorld();
-  const { revision } = await create(desiredCluster(name, 1, 1));
+  await using world = await startWithCluster(name, 1, 1);
+  const { revision } = world.created;
   const effects = () => world.calls.filter(({ activity }) => activity !== 'recordCluster').length;
   const calls = effects();
   for (const replicas of [0, 2, 4, 9, -1]) {
@@ -91,11 +89,11 @@ test('a scale is refused if it is not allowed, names an unknown control plane or
 
 test('a scale that is reverted at once leaves the cluster as it was', async () => {
   const name = 'mistake';
-  await using world = await startWorld();
-  const before = await create(desiredCluster(name, 1, 0));
+  await using world = await startWithCluster(name, 1, 0);
+  const before = world.created;
   world.hanging.add('ensureMachine');
   await scale(name, controlPlane(name), 3);
-  await expect.poll(() => countCalls(world, 'ensureMachine')).toBe(3);
+  await expect.poll(() => countCalls(world, 'ensureMachine')).toBe(2);
   const { operationId } = await scale(name, controlPlane(name), 1);
   world.hanging.delete('ensureMachine');
   const state = await untilEnded(name, operationId);
@@ -106,15 +104,14 @@ test('a scale that is reverted at once leaves the cluster as it was', async () =
 
 test('a paused cluster accepts commands, and starts them only after it is resumed', async () => {
   const name = 'paused';
-  await using world = await startWorld();
-  const before = await create(desiredCluster(name, 1, 1));
+  await using world = await startWithCluster(name, 1, 1);
   const pause = (paused: boolean) => send(name, 'pause', { paused, reason: 'maintenance' });
   expect((await pause(true)).result).toBe('started');
   expect((await pause(true)).result).toBe('unchanged');
   await scale(name, poolOf(name), 3);
   const waiting = await until(name, (state) => currentOperation(state)?.verb === 'scale');
   expect(planSteps(waiting)).toMatchObject({ action: 'wait', reasons: ['paused by tester: maintenance'] });
-  expect(countCalls(world, 'ensureMachine')).toBe(before.machines.length);
+  expect(countCalls(world, 'ensureMachine')).toBe(0);
   expect((await pause(false)).result).toBe('resumed');
   expect(namesOf(await until(name, isAtRest('scale')), 'worker')).toHaveLength(3);
 });
@@ -122,8 +119,8 @@ test('a paused cluster accepts commands, and starts them only after it is resume
 test('scaling down removes the annotated Machine first, and unknown annotations are refused', async () => {
   const name = 'marked';
   const mark = 'cluster.x-k8s.io/delete-machine';
-  await using _world = await startWorld();
-  const before = await create(desiredCluster(name, 1, 3));
+  await using world = await startWithCluster(name, 1, 3);
+  const before = world.created;
   const all = namesOf(before, 'worker');
   const annotate = (machine: string, set: Readonly<Record<string, string>>, remove: readonly string[] = []) =>
     send(name, 'annotate', { machine, set, remove });
@@ -137,8 +134,8 @@ test('scaling down removes the annotated Machine first, and unknown annotations 
 
 test('a Machine that is removed on command is replaced', async () => {
   const name = 'swap';
-  await using _world = await startWorld();
-  const before = await create(desiredCluster(name, 1, 2));
+  await using world = await startWithCluster(name, 1, 2);
+  const before = world.created;
   const [victim = '', other = ''] = namesOf(before, 'worker');
   await send(name, 'replace', { machine: victim, reason: 'its disk is old' });
   const after = await until(name, isAtRest('replace'));
@@ -150,8 +147,7 @@ test('a Machine that is removed on command is replaced', async () => {
 describe("while a change of etcd's members would be unsafe", () => {
   test('nothing is removed while a member is unhealthy, and the scale continues when it has recovered', async () => {
     const name = 'unsafe';
-    await using world = await startWorld();
-    await create(desiredCluster(name, 3, 0));
+    await using world = await startWithCluster(name, 3, 0);
     world.facts = (machines) => ({ ...healthyFacts(machines), etcd: { known: false, reason: 'no answer', at: 0 } });
     await scale(name, controlPlane(name), 1);
     await expect.poll(() => countCalls(world, 'observePlanFacts')).toBeGreaterThan(0);
@@ -168,8 +164,7 @@ describe("while a change of etcd's members would be unsafe", () => {
 
   test('a control plane keeps its API server and member if the others become unhealthy during its drain', async () => {
     const name = 'drained';
-    await using world = await startWorld();
-    await create(desiredCluster(name, 3, 0));
+    await using world = await startWithCluster(name, 3, 0);
     world.hanging.add('drainNode');
     await scale(name, controlPlane(name), 1);
     await expect.poll(() => countCalls(world, 'drainNode')).toBe(1);
@@ -205,8 +200,7 @@ describe("while a change of etcd's members would be unsafe", () => {
 
   test('without a majority nothing is removed, and the reason is shown', async () => {
     const name = 'lost';
-    await using world = await startWorld();
-    await create(desiredCluster(name, 3, 0));
+    await using world = await startWithCluster(name, 3, 0);
     world.facts = (machines) => {
       const facts = healthyFacts(machines);
       return facts.etcd.known
@@ -231,8 +225,7 @@ const impossible = () => new DrainImpossibleError('w-1', ['two PodDisruptionBudg
 
 test('running drains can be skipped, all at once or a single one', async () => {
   const name = 'impatient';
-  await using world = await startWorld();
-  await create(desiredCluster(name, 1, 3));
+  await using world = await startWithCluster(name, 1, 3);
   world.hanging.add('drainNode');
   await scale(name, poolOf(name), 1);
   await expect.poll(() => countCalls(world, 'drainNode')).toBe(2);
@@ -265,8 +258,8 @@ test('a drain that does not end causes a notice, and ends by --skip or by a time
       await Context.current().sleep(50);
     }
   };
-  await using world = await startWorld(createFakeWorld({ host: { drainNode } }));
-  const { desired } = await create(desiredCluster(name, 1, 3));
+  await using world = await startWithCluster(name, 1, 3, { world: createFakeWorld({ host: { drainNode } }) });
+  const { desired } = world.created;
   const told = (count: number) =>
     until(name, ({ notices = [] }) => notices.filter(({ delivery }) => delivery === 'delivered').length === count);
   await scale(name, poolOf(name), 2);
@@ -288,8 +281,7 @@ test('a drain that does not end causes a notice, and ends by --skip or by a time
 
 test('the drain of a repair can be skipped while another operation stays Blocked', async () => {
   const name = 'impatient-repair';
-  await using world = await startWorld();
-  await create(desiredCluster(name, 1, 3));
+  await using world = await startWithCluster(name, 1, 3);
   world.failing.set('drainNode', impossible);
   const { operationId } = await scale(name, poolOf(name), 2);
   const blocked = await until(name, isBlocked);
@@ -319,8 +311,7 @@ test('the drain of a repair can be skipped while another operation stays Blocked
 
 test('a wait for a Node that never becomes Ready can be skipped', async () => {
   const name = 'never-ready';
-  await using world = await startWorld();
-  await create(desiredCluster(name, 1, 1));
+  await using world = await startWithCluster(name, 1, 1);
   world.failing.set('waitForNode', () => ApplicationFailure.nonRetryable('its kubelet does not report'));
   await scale(name, poolOf(name), 2);
   expect(operationOf(await until(name, isBlocked)).evidence).toMatchObject({ phase: 'Node ready' });
@@ -331,8 +322,7 @@ test('a wait for a Node that never becomes Ready can be skipped', async () => {
 describe('a removal that is Blocked', () => {
   test.each(['retry', 'skip', 'abort'] as const)('is unblocked by resuming with --%s', async (how) => {
     const name = `stuck-${how}`;
-    await using world = await startWorld();
-    await create(desiredCluster(name, 1, 2));
+    await using world = await startWithCluster(name, 1, 2);
     world.failing.set('drainNode', impossible);
     await scale(name, poolOf(name), 1);
     const blocked = await until(name, isBlocked);
@@ -352,8 +342,7 @@ describe('a removal that is Blocked', () => {
 
   test('is completed by an abort if it had gone too far, and another Machine replaces the removed one', async () => {
     const name = 'too-far';
-    await using world = await startWorld();
-    await create(desiredCluster(name, 1, 2));
+    await using world = await startWithCluster(name, 1, 2);
     world.failing.set('deleteMachine', () => ApplicationFailure.nonRetryable('the engine refuses'));
     await scale(name, poolOf(name), 1);
     const blocked = await until(name, isBlocked);
@@ -371,8 +360,8 @@ describe('a removal that is Blocked', () => {
 
   test('is cancelled by an abort if the control plane still has its load balancer backend', async () => {
     const name = 'cp-back';
-    await using world = await startWorld();
-    const before = await create(desiredCluster(name, 3, 0));
+    await using world = await startWithCluster(name, 3, 0);
+    const before = world.created;
     world.failing.set('drainNode', impossible);
     await scale(name, controlPlane(name), 1);
     await until(name, isBlocked);

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,6 +29,8 @@ import { anyAnswer, unlessItHangs } from './simulator-calls.ts';
 import { runRequest } from './temporal.ts';
 
 const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.meta.url));
+/** Folder for stores. It is in memory where possible, because the store waits for the disk at each write. */
+const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 
 export type SimulatedWorld = {
   readonly folder: string;
@@ -78,7 +80,7 @@ export async function createSimulatedWorld(
   speed = 100,
   beside?: Pick<SimulatedWorld, 'folder'>,
 ): Promise<SimulatedWorld> {
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-simulated-'));
+  const folder = await mkdtemp(join(inMemory, 'slipway-simulated-'));
   const shared = beside?.folder ?? folder;
   const accessFile = join(shared, 'simulator-access.json');
   if (beside === undefined) onTestFinished(await startSimulator(accessFile, speed));
@@ -106,9 +108,11 @@ export async function createSimulatedWorld(
     watch: activities.watch,
     lookUntil: (name, done) =>
       untilState(env, name, done, async () => {
+        const startedAt = Date.now();
         await activities.watch.look(AbortSignal.timeout(60_000));
-        // The delay lets the simulator finish an election between two checks, which would otherwise look like a failure.
-        await delay(200);
+        // The delay lets the simulator finish an election between two checks, which would otherwise look like a failure. It is longer
+        // on a busy machine, where checks take CPU time from the workflow under test.
+        await delay(Math.min(200 + 4 * (Date.now() - startedAt), 1500));
       }),
     takeAlerts: activities.takeAlerts,
     withWorkers: async (work) => {

@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { relative, sep } from 'node:path';
-import v8 from 'node:v8';
-import vm from 'node:vm';
 import { WorkflowNotFoundError, type ConnectionPlugin, WorkflowClient } from '@temporalio/client';
 import { TestWorkflowEnvironment } from '@temporalio/testing';
-import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
+import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { afterAll, afterEach, beforeAll, expect, inject } from 'vitest';
 import { dynamicConfigArgs, searchAttributes } from '../../cli/local/temporal-server.ts';
 import { toolPath } from '../../node-image/tool-paths.mjs';
 import { fetchHistories, replay } from './replay-histories.ts';
+import { economizeSandbox } from './sandbox.ts';
 import type { TemporalSession } from '../../cli/temporal/session.ts';
 import type { InputOf, ResultOf, WorkflowType } from '../../cli/temporal/run-workflow.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
@@ -83,6 +82,19 @@ export function namespaceOf(testFile: string): string {
     .replaceAll(sep, '-');
 }
 
+/** Settings that save the server CPU time, and change nothing that a workflow can see. */
+const frugal = {
+  // Each test starts workers, for which the server would load four partitions of each task queue.
+  'matching.numTaskqueueReadPartitions': 1,
+  'matching.numTaskqueueWritePartitions': 1,
+  // The dev server always collects metrics, and goes through all their series every second.
+  'metrics.breakdownByTaskQueue': false,
+  'metrics.breakdownByPartition': false,
+  'metrics.breakdownByBuildID': false,
+  'system.enableNexus': false,
+  'system.enableDeploymentVersions': false,
+};
+
 export async function startTemporal({
   uiPort,
   namespaces,
@@ -93,6 +105,8 @@ export async function startTemporal({
   installRuntime();
   // Temporal's server inherits GOGC. Its heap is small, so Go would otherwise collect garbage all the time.
   process.env['GOGC'] = '600';
+  // On several threads, the server spends much of its time waking them for each other.
+  process.env['GOMAXPROCS'] ??= '1';
   return TestWorkflowEnvironment.createLocal({
     plugins: [patience],
     server: {
@@ -100,8 +114,7 @@ export async function startTemporal({
       // The server refuses unknown search attributes.
       extraArgs: [
         ...dynamicConfigArgs,
-        // Each test starts workers, for which the server would load four partitions of each task queue.
-        ...['Read', 'Write'].map((use) => `--dynamic-config-value=matching.numTaskqueue${use}Partitions=1`),
+        ...Object.entries(frugal).map(([key, value]) => `--dynamic-config-value=${key}=${value}`),
         ...Object.entries(searchAttributes).map(([name, type]) => `--search-attribute=${name}=${type}`),
         ...namespaces.map((namespace) => `--namespace=${namespace}`),
       ],
@@ -133,39 +146,5 @@ function installRuntime(): void {
   isInstalled = true;
   const filter = { core: 'ERROR', other: 'ERROR' } as const;
   Runtime.install({ logger: new DefaultLogger('ERROR'), telemetryOptions: { logging: { forward: {}, filter } } });
-  // Disables promise hooks, as workers/no-call-stacks.mjs does in the threads of a real worker.
-  Object.assign(v8.promiseHooks, { createHook: () => () => undefined });
-  runWithoutTimer();
-  readBundleOnce();
-}
-
-/**
- * Runs workflow code without a timeout. In debug mode the timeout is 49 days, but each call starts a thread for it,
- * which takes half a millisecond several times per task.
- */
-function runWithoutTimer(): void {
-  // Called below with the script that it belongs to.
-  // oxlint-disable-next-line typescript/unbound-method
-  const { runInContext } = vm.Script.prototype;
-  vm.Script.prototype.runInContext = function run(this: vm.Script, context, options) {
-    return Reflect.apply(runInContext, this, [context, { ...options, timeout: undefined }]);
-  };
-}
-
-/** Reads the workflow bundle and its source map once for all workers, because reading them takes as long as many a test. */
-function readBundleOnce(): void {
-  const read: unknown = Reflect.get(Worker, 'getOrCreateBundle');
-  if (typeof read !== 'function') {
-    throw new Error('Temporal reads the bundle of workflows by another way now: look for it in its worker.js');
-  }
-  let bundle: unknown;
-  Reflect.set(
-    Worker,
-    'getOrCreateBundle',
-    function readOnce(this: unknown, options: { readonly workflowBundle?: unknown }, ...rest: readonly unknown[]): unknown {
-      // Workers that only run activities have no bundle.
-      if (options.workflowBundle === undefined) return undefined;
-      return (bundle ??= Reflect.apply(read, this, [options, ...rest]));
-    },
-  );
+  economizeSandbox();
 }

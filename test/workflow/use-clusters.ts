@@ -2,10 +2,18 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { applyCluster, clusterHandle, hasEnded, operationEnded, untilState, withWorkers } from './cluster-fixture.ts';
-import { createFakeWorld } from './fake-activities.ts';
+import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { applyCluster, clusterHandle, desiredCluster, hasEnded, operationEnded, untilState, withWorkers } from './cluster-fixture.ts';
+import { createFakeWorld, type FakeWorld } from './fake-activities.ts';
 import { createSimulatedWorld } from './simulated-world.ts';
 import { useTemporal } from './temporal.ts';
+
+/** States after a create as JSON, by the cluster's size. Tests share them, because a create costs more than most tests. */
+const createdStates = new Map<string, string>();
+const placeholder = 'name-of-the-cluster';
+
+type Start = { readonly world?: FakeWorld; readonly continueAsNewEveryPass?: boolean };
 
 /** Gives a test file a namespace, as `useTemporal` does, and the means to create, change and watch clusters in it. */
 export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
@@ -16,6 +24,29 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
   const untilEnded = (name: string, operationId?: string) =>
     until(name, operationId === undefined ? operationEnded : hasEnded(operationId));
   const apply = (desired: DesiredCluster, how?: Parameters<typeof applyCluster>[2]) => applyCluster(env(), desired, how);
+  /** Applies a manifest over fake activities, and returns the state after its operation. */
+  const create = async (...what: Parameters<typeof apply>) => untilEnded(what[0].name, (await apply(...what)).operationId);
+  const startWorld = (world = createFakeWorld()) => keepWorking(world, (work) => withWorkers(env(), world, work));
+
+  async function startWithCluster(name: string, controlPlanes: number, workers: number, how: Start = {}) {
+    const { world = createFakeWorld(), continueAsNewEveryPass = false } = how;
+    const size = `${controlPlanes}+${workers}`;
+    const json =
+      createdStates.get(size) ??
+      (await withWorkers(env(), createFakeWorld(), async () => {
+        const created = await create(desiredCluster(placeholder, controlPlanes, workers));
+        await handleOf(placeholder).terminate('only its state is needed');
+        return JSON.stringify(created);
+      }));
+    createdStates.set(size, json);
+    const state: ClusterState = JSON.parse(json.replaceAll(placeholder, name));
+    await env().client.workflow.start(workflowTypes.cluster, {
+      workflowId: clusterWorkflowId(name),
+      taskQueue: controlTaskQueue,
+      args: [{ name, state, continueAsNewEveryPass }],
+    });
+    return Object.assign(await startWorld(world), { created: state });
+  }
 
   return {
     env,
@@ -24,13 +55,17 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
     until,
     untilEnded,
     apply,
-    /** Applies a manifest over fake activities, and returns the state after its operation. */
-    create: async (...what: Parameters<typeof apply>) => untilEnded(what[0].name, (await apply(...what)).operationId),
+    create,
     /** Sends a command as the actor "tester". */
     send: <Name extends CommandName>(name: string, command: Name, request: Omit<Requests[Name], 'actor'>) =>
       handleOf(name).executeUpdate<CommandAccepted, [unknown]>(command, { args: [{ actor: 'tester', ...request }] }),
     /** Starts workers with fake activities, for `await using`. */
-    startWorld: (world = createFakeWorld()) => keepWorking(world, (work) => withWorkers(env(), world, work)),
+    startWorld,
+    /**
+     * Like `startWorld`, with a cluster that exists already; `created` is its state. Its workflow starts as after a
+     * continue-as-new, so the world has seen no call of the create.
+     */
+    startWithCluster,
     /** Starts a simulator and workers with the product's own activities, for `await using`. */
     startSimulation: async (speed?: number) => {
       const world = await createSimulatedWorld(env(), speed);

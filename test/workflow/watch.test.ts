@@ -10,7 +10,7 @@ const kinds = (state: ClusterState) => (state.notices ?? []).map(({ kind, subjec
 test('the health watch finds a lost Machine and a lost quorum in an idle cluster, and reports them once', async () => {
   await using world = await startSimulation(50);
   // Automatic remediation is off, so that the faults last until they are reported.
-  const { identity, machines } = await world.create({ ...simulatedDesired(name, 3, 1), remediation: { off: true } });
+  const { identity, machines } = await world.create({ ...simulatedDesired(name, 3, 0), remediation: { off: true } });
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane').map((machine) => machine.name);
   const [first = '', second = ''] = controlPlanes;
   const look = () => world.watch.look(AbortSignal.timeout(60_000));

@@ -8,10 +8,10 @@ import { followViews } from '../../../cli/get/watch-views.ts';
 import { sendCommand } from '../../../cli/change/send-command.ts';
 import { openSession, type TemporalSession } from '../../../cli/temporal/session.ts';
 import { currentOperation } from '../../../domain/state/cluster-state.ts';
-import { desiredCluster, isBlocked } from '../cluster-fixture.ts';
+import { isBlocked } from '../cluster-fixture.ts';
 import { useClusters } from '../use-clusters.ts';
 
-const { env, startWorld, create, send, until } = useClusters();
+const { env, startWithCluster, send, until } = useClusters();
 const callers = 20;
 const name = 'crowd';
 
@@ -52,8 +52,7 @@ function follow(session: TemporalSession, operationId: string, signal: AbortSign
 }
 
 test('an abort is accepted while twenty callers wait for the Blocked operation', async () => {
-  await using world = await startWorld();
-  await create(desiredCluster(name, 1, 2));
+  await using world = await startWithCluster(name, 1, 2);
   world.failing.set('drainNode', () => new DrainImpossibleError('w-1', ['two PodDisruptionBudgets match']));
   const owner = { role: 'worker', name: `${name}-md-0` } as const;
   const { operationId } = await send(name, 'scale', { owner, replicas: 1 });
