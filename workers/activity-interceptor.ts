@@ -3,9 +3,9 @@ import { ApplicationFailure, CancelledFailure, type Context } from '@temporalio/
 import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from '@temporalio/worker';
 import { latestProgress } from '../activities/progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
-import type { StepReport } from '../domain/state/step.ts';
 import type * as workflows from '../workflows/all.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';
+import { stepWorkflowTypes } from '../workflows/contracts/contracts.ts';
 import { retriedSignal } from '../workflows/contracts/messages.ts';
 import { HostsOrderedError } from '../activities/provisioner/errors.ts';
 
@@ -13,32 +13,8 @@ const heartbeatMs = 2000;
 const maxMessage = 4000;
 const tellMs = 2000;
 
-type Workflows = typeof workflows;
-
-/** The workflows that a cluster's workflow runs as steps. The type requires exactly those that return a StepReport. */
-const steps: { [Type in keyof Workflows as ReturnType<Workflows[Type]> extends Promise<StepReport> ? Type : never]: true } = {
-  configureDetector: true,
-  deleteCluster: true,
-  ensureInfrastructure: true,
-  initControlPlane: true,
-  installAddons: true,
-  joinMachine: true,
-  patchMachine: true,
-  prepareControlPlane: true,
-  provisionMachine: true,
-  removeEtcdMember: true,
-  removeMachine: true,
-  rotateSecretsKey: true,
-  restartMachine: true,
-  restoreControlPlane: true,
-  stopControlPlane: true,
-  takeBackup: true,
-  uncordonNode: true,
-  updateNodes: true,
-  upgradeAddons: true,
-  upgradeMachine: true,
-  uploadConfig: true,
-};
+/** The workflows that a cluster's workflow runs as steps. `satisfies` checks that the bundle has each of them. */
+const steps: readonly string[] = Object.values(stepWorkflowTypes) satisfies (keyof typeof workflows)[];
 
 /**
  * Wraps every activity. Sends heartbeats with its progress, so that Temporal notices a killed worker within seconds.
@@ -75,7 +51,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     if (attempt === 1 || workflowExecution === undefined || workflowType === undefined) return;
     // A cluster's workflow only counts attempts of the steps that it runs itself, whose activity IDs begin with its
     // workflow ID.
-    if (!Object.hasOwn(steps, workflowType) && !activityId.startsWith(`${workflowExecution.workflowId}/`)) return;
+    if (!steps.includes(workflowType) && !activityId.startsWith(`${workflowExecution.workflowId}/`)) return;
     try {
       const handle = this.#context.client.workflow.getHandle(workflowExecution.workflowId, workflowExecution.runId);
       await Promise.race([handle.signal(retriedSignal, { attempt, activityId }), sleep(tellMs, undefined, { ref: false })]);

@@ -90,7 +90,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
     await adopt('kept');
     await untilEnded('kept');
     await expect(adopt('kept')).rejects.toMatchObject({
-      cause: { type: 'Conflict', message: expect.stringContaining('is under management already') },
+      cause: { type: 'Conflict', message: expect.stringContaining('already manages cluster kept') },
     });
   });
 });

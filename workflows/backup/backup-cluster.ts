@@ -22,7 +22,7 @@ import { renderStepDetails } from '../details/step-details.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { backupQuery, backupStaleSignal, clusterWorkflowId } from '../contracts/messages.ts';
 import { backupCondition } from '../../domain/backup/backup-health.ts';
-import { staleOf, type BackupStale } from '../../domain/state/backup-stale.ts';
+import { staleOf } from '../../domain/state/backup-stale.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 
 type Requests = ReturnType<typeof createBackupRequestActivities>;
@@ -34,7 +34,8 @@ type HostActivities = ReturnType<typeof createBackupActivities>;
  */
 export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   const id = input.id ?? makeBackupId({ at: Date.now(), random: uuid4() });
-  if (!isBackupId(id)) throw ApplicationFailure.nonRetryable('that is not the ID of a backup', 'Invalid');
+  if (!isBackupId(id))
+    throw ApplicationFailure.nonRetryable('the backup ID is not valid: an ID looks like 20260131-120000-3fa9c1', 'Invalid');
   let phases: readonly PhaseRecord[] = [];
   setHandler(backupQuery, () => ({ id, phases }));
   const phase = async <T>(name: string, work: (summary: string) => Promise<T>): Promise<T> => {
@@ -70,7 +71,10 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
     );
     const machine = machines.find(({ name }) => name === chosen.machine);
     if (machine === undefined) {
-      throw ApplicationFailure.nonRetryable(`Machine ${chosen.machine} is not one of the cluster's`, 'MalformedStep');
+      throw ApplicationFailure.nonRetryable(
+        `Machine ${chosen.machine} was chosen for the etcd snapshot, but does not belong to cluster ${cluster.name}`,
+        'MalformedStep',
+      );
     }
     const task = { cluster, machine, id };
     try {
@@ -113,7 +117,7 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
 /** Removes the snapshot from the Machine. A failure does not fail the backup, because a later backup removes it too. */
 async function discard(taskQueue: string, task: Parameters<HostActivities['discardSnapshot']>[0]): Promise<void> {
   try {
-    const summary = `${task.cluster.name}: clear away the snapshot on ${task.machine.name}`;
+    const summary = `${task.cluster.name}: remove the temporary snapshot from ${task.machine.name}`;
     await proxyActivities<HostActivities>({ ...quick, retry: { maximumAttempts: 2 }, taskQueue, summary }).discardSnapshot(task);
   } catch (error) {
     log.warn('the temporary snapshot could not be removed from its Machine', {
@@ -124,7 +128,7 @@ async function discard(taskQueue: string, task: Parameters<HostActivities['disca
   }
 }
 
-const { observeBackups } = proxyActivities<ReturnType<typeof createBackupRequestActivities>>({
+const { observeBackups } = proxyActivities<Requests>({
   ...once,
   summary: 'check the age of the newest backup',
 });
@@ -136,8 +140,7 @@ const { observeBackups } = proxyActivities<ReturnType<typeof createBackupRequest
 async function tellBackupHealth({ name: cluster, uid }: Pick<ClusterIdentity, 'name' | 'uid'>): Promise<void> {
   try {
     const health = backupCondition(cluster, await observeBackups({ cluster, uid }), Date.now());
-    const stale: BackupStale | undefined = staleOf(health, Date.now());
-    await getExternalWorkflowHandle(clusterWorkflowId(cluster)).signal(backupStaleSignal, stale);
+    await getExternalWorkflowHandle(clusterWorkflowId(cluster)).signal(backupStaleSignal, staleOf(health, Date.now()));
   } catch (error) {
     if (isCancellation(error)) throw error;
     log.warn('the age of the newest backup could not be reported to the cluster', { cluster, error: String(error) });

@@ -11,6 +11,9 @@ import {
 } from '@temporalio/workflow';
 import type { createBackupScheduleActivities } from '../../activities/backup-schedule-activities.ts';
 import { wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
+import { autoscale } from '../../domain/commands/autoscale.ts';
+import { recordHealth } from '../../domain/health/record-health.ts';
+import { recordAlerts } from '../../domain/remediation/alerts.ts';
 import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { isForLater } from '../../domain/plan/begin-at-once.ts';
@@ -18,7 +21,7 @@ import { recheckAfterMs } from '../../domain/plan/hold-ups.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
 import { nextRemediation } from '../../domain/remediation/decide-remediation.ts';
 import { nextDue } from '../../domain/rollout/decide-due.ts';
-import { nextNotice } from '../../domain/notices/decide-notices.ts';
+import { nextNotice, recordBackupStale, recordDelivery } from '../../domain/notices/decide-notices.ts';
 import { isUnderWay, lastAction, type Remediation } from '../../domain/state/remediation.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterWorkflowInput, ClusterWorkflowResult } from '../contracts/contracts.ts';
@@ -34,8 +37,9 @@ import {
   healthSignal,
   retriedSignal,
   stepReportSignal,
+  type AnsweredUpdate,
 } from '../contracts/messages.ts';
-import { CommandHandlers } from './handle-commands.ts';
+import { handleCommands } from './handle-commands.ts';
 import { Restlessness } from './restlessness.ts';
 import { ShortSteps } from './short-steps.ts';
 import { SkipMessenger, reconcileSteps } from './start-steps.ts';
@@ -50,13 +54,13 @@ import { Failures } from './failures.ts';
 export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<ClusterWorkflowResult> {
   const inbox = new ClusterInbox(input);
   const summary = new PublishedSummary();
-  const commands = new CommandHandlers(inbox, { carriedOut: () => summary.withdrawOld(inbox.current()), answered: input.answered });
+  const answered = handleCommands(inbox, () => summary.withdrawOld(inbox.current()), input.answered);
   setHandler(stepReportSignal, (report) => inbox.signals.report(report));
-  setHandler(deliverySignal, (report) => inbox.signals.delivery(report));
-  setHandler(healthSignal, (report) => inbox.signals.health(report));
-  setHandler(autoscaleSignal, (request) => inbox.signals.autoscale(request));
-  setHandler(alertsSignal, (report) => inbox.signals.alerts(report));
-  setHandler(backupStaleSignal, (stale) => inbox.signals.backups(stale));
+  setHandler(deliverySignal, inbox.signals.handler(recordDelivery));
+  setHandler(healthSignal, inbox.signals.handler(recordHealth));
+  setHandler(autoscaleSignal, inbox.signals.handler(autoscale));
+  setHandler(alertsSignal, inbox.signals.handler(recordAlerts));
+  setHandler(backupStaleSignal, inbox.signals.handler(recordBackupStale));
   const shortSteps = new ShortSteps(inbox.signals);
   setHandler(clusterQuery, () => shortSteps.shownIn(inbox.current()));
   setHandler(retriedSignal, ({ attempt, activityId = '' }) => shortSteps.tried(activityId, attempt));
@@ -64,17 +68,17 @@ export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<Clus
   // A cancel from Temporal's Web UI cancels only the cluster's operations. The workflow itself continues, because
   // without it nothing would manage the cluster.
   void CancellationScope.current().cancelRequested.catch(() => inbox.cancelFromOutside());
-  return CancellationScope.nonCancellable(() => keepCluster(input, { inbox, commands, shortSteps, summary }));
+  return CancellationScope.nonCancellable(() => keepCluster(input, { inbox, answered, shortSteps, summary }));
 }
 
 type Parts = {
   readonly inbox: ClusterInbox;
-  readonly commands: CommandHandlers;
+  readonly answered: () => readonly AnsweredUpdate[];
   readonly shortSteps: ShortSteps;
   readonly summary: PublishedSummary;
 };
 
-async function keepCluster(input: ClusterWorkflowInput, { inbox, commands, shortSteps, summary }: Parts): Promise<ClusterWorkflowResult> {
+async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, shortSteps, summary }: Parts): Promise<ClusterWorkflowResult> {
   // Update-with-start is not atomic. If the first update is refused, this workflow must end, because there is no
   // cluster.
   if (!(await condition(() => inbox.hasState(), '10 seconds'))) return { outcome: 'refused' };
@@ -143,7 +147,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, commands, short
       await recorder.save();
       await condition(allHandlersFinished);
       await untilChanged(inbox, untilDue);
-      await continueAsNew<typeof clusterWorkflow>({ ...input, state: inbox.signals.informed(), answered: commands.answered() });
+      await continueAsNew<typeof clusterWorkflow>({ ...input, state: inbox.signals.informed(), answered: answered() });
     }
     await untilChanged(inbox, untilDue);
   }

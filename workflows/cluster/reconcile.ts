@@ -32,7 +32,7 @@ import { goOnWithHost, waitsForHost, withReason } from '../../domain/hosts/wait-
 import type { Operation } from '../../domain/state/operation.ts';
 import type { Wait } from '../../domain/state/plan-parts.ts';
 
-const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'what is there' });
+const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });
 
 /**
  * Plans and starts the next steps. Returns the plan, or undefined if there is none, because the cluster could not be

@@ -1,14 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import { autoscale, type AutoscalerRequest } from '../../domain/commands/autoscale.ts';
 import { applyReport } from '../../domain/progress/apply-report.ts';
-import type { AlertReport } from '../../domain/state/alert.ts';
-import type { BackupStale } from '../../domain/state/backup-stale.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { HealthReport } from '../../domain/state/control-plane-health.ts';
-import { recordHealth } from '../../domain/health/record-health.ts';
-import { recordAlerts } from '../../domain/remediation/alerts.ts';
-import { recordBackupStale, recordDelivery } from '../../domain/notices/decide-notices.ts';
-import type { DeliveryReport } from '../../domain/state/notice.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 
 type Change = (state: ClusterState) => ClusterState;
@@ -51,25 +43,9 @@ export class ClusterSignals {
     this.#hear((state, now) => applyReport(state, report, now), report);
   }
 
-  health(report: HealthReport): void {
-    this.#hear((state, now) => recordHealth(state, report, now));
-  }
-
-  autoscale(request: AutoscalerRequest): void {
-    this.#hear((state, now) => autoscale(state, request, now));
-  }
-
-  alerts(report: AlertReport): void {
-    this.#hear((state, now) => recordAlerts(state, report, now));
-  }
-
-  backups(stale: BackupStale | undefined): void {
-    this.#hear((state) => recordBackupStale(state, stale));
-  }
-
-  /** Handles the result of a notice's delivery. */
-  delivery(report: DeliveryReport): void {
-    this.#hear((state) => recordDelivery(state, report));
+  /** Returns the handler of a signal whose content `record` applies to the state when its turn comes. */
+  handler<Content>(record: (state: ClusterState, content: Content, now: number) => ClusterState): (content: Content) => void {
+    return (content) => this.#hear((state, now) => record(state, content, now));
   }
 
   isWaiting(): boolean {

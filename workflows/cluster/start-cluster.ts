@@ -1,7 +1,8 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import { ApplicationFailure, ParentClosePolicy, startChild } from '@temporalio/workflow';
+import { ParentClosePolicy, startChild } from '@temporalio/workflow';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterWorkflow } from './cluster.ts';
+import { refusal } from './cluster-inbox.ts';
 import { plain } from '../details/markdown.ts';
 import { clusterWorkflowId } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
@@ -30,10 +31,6 @@ export async function startCluster(start: {
     });
   } catch (error) {
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
-    throw ApplicationFailure.create({
-      type: 'Conflict',
-      message: `cluster ${name} is under management already; nothing was changed`,
-      nonRetryable: true,
-    });
+    throw refusal('Conflict', [`Slipway already manages cluster ${name}; nothing was changed`]);
   }
 }

@@ -10,59 +10,14 @@ import {
   WorkflowIdReusePolicy,
 } from '@temporalio/workflow';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import type { StepKind } from '../../domain/state/step.ts';
-import { hostTaskQueue, type StepInput } from '../contracts/contracts.ts';
+import type { StepKind, StepReport } from '../../domain/state/step.ts';
+import { hostTaskQueue, stepWorkflowTypes, type StepInput } from '../contracts/contracts.ts';
 import type { StaticMetadata } from '../details/static-details.ts';
 import { followSignal } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
-import { configureDetector } from '../steps/configure-detector.ts';
-import { deleteCluster } from '../steps/delete-cluster.ts';
-import { ensureInfrastructure } from '../steps/ensure-infrastructure.ts';
-import { initControlPlane } from '../steps/init-control-plane.ts';
-import { installAddons } from '../steps/install-addons.ts';
-import { joinMachine } from '../steps/join-machine.ts';
-import { patchMachine } from '../steps/patch-machine.ts';
-import { prepareControlPlane } from '../steps/prepare-control-plane.ts';
-import { provisionMachine } from '../steps/provision-machine.ts';
-import { removeEtcdMember } from '../steps/remove-etcd-member.ts';
-import { restoreControlPlane } from '../steps/restore-control-plane.ts';
-import { stopControlPlane } from '../steps/stop-control-plane.ts';
-import { removeMachine } from '../steps/remove-machine.ts';
-import { restartMachine } from '../steps/restart-machine.ts';
-import { takeBackup } from '../steps/take-backup.ts';
-import { uncordonNode } from '../steps/uncordon-node.ts';
-import { updateNodes } from '../steps/update-nodes.ts';
-import { upgradeAddons } from '../steps/upgrade-addons.ts';
-import { upgradeMachine } from '../steps/upgrade-machine.ts';
-import { uploadConfig } from '../steps/upload-config.ts';
-import { rotateSecretsKey } from '../steps/rotate-secrets-key.ts';
 
-const workflowOf = {
-  EnsureInfrastructure: ensureInfrastructure,
-  ProvisionMachine: provisionMachine,
-  InitControlPlane: initControlPlane,
-  PrepareControlPlane: prepareControlPlane,
-  JoinControlPlane: joinMachine,
-  JoinWorker: joinMachine,
-  InstallAddons: installAddons,
-  TakeBackup: takeBackup,
-  UploadConfig: uploadConfig,
-  UpgradeMachine: upgradeMachine,
-  UpgradeAddons: upgradeAddons,
-  UpdateNodes: updateNodes,
-  ConfigureDetector: configureDetector,
-  RotateSecretsKey: rotateSecretsKey,
-  RemoveMachine: removeMachine,
-  UncordonNode: uncordonNode,
-  RestartMachine: restartMachine,
-  PatchMachine: patchMachine,
-  RemoveEtcdMember: removeEtcdMember,
-  StopControlPlane: stopControlPlane,
-  RestoreControlPlane: restoreControlPlane,
-  DeleteCluster: deleteCluster,
-} satisfies Record<StepKind, unknown>;
-
-export type StepHandle = ChildWorkflowHandle<(typeof workflowOf)[StepKind]>;
+type StepWorkflow = (input: StepInput) => Promise<StepReport>;
+export type StepHandle = ChildWorkflowHandle<StepWorkflow>;
 
 const startAttempts = 15;
 
@@ -78,7 +33,7 @@ export async function startWhenFree(
   const { input, metadata } = start;
   for (let attempt = 1; attempt <= startAttempts; attempt += 1) {
     try {
-      return await startChild(workflowOf[kind], {
+      return await startChild<StepWorkflow>(stepWorkflowTypes[kind], {
         workflowId: input.stepId,
         args: [input],
         // The step runs on the task queue of its activities, so that Temporal can dispatch them eagerly to the same worker.

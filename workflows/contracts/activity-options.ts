@@ -1,4 +1,4 @@
-import type { RetryPolicy } from '@temporalio/common';
+import type { Duration, RetryPolicy } from '@temporalio/common';
 import { ActivityCancellationType, type ActivityOptions } from '@temporalio/workflow';
 
 /**
@@ -57,147 +57,81 @@ export const finalErrors: readonly string[] = [
   'WebhookRefusedError',
 ];
 
-const common = {
-  heartbeatTimeout: '10 seconds',
-  // A cancelled step ends only after its activity has really stopped, because the next step may remove what the
-  // activity was creating.
-  cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
-} as const;
+const backOff: RetryPolicy = { initialInterval: '500 milliseconds', backoffCoefficient: 2, maximumInterval: '10 seconds' };
 
-const retry: RetryPolicy = {
-  initialInterval: '500 milliseconds',
-  backoffCoefficient: 2,
-  maximumInterval: '10 seconds',
-  nonRetryableErrorTypes: [...finalErrors],
-};
+function profile(startToCloseTimeout: Duration, retry: RetryPolicy): ActivityOptions {
+  return {
+    startToCloseTimeout,
+    heartbeatTimeout: '10 seconds',
+    // A cancelled step ends only after its activity has really stopped, because the next step may remove what the
+    // activity was creating.
+    cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
+    retry: { ...backOff, nonRetryableErrorTypes: [...finalErrors], ...retry },
+  };
+}
 
 /** Activity options for reads and small writes in the Docker engine, the store or the Kubernetes API. */
-export const quick: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '60 seconds',
-  retry: { ...retry, maximumAttempts: 8 },
-};
+export const quick = profile('60 seconds', { maximumAttempts: 8 });
 
 /**
  * Activity options for checks before a command starts, while its user waits. If the Docker engine is down, the user has to
  * start it, so there is no retry.
  */
-export const admission: ActivityOptions = {
-  ...quick,
-  retry: { ...retry, maximumAttempts: 8, nonRetryableErrorTypes: [...finalErrors, 'DockerUnreachableError', 'DockerPermissionError'] },
-};
+export const admission = profile('60 seconds', {
+  maximumAttempts: 8,
+  nonRetryableErrorTypes: [...finalErrors, 'DockerUnreachableError', 'DockerPermissionError'],
+});
 
 /**
  * Activity options for reads and writes that must succeed before the workflow can continue. Retried without limit, except for
  * permanent errors.
  */
-export const persistent: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '60 seconds',
-  retry: {
-    initialInterval: '500 milliseconds',
-    backoffCoefficient: 2,
-    maximumInterval: '30 seconds',
-    nonRetryableErrorTypes: [...refusedByStore],
-  },
-};
+export const persistent = profile('60 seconds', { maximumInterval: '30 seconds', nonRetryableErrorTypes: [...refusedByStore] });
 
 /**
  * Activity options for background tasks of the cluster workflow, which can do nothing else meanwhile. After a few attempts it
  * shows the failure and starts again later (Failures).
  */
-export const chore: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '60 seconds',
-  retry: { ...retry, maximumAttempts: 4 },
-};
+export const chore = profile('60 seconds', { maximumAttempts: 4 });
 
 /** Activity options for creating containers. One takes seconds, but many at once take minutes. */
-export const making: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '5 minutes',
-  retry: { ...retry, maximumAttempts: 8 },
-};
+export const making = profile('5 minutes', { maximumAttempts: 8 });
 
 /** Activity options for commands on a Machine that take minutes. A new attempt attaches to the running command. */
-export const remote: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '10 minutes',
-  retry: { ...retry, maximumAttempts: 10 },
-};
+export const remote = profile('10 minutes', { maximumAttempts: 10 });
 
 /**
  * Activity options for copying hundreds of megabytes to a Machine. Ten hosts may share one connection. The activity itself
  * notices a transfer that has stalled.
  */
-export const delivery: ActivityOptions = { ...remote, startToCloseTimeout: '12 hours' };
+export const delivery = profile('12 hours', { maximumAttempts: 10 });
 
 /** Activity options with only three attempts, for work such as reading a journal or uncordoning, whose failure the caller handles. */
-export const brief: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '60 seconds',
-  retry: { ...retry, maximumAttempts: 3 },
-};
+export const brief = profile('60 seconds', { maximumAttempts: 3 });
 
 /** Activity options for restarting a machine. Physical machines test their memory first, which takes minutes. */
-export const boot: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '6 minutes',
-  retry: { ...retry, maximumAttempts: 3 },
-};
+export const boot = profile('6 minutes', { maximumAttempts: 3 });
 
 /** Activity options for waiting until a condition becomes true. */
-export const wait: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '5 minutes',
-  retry: { ...retry, maximumAttempts: 4 },
-};
+export const wait = profile('5 minutes', { maximumAttempts: 4 });
 
 /** Activity options for draining a Node. PodDisruptionBudgets may delay that for days. */
-export const patient: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '30 days',
-  retry: { ...retry, maximumAttempts: 20 },
-};
+export const patient = profile('30 days', { maximumAttempts: 20 });
 
 /** Activity options for messages that no workflow waits for. Retried for about 25 minutes. */
-export const stubborn: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '30 seconds',
-  retry: { ...retry, initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 },
-};
+export const stubborn = profile('30 seconds', { initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 });
 
 /** Activity options for optional information. It gets one attempt of up to a minute and is otherwise left out. */
-export const once: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '60 seconds',
-  retry: { ...retry, maximumAttempts: 1 },
-};
+export const once = profile('60 seconds', { maximumAttempts: 1 });
 
 /** Activity options for answers to a user who waits at a terminal. */
-export const interactive: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '20 seconds',
-  retry: { ...retry, maximumAttempts: 2 },
-};
+export const interactive = profile('20 seconds', { maximumAttempts: 2 });
 
 /** Activity options for checking hosts while a user waits. Hosts that do not answer are reported, and the user can ask again. */
-export const survey: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '10 minutes',
-  retry: { ...retry, maximumAttempts: 2 },
-};
+export const survey = profile('10 minutes', { maximumAttempts: 2 });
 
 /** Activity options for transferring a backup, which may take hours. A new attempt starts the transfer from the beginning. */
-export const transfer: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '12 hours',
-  retry: { ...retry, maximumAttempts: 4 },
-};
+export const transfer = profile('12 hours', { maximumAttempts: 4 });
 
 /** Activity options for reading a whole backup while a user waits. There is no retry, because a damaged backup stays damaged. */
-export const transferOnce: ActivityOptions = {
-  ...common,
-  startToCloseTimeout: '12 hours',
-  retry: { ...retry, maximumAttempts: 1 },
-};
+export const transferOnce = profile('12 hours', { maximumAttempts: 1 });

@@ -6,6 +6,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Notice } from '../../domain/state/notice.ts';
 import type { Recovery } from '../../domain/state/recovery.ts';
+import type { StepKind } from '../../domain/state/step.ts';
 import type { AnsweredUpdate } from './messages.ts';
 import { anyHost } from '../../domain/state/serving-host.ts';
 
@@ -116,6 +117,32 @@ export type AutoscaleResult = { /** Changes that were requested from the cluster
  * one runs at a time.
  */
 export const takeOverWorkflowId = 'installation/take-over';
+
+/** Name of the workflow type that runs each kind of step. */
+export const stepWorkflowTypes = {
+  EnsureInfrastructure: 'ensureInfrastructure',
+  ProvisionMachine: 'provisionMachine',
+  InitControlPlane: 'initControlPlane',
+  PrepareControlPlane: 'prepareControlPlane',
+  JoinControlPlane: 'joinMachine',
+  JoinWorker: 'joinMachine',
+  InstallAddons: 'installAddons',
+  TakeBackup: 'takeBackup',
+  UploadConfig: 'uploadConfig',
+  UpgradeMachine: 'upgradeMachine',
+  UpgradeAddons: 'upgradeAddons',
+  UpdateNodes: 'updateNodes',
+  ConfigureDetector: 'configureDetector',
+  RotateSecretsKey: 'rotateSecretsKey',
+  RemoveMachine: 'removeMachine',
+  UncordonNode: 'uncordonNode',
+  RestartMachine: 'restartMachine',
+  PatchMachine: 'patchMachine',
+  RemoveEtcdMember: 'removeEtcdMember',
+  StopControlPlane: 'stopControlPlane',
+  RestoreControlPlane: 'restoreControlPlane',
+  DeleteCluster: 'deleteCluster',
+} as const satisfies Record<StepKind, string>;
 
 /** Names of the workflow types that workers start or look for. */
 export const workflowTypes = {

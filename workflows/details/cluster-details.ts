@@ -60,7 +60,7 @@ function describeEvidence(state: ClusterState, operation: Operation, evidence: E
   const [step = evidence.at, ...phase] = evidence.at.split(': ');
   const where = [linkToStep(state, { id: step, namespace }), ...phase.map(plain)].join(': ');
   return paragraphs(
-    `### ${operation.phase === 'Blocked' ? 'Blocked' : 'What it stopped at'}`,
+    `### ${operation.phase === 'Blocked' ? 'Blocked' : 'Error that stopped it'}`,
     `At ${where}. ${plain(evidence.error)}, attempt ${evidence.attempts}:`,
     verbatim(evidence.message),
     operation.phase === 'Blocked' ? howToGoOn(state, operation) : undefined,
@@ -73,9 +73,9 @@ function howToGoOn({ identity, operations }: ClusterState, operation: Operation)
   const isOnly = operations.filter(({ phase }) => phase === 'Blocked').length === 1;
   const resume = `slipway resume ${isOnly ? `cluster/${cluster}` : `operation/${id}`}`;
   const commands = [
-    `${resume} --retry   # what failed is tried again`,
-    `${resume} --skip    # it is left out: waits, drains and add-ons`,
-    `${resume} --abort   # back to what the cluster was`,
+    `${resume} --retry   # retry the failed step`,
+    `${resume} --skip    # skip it, if it is a wait, a drain or an add-on`,
+    `${resume} --abort   # return the cluster to its state before the operation`,
     `slipway describe cluster ${cluster}`,
   ];
   return paragraphs(

@@ -5,24 +5,22 @@ import { clock, paragraphs, plain, table, verbatim } from './markdown.ts';
 export function renderStepDetails(step: { readonly phases: readonly PhaseRecord[]; readonly outcome?: StepOutcome }): string {
   const { phases, outcome } = step;
   const open = phases.filter((phase) => phase.endedAt === undefined);
-  const rows = phases.map(({ name, startedAt, endedAt, failed, gaveUp }) => [
-    endedAt === undefined ? `**${plain(name)}**` : plain(name),
-    clock(startedAt),
-    endedAt === undefined ? '' : `${((endedAt - startedAt) / 1000).toFixed(1)} s`,
-    endedAt === undefined
-      ? 'under way'
-      : failed === true
-        ? '**failed**'
-        : gaveUp === undefined
-          ? 'done'
-          : plain(`gave up waiting for ${gaveUp.join('; ')}`),
-  ]);
+  const rows = phases.map((phase) => {
+    const { name, startedAt, endedAt } = phase;
+    if (endedAt === undefined) return [`**${plain(name)}**`, clock(startedAt), '', 'under way'];
+    return [plain(name), clock(startedAt), `${((endedAt - startedAt) / 1000).toFixed(1)} s`, describeEnd(phase)];
+  });
   return paragraphs(
     outcome === undefined ? undefined : `## ${describeOutcome(outcome)}`,
     phases.length === 0 ? undefined : table(['phase', 'began', 'took', ''], rows),
     outcome?.kind === 'blocked' ? verbatim(`${outcome.evidence.error}: ${outcome.evidence.message}`) : undefined,
     open.length === 0 ? undefined : "*The heartbeat details of a phase's pending activity show what it waits for.*",
   );
+}
+
+function describeEnd({ failed, gaveUp }: PhaseRecord): string {
+  if (failed === true) return '**failed**';
+  return gaveUp === undefined ? 'done' : plain(`gave up waiting for ${gaveUp.join('; ')}`);
 }
 
 function describeOutcome(outcome: StepOutcome): string {

@@ -55,3 +55,11 @@ function joinsOthers(input: StepInput): boolean {
   const { machine } = machineTask(input);
   return joinedControlPlanes(input.machines).some((other) => other.version !== machine.version);
 }
+
+/**
+ * Prepares an additional control-plane Machine with certificates, kubeconfigs and kubelet, up to the point where its
+ * join changes etcd's membership.
+ */
+export async function prepareControlPlane(input: StepInput): Promise<StepReport> {
+  return runBootstrap(input, (run) => bootstrapMachine(input, run, 'prepare-control-plane'));
+}

@@ -187,7 +187,7 @@ export type StepActivities = ReturnType<typeof onHost> & { readonly records: Rec
  * timeline shows them with the summary. If SSH fails, a step checks the Machine before it retries (outlastFailures). A
  * short step, recognized by its activity ID, leaves retries to the activity.
  */
-export function stepActivities(host: string, named: ActivityName): StepActivities {
+function stepActivities(host: string, named: ActivityName): StepActivities {
   const inStore = { taskQueue: controlTaskQueue, ...named };
   return {
     ...onHost(host, named, named.activityId === undefined ? sshErrors : []),

@@ -8,7 +8,7 @@ import type { StepInput } from '../contracts/contracts.ts';
 import type { StepActivities, StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
 import { remainingBackends } from './api-server-backends.ts';
-import { machineTask } from './step-context.ts';
+import { clusterScope, machineTask } from './step-context.ts';
 
 /**
  * Removes a Machine. Each phase first checks what is done already, so an interrupted removal continues where it
@@ -138,4 +138,19 @@ async function leaveControlPlane(input: StepInput, run: StepRun): Promise<void> 
   // the timeout.
   await run.phase('API server stopped', ({ quick }) => quick.stopApiServer(task));
   await run.phase('etcd member', ({ quick }) => quick.removeEtcdMember({ ...task, machines, expected }));
+}
+
+/** Makes a Node schedulable again after its Machine's removal was taken back. A cordon that a person has set stays. */
+export async function uncordonNode(input: StepInput): Promise<StepReport> {
+  return runStep(input, async ({ phase }) => {
+    await phase('uncordon', ({ quick }) => quick.uncordonNode(machineTask(input)));
+  });
+}
+
+/** Removes an etcd member that belongs to no Machine. A failed join has left it, or a person has added it. */
+export async function removeEtcdMember(input: StepInput): Promise<StepReport> {
+  return runStep(input, async ({ phase }) => {
+    const { member: memberId = '', machines, expectedMembers: expected = [] } = input;
+    await phase('etcd member', ({ quick }) => quick.removeStrayMember({ ...clusterScope(input), machines, memberId, expected }));
+  });
 }

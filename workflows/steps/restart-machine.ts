@@ -46,7 +46,7 @@ async function restart(input: StepInput, run: StepRun): Promise<StepResult> {
   await run.phase('machine', ({ boot }) => boot.restartMachine({ ...task, since }));
   if (state === 'stopped' && task.machine.role === 'control-plane') await startEndpoint(input, run);
   const { missing } = await run.phase('Node ready', ({ wait }) => wait.waitForKubelet({ ...task, since, patienceMs: afterBootMs }));
-  return missing === undefined ? {} : { notHelped: `its machine was restarted, and it still waits for ${missing}` };
+  return missing === undefined ? {} : { notHelped: `its machine was restarted, but Slipway timed out waiting for ${missing}` };
 }
 
 /**
@@ -80,7 +80,7 @@ async function restartServices(input: StepInput, run: StepRun): Promise<string |
     return unlessBooting(input, run, toEvidence(error, input.stepId).message);
   }
   const { missing } = await run.phase('Node ready', ({ wait }) => wait.waitForKubelet({ ...task, since, patienceMs: afterServicesMs }));
-  return missing === undefined ? undefined : `its services were restarted, and it still waits for ${missing}`;
+  return missing === undefined ? undefined : `its services were restarted, but Slipway timed out waiting for ${missing}`;
 }
 
 /**

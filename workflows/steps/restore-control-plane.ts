@@ -5,6 +5,7 @@ import { bootstrapMachine } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
 import { runBootstrap } from './provision-machine.ts';
 import { clusterScope, machineTask, malformed } from './step-context.ts';
+import { runStep } from './step-run.ts';
 
 /**
  * Creates the first control-plane Machine of a recovered cluster from the data and keys of a backup. Nodes of Machines
@@ -32,5 +33,23 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
       await run.joined('at once');
     }
     await finishNode(input, run);
+  });
+}
+
+/**
+ * Stops the old control plane before a backup is restored. It removes all backends from the load balancer, so that no
+ * client reaches the old API servers, and stops those that answer.
+ */
+export async function stopControlPlane(input: StepInput): Promise<StepReport> {
+  return runStep(input, async ({ phase }) => {
+    const { recovery, machines } = input;
+    if (recovery === undefined) throw malformed(input, 'belongs to no recovery');
+    await phase('load balancer without backends', ({ quick }) => quick.setBackends({ ...clusterScope(input), backends: [] }));
+    const old = machines.filter(({ name }) => recovery.lost.includes(name));
+    await Promise.all(
+      old.map((machine) =>
+        phase(`${machine.name}: control plane stopped`, ({ quick }) => quick.stopControlPlane({ ...clusterScope(input), machine })),
+      ),
+    );
   });
 }

@@ -78,7 +78,7 @@ async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgra
   await run.skippable('Node ready', async ({ wait }) => {
     const { missing } = await wait.waitForUpgrade({ ...task, version });
     if (missing === undefined) return;
-    const message = `Machine ${task.machine.name} was upgraded to ${version}, and still waits for ${missing}. Its Node stays cordoned. Read the kubelet's log: slipway logs ${task.machine.name}`;
+    const message = `Machine ${task.machine.name} was upgraded to ${version}, but Slipway timed out waiting for ${missing}. Its Node stays cordoned. Read the kubelet's log: slipway logs ${task.machine.name}`;
     throw ApplicationFailure.nonRetryable(message, 'NodeNotReadyError');
   });
   // Gives the provider the Machine's new Kubernetes version, so that an adoption finds it if the store's record is lost.
