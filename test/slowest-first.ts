@@ -10,6 +10,7 @@ const slowest = [
   'test/e2e/create-3-1',
   'test/e2e/secrets',
   'test/e2e/in-memory',
+  'test/workflow/blocked',
   'test/workflow/scale',
   'test/workflow/remediation',
   'test/workflow/backups',

@@ -1,26 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
-import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
-import type { AdoptResult } from '../../workflows/contracts/request-contracts.ts';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { countCalls, desiredCluster, operationOf } from './cluster-fixture.ts';
 import type { FakeWorld } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { env, startWithCluster, apply, untilEnded } = useClusters();
+const { ask, handleOf, startWithCluster, apply, untilEnded } = useClusters();
 
-async function adopt(name: string): Promise<AdoptResult> {
-  return env().client.workflow.execute<(input: { readonly name: string; readonly actor: string }) => Promise<AdoptResult>>('adoptCluster', {
-    workflowId: `adopt/${name}`,
-    taskQueue: controlTaskQueue,
-    args: [{ name, actor: 'tester' }],
-  });
-}
+const adopt = (name: string) => ask('adoptCluster', { name, actor: 'tester' });
 
 /** Removes a cluster's workflow, so that only the store's record is left. */
 async function loseCluster(world: FakeWorld, name: string): Promise<AdoptableCluster> {
   await expect.poll(() => world.recorded.state?.phase).toBe('Provisioned');
-  await env().client.workflow.getHandle(clusterWorkflowId(name)).terminate('the database is lost');
+  await handleOf(name).terminate('the database is lost');
   const { state } = world.recorded;
   if (state === undefined) throw new Error('nothing was recorded');
   const { identity, host, desired, revision, version, createdAt, machines } = state;

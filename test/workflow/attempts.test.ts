@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import type { JournalEntry } from '../../domain/journal/journal.ts';
 import { ActivityGuard } from '../../workers/activity-interceptor.ts';
 import { retriedSignal } from '../../workflows/contracts/messages.ts';
 import { desiredCluster, runWorkers, workerOptions } from './cluster-fixture.ts';
@@ -9,7 +8,7 @@ import { useClusters } from './use-clusters.ts';
 const { env, startWorld, apply, create, until, untilEnded, handleOf } = useClusters();
 
 const attemptsOf = (world: FakeWorld, action: string): readonly (number | undefined)[] =>
-  world.recorded.journal.filter((entry: JournalEntry) => entry.action === action).map(({ attempts }) => attempts);
+  world.recorded.journal.filter((entry) => entry.action === action).map(({ attempts }) => attempts);
 
 describe('the journal records the attempts of a step', () => {
   test("a step's entry has as many attempts as the worker reports for its activity", async () => {

@@ -9,15 +9,14 @@ import { backupCondition } from '../../domain/backup/backup-health.ts';
 import type { BackupList, BackupResult, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
 import { backupScheduleId, type BackupInput } from '../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
-import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
 import { applyDesired, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { env, ask, startSimulation, send, untilEnded, handleOf } = useClusters();
 
-const back = (cluster: string, more: Partial<BackupInput> = {}): Promise<BackupResult> => {
-  const input: BackupInput = { cluster, origin: 'manual', actor: 'tester', ...more };
+const back = (cluster: string): Promise<BackupResult> => {
+  const input: BackupInput = { cluster, origin: 'manual', actor: 'tester' };
   return env().client.workflow.execute<(input: BackupInput) => Promise<BackupResult>>(workflowTypes.backup, {
     workflowId: `cluster/${cluster}/backup/${randomUUID()}`,
     taskQueue: controlTaskQueue,
@@ -129,8 +128,7 @@ test("Temporal runs the manifest's schedule, which can be changed and removed, a
   await using world = await startSimulation();
   const desired = simulatedDesired('timed', 1, 0);
   const backupSchedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *', keep: { last: 2, hourly: 0, daily: 0 } };
-  await world.apply({ ...desired, backupSchedule });
-  await untilEnded('timed');
+  await world.create({ ...desired, backupSchedule });
   const found = await scheduleOf('timed').describe();
   expect(found.policies).toMatchObject({ overlap: 'SKIP', catchupWindow: 600_000, pauseOnFailure: false });
   expect(found.state.note).toContain('keeps the newest 2');
@@ -180,8 +178,7 @@ test('a schedule set by a command returns with an adopted cluster, and a manifes
   await using world = await startSimulation();
   const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
   const desired = simulatedDesired('said', 1, 0);
-  await world.apply(desired);
-  await untilEnded('said');
+  await world.create(desired);
   expect(await causeOf(change('said', { kind: 'remove' }))).toContain('AdmissionRefusedError');
   expect(await keep('said', { kind: 'set', schedule })).toMatchObject({ source: 'command', cron: '0 0 1 1 *', pausedNow: false });
   expect(await keep('said', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
@@ -218,10 +215,9 @@ test("changes that a person makes to Temporal's schedule stay when the cluster's
   let paused = false;
   await expect
     .poll(async () => {
-      const handle = handleOf('anew');
       paused = !paused;
-      await handle.executeUpdate(commandUpdate('pause'), { args: [{ paused, actor: 'tester' }] });
-      return runs.add((await handle.describe()).runId).size;
+      await send('anew', 'pause', { paused });
+      return runs.add((await handleOf('anew').describe()).runId).size;
     })
     .toBeGreaterThan(3);
   expect(await change('anew', { kind: 'show' })).toMatchObject({ pausedNow: true, note: 'paused by tester' });

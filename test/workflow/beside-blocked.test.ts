@@ -1,26 +1,25 @@
 import { expect, test } from 'vitest';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { isBlocked, operationOf } from './cluster-fixture.ts';
+import { isBlocked, operationOf, ownedBy } from './cluster-fixture.ts';
 import { simulatedDesired, twoPools, withChangedPools } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { startSimulation, send, until, untilEnded } = useClusters();
 
-const of = ({ machines }: ClusterState, owner: string) => machines.filter((machine) => machine.owner === owner);
-const namesOf = (state: ClusterState, owner: string) => of(state, owner).map(({ name }) => name);
+const namesOf = (state: ClusterState, owner: string) => ownedBy(state, owner).map(({ name }) => name);
 
 test('while a rollout is Blocked at its first new Machine, lost Machines of other pools are replaced, and a retry resumes the rollout', async () => {
   const name = 'sim-repair';
   await using world = await startSimulation(50);
   const created = await world.create(twoPools(name, 3, 2));
   const { uid } = created.identity;
-  const [deleted, lost] = of(created, 'other');
+  const [deleted, lost] = ownedBy(created, 'other');
   if (deleted === undefined || lost === undefined) throw new Error('the other pool has two Machines');
   await world.fail(uid, 'kubeadm/kubelet', 'its kubelet does not start');
 
   const { operationId } = await world.apply(withChangedPools(twoPools(name, 3, 2), ['one']));
   const blocked = await until(name, isBlocked);
-  const canary = of(blocked, 'one').find(({ phase }) => phase !== 'Running')?.name ?? '';
+  const canary = ownedBy(blocked, 'one').find(({ phase }) => phase !== 'Running')?.name ?? '';
   // From here on, the kubelet fails to start only on the rollout's first new Machine (the canary).
   await world.fail(uid, 'kubeadm/kubelet', 'its kubelet does not start', canary);
   await world.call('deleteMachine', { cluster: uid, machine: lost.name, uid: lost.uid });

@@ -15,6 +15,7 @@ import type { clusterWorkflow } from '../../workflows/cluster/cluster.ts';
 import { createControlWorker, createHostWorkers } from '../../workers/host-workers.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import type { CommandAccepted, RefusalType } from '../../domain/commands/command.ts';
+import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import { clusterQuery, clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
 import { isFull } from '../how-many.ts';
 import type { FakeWorld } from './fake-activities.ts';
@@ -100,6 +101,12 @@ export function clusterHandle(env: TestWorkflowEnvironment, name: string): Workf
   return env.client.workflow.getHandle<typeof clusterWorkflow>(clusterWorkflowId(name));
 }
 
+/** Returns a function that sends commands to a cluster's workflow as the actor "tester". */
+export function sendTo(handle: WorkflowHandle) {
+  return <Name extends CommandName>(command: Name, request: Omit<Requests[Name], 'actor'>) =>
+    handle.executeUpdate<CommandAccepted, [unknown]>(command, { args: [{ actor: 'tester', ...request }] });
+}
+
 /** Time without any change after which a test gives up, long enough for a slow machine. */
 const quietMs = 5 * 60_000;
 
@@ -148,6 +155,11 @@ export const poolOf = (cluster: string): Owner => ({ role: 'worker', name: `${cl
 /** Returns the names of a cluster's control-plane Machines or of its workers. */
 export function namesOf({ machines }: ClusterState, role: MachineRole): readonly string[] {
   return machines.filter((machine) => machine.role === role).map(({ name }) => name);
+}
+
+/** Returns the Machines of a control plane or MachineDeployment. */
+export function ownedBy({ machines }: ClusterState, owner: string): ClusterState['machines'] {
+  return machines.filter((machine) => machine.owner === owner);
 }
 
 /** Returns the current operation, and throws an error if there is none. */

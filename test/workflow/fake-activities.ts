@@ -141,7 +141,7 @@ function hostActivities(act: Act): HostActivities {
       if (data !== undefined && Context.current().info.attempt === 1) await act('writeBootstrapData', machine.name);
       await act('runKubeadm', machine.name, stage);
     },
-    resetMachine: answering('resetMachine', undefined),
+    resetMachine: onMachine('resetMachine'),
     waitForHealthyMembers: onMachine('waitForHealthyMembers'),
     removeStaleEtcdMember: answering('removeStaleEtcdMember', { removed: [] }),
     checkMemberLists: onMachine('checkMemberLists'),

@@ -10,7 +10,7 @@ import { createFakeWorld } from './fake-activities.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { env, startWorld, apply, untilEnded, handleOf } = useClusters();
+const { env, startWorld, apply, send, untilEnded, handleOf } = useClusters();
 
 const written = async (name: string) => readClusterSummary((await handleOf(name).describe()).memo);
 
@@ -59,11 +59,7 @@ test("an operation updates the workflow's memo only twice, however many steps it
   await using _world = await startWorld();
   await apply(desiredCluster('counted', 1, 1));
   await untilResting('counted');
-  await sendCommand(sessionOf(env()), {
-    cluster: 'counted',
-    command: 'scale',
-    request: { owner: poolOf('counted'), replicas: 6, actor: 'tester' },
-  });
+  await send('counted', 'scale', { owner: poolOf('counted'), replicas: 6 });
   await untilResting('counted');
   const { events } = await handleOf('counted').fetchHistory();
   expect(events?.filter(({ workflowPropertiesModifiedEventAttributes: modified }) => modified != null)).toHaveLength(3);

@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { countCalls, desiredCluster, operationOf, positions } from './cluster-fixture.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, apply, untilEnded } = useClusters();
+const { startWorld, create } = useClusters();
 
 const resourceSets: DesiredCluster['resourceSets'] = ['first', 'second'].map((name) => ({
   name,
@@ -17,8 +17,7 @@ test.each([undefined, 'provided'] as const)(
     await using world = await startWorld();
     const name = `sets-${networkAddon ?? 'own'}`;
     const desired = { ...desiredCluster(name, 1, 1), resourceSets, ...(networkAddon === undefined ? {} : { networkAddon }) };
-    await apply(desired);
-    const state = await untilEnded(name);
+    const state = await create(desired);
     expect(operationOf(state).phase).toBe('Succeeded');
     expect(countCalls(world, 'installNetworkAddon')).toBe(networkAddon === undefined ? 1 : 0);
     expect(countCalls(world, 'applyResourceSet')).toBe(2);
@@ -33,8 +32,7 @@ test('images to preload are loaded into a Machine before kubeadm runs', async ()
   const plain = desiredCluster('preload', 1, 1);
   const infrastructure = { extraMounts: [], preLoadImages: ['nginx'] };
   const desired = { ...plain, machineDeployments: plain.machineDeployments.map((deployment) => ({ ...deployment, infrastructure })) };
-  await apply(desired);
-  await untilEnded('preload');
+  await create(desired);
   const loaded = world.calls.filter(({ activity }) => activity === 'loadImages');
   expect(loaded.map(({ machine }) => machine)).toEqual([expect.stringMatching(/^preload-md-0-/)]);
   const [joined = 0] = world.calls.flatMap(({ stage }, index) => (stage === 'join' ? [index] : []));

@@ -1,28 +1,22 @@
 import { expect, test } from 'vitest';
-import type { BackupResult } from '../../domain/backup/backup-view.ts';
-import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { operationOf } from './cluster-fixture.ts';
 import { simulatedDesired } from './simulated-world.ts';
-import type { InputOf } from '../../cli/temporal/run-workflow.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { ask, startSimulation, send, until, untilEnded } = useClusters();
-
-const back = (cluster: string): Promise<BackupResult> => ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' });
-const check = (input: InputOf<'checkBackup'>): Promise<CheckedBackup> => ask('checkBackup', input);
 
 test('a recovery after a lost quorum restores the backup, drops later writes, and leads to three voting members', async () => {
   await using world = await startSimulation(50);
   const { identity, machines } = await world.create(simulatedDesired('sim-back', 3, 1));
   const { uid } = identity;
   await world.write(uid, 'before');
-  const { backup } = await back('sim-back');
+  const { backup } = await ask(workflowTypes.backup, { cluster: 'sim-back', origin: 'manual', actor: 'tester' });
   await world.write(uid, 'after');
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
   for (const { name } of controlPlanes.slice(1)) await world.power(uid, name, false);
 
-  const checked = await check({ cluster: 'sim-back', uid });
+  const checked = await ask('checkBackup', { cluster: 'sim-back', uid });
   expect(checked).toMatchObject({ id: backup.id, cluster: { uid } });
   const { etcdRevision: _revision, bytes: _bytes, ...restorable } = checked;
   const recover = () => send('sim-back', 'recover', { backup: restorable });

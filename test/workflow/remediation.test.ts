@@ -1,12 +1,10 @@
 import { expect, test } from 'vitest';
-import { z } from 'zod';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { namesOf, operationEnded, refusedAs } from './cluster-fixture.ts';
 import { simulatedDesired } from './simulated-world.ts';
-import { anyAnswer } from './simulator-calls.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { startSimulation, send, until, untilEnded } = useClusters();
@@ -157,11 +155,7 @@ test("a repair restores the network add-on and kubeadm's configuration, and a No
   });
   const { uid: cluster } = created.identity;
   const [node = ''] = workers(created);
-  const taints = async () =>
-    z
-      .array(z.looseObject({ name: z.string(), taints: z.array(z.unknown()).optional() }))
-      .parse((await world.read(cluster)).nodes)
-      .find((each) => each.name === node)?.taints ?? [];
+  const taints = async () => (await world.read(cluster)).nodes.find((each) => each.name === node)?.['taints'] ?? [];
   const say = (status: 'True' | 'False') =>
     world.call('control/setCondition', { cluster, node, type: 'Overheated', status, reason: 'Fan', message: 'no fan' });
 
@@ -173,7 +167,7 @@ test("a repair restores the network add-on and kubeadm's configuration, and a No
     verb: 'repair',
     reason: 'the kubeadm configuration was deleted outside Slipway; the network add-on was deleted outside Slipway',
   });
-  expect(await world.client.call('hasKubeadmConfig', { cluster }, { ...anyAnswer(), answer: z.boolean() })).toBe(true);
+  expect(await world.call('hasKubeadmConfig', { cluster })).toBe(true);
 
   await say('True');
   await world.lookUntil(name, (state) => state.operations.length === 3 && operationEnded(state));

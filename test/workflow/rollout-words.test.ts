@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { z } from 'zod';
 import { APPROVE_BEFORE_ANNOTATION } from '../../api/approval-gates.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { type ClusterState, currentOperation } from '../../domain/state/cluster-state.ts';
@@ -144,5 +143,5 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
   await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides that'));
   expect((await ask('readRevisions', { name })).revisions.at(-1)).toMatchObject({ revision: 3, actor, reason: 'it was worse' });
   expect((await journal(name)).filter(({ action }) => action === 'approve after-canary')).toHaveLength(2);
-  expect(z.string().array().parse(operationOf(back).changes)[0]).toBe('back to revision 1');
+  expect(operationOf(back).changes?.[0]).toBe('back to revision 1');
 });

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Owner } from '../../domain/state/owner.ts';
-import { hasEnded, refusedAs } from './cluster-fixture.ts';
+import { hasEnded, namesOf, ownedBy, refusedAs } from './cluster-fixture.ts';
 import { twoPools, withChangedPools } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { startSimulation, send, until, untilEnded } = useClusters();
-const of = ({ machines }: ClusterState, owner: string) => machines.filter((machine) => machine.owner === owner);
 const standing = ({ operations }: ClusterState) => operations.map(({ verb, phase }) => `${verb} ${phase}`);
 
 test('a Blocked operation does not prevent the scale of another pool, and each decision applies to the operation that it names', async () => {
@@ -30,7 +29,7 @@ test('a Blocked operation does not prevent the scale of another pool, and each d
   const owner: Owner = { role: 'worker', name: 'other' };
   const scaling = await send(name, 'scale', { owner, replicas: 3 });
   const scaled = await untilEnded(name, scaling.operationId);
-  expect(of(scaled, 'other').filter(({ phase }) => phase === 'Running')).toHaveLength(3);
+  expect(ownedBy(scaled, 'other').filter(({ phase }) => phase === 'Running')).toHaveLength(3);
   expect(scaled.operations.find(({ id }) => id === first.operationId)?.phase).toBe('Blocked');
 
   await send(name, 'resume', { how: 'abort' });
@@ -52,7 +51,7 @@ test('a Machine that was removed by hand is replaced while a rollout continues',
   const name = 'sim-removed';
   await using world = await startSimulation(50);
   const created = await world.create(twoPools(name));
-  const [lost] = of(created, 'other');
+  const [lost] = ownedBy(created, 'other');
   if (lost === undefined) throw new Error('each pool has a Machine');
   await world.call('deleteMachine', { cluster: created.identity.uid, machine: lost.name, uid: lost.uid });
   const { operationId } = await world.apply(withChangedPools(twoPools(name), ['one']));
@@ -64,8 +63,8 @@ test('a Machine that was removed by hand is replaced while a rollout continues',
     reason: `worker Machine ${lost.name} is gone: its container or host no longer exists`,
     scope: [{ role: 'worker', name: 'other', machine: lost.name }],
   });
-  expect(of(repaired, 'other')).toMatchObject([{ phase: 'Running' }]);
-  expect(of(repaired, 'other')[0]?.name).not.toBe(lost.name);
+  expect(ownedBy(repaired, 'other')).toMatchObject([{ phase: 'Running' }]);
+  expect(ownedBy(repaired, 'other')[0]?.name).not.toBe(lost.name);
   expect((await untilEnded(name, operationId)).operations.find(({ id }) => id === operationId)).toMatchObject({
     phase: 'Succeeded',
   });
@@ -81,10 +80,9 @@ test('load balancer backends, Nodes and their labels are restored after changes 
     ...pool,
     machineMetadata: { ...pool.machineMetadata, labels: { [label]: pool.name } },
   }));
-  await world.apply({ ...desired, machineDeployments });
-  const { identity, machines } = await untilEnded(name);
-  const { uid: cluster } = identity;
-  const [worker = '', deleted = ''] = machines.filter(({ role }) => role === 'worker').map((machine) => machine.name);
+  const created = await world.create({ ...desired, machineDeployments });
+  const { uid: cluster } = created.identity;
+  const [worker = '', deleted = ''] = namesOf(created, 'worker');
   const labelOf = async () => (await world.read(cluster)).nodes.find((node) => node.name === worker)?.labels[label];
   expect(await labelOf()).toBe('one');
 
@@ -109,8 +107,7 @@ test('load balancer backends, Nodes and their labels are restored after changes 
 test('cancelling one of two operations does not affect the other', async () => {
   const name = 'sim-cancelled';
   await using world = await startSimulation(50);
-  await world.apply(twoPools(name));
-  const { uid: cluster } = (await untilEnded(name)).identity;
+  const { uid: cluster } = (await world.create(twoPools(name))).identity;
   // Neither of the two concurrent operations may end before one of them is cancelled.
   await world.hang(cluster, 'waitForNode');
   const scale = (pool: string) => send(name, 'scale', { owner: { role: 'worker', name: pool }, replicas: 2 });
@@ -119,7 +116,7 @@ test('cancelling one of two operations does not affect the other', async () => {
   await world.heal(cluster);
   const ended = await until(name, (state) => hasEnded(first.operationId)(state) && hasEnded(second.operationId)(state));
   expect(standing(ended)).toEqual(['create Succeeded', 'scale Cancelled', 'scale Succeeded']);
-  expect(of(ended, 'other').filter(({ phase }) => phase === 'Running')).toHaveLength(2);
+  expect(ownedBy(ended, 'other').filter(({ phase }) => phase === 'Running')).toHaveLength(2);
   // Repeating the cancelled scale resumes it, and starts nothing else.
   const again = await scale('one');
   const done = await untilEnded(name, again.operationId);

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { z } from 'zod';
 import { fetchProgress } from '../../cli/follow/progress.ts';
 import { namesOf, operationOf } from './cluster-fixture.ts';
 import { simulatedDesired } from './simulated-world.ts';
@@ -59,11 +58,8 @@ test("a learner that never catches up blocks the create with kubeadm's error, an
 
 test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no acknowledged write, and leaves one voting member for each Machine', async () => {
   await using world = await startSimulation(20);
-  await world.apply(simulatedDesired('sim-scale', 1, 0));
-  const { uid } = (await untilEnded('sim-scale')).identity;
-  const writing = startWriting((key) =>
-    world.client.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() }),
-  );
+  const { uid } = (await world.create(simulatedDesired('sim-scale', 1, 0))).identity;
+  const writing = startWriting(world.client, uid);
   for (const replicas of [3, 5, 3, 1]) {
     const { operationId } = await world.apply(simulatedDesired('sim-scale', replicas, 0));
     const state = await untilEnded('sim-scale', operationId);

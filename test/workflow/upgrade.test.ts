@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { z } from 'zod';
 import type { Step } from '../../domain/state/step.ts';
 import { applyAgreed, ofVersion, planOf } from './agreed-plan.ts';
 import { operationOf } from './cluster-fixture.ts';
@@ -14,9 +13,7 @@ test('an upgrade of 3 + 2 Machines follows exactly the plan that the user confir
   const before = ofVersion(simulatedDesired('sim-up', 3, 2), 'v1.33.13');
   const created = await world.create(before);
   const { uid } = created.identity;
-  const writing = startWriting((key) =>
-    world.client.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() }),
-  );
+  const writing = startWriting(world.client, uid);
   const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
   expect(plan).toMatchObject({ action: 'change', waiting: [] });
   // Holds the upgrade of the add-ons until the first new worker is made, so that this worker always starts with the old kube-proxy.

@@ -1,10 +1,18 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { applyCluster, clusterHandle, desiredCluster, hasEnded, operationEnded, untilState, withWorkers } from './cluster-fixture.ts';
+import {
+  applyCluster,
+  clusterHandle,
+  desiredCluster,
+  hasEnded,
+  operationEnded,
+  sendTo,
+  untilState,
+  withWorkers,
+} from './cluster-fixture.ts';
 import { createFakeWorld, type FakeWorld } from './fake-activities.ts';
 import { createSimulatedWorld } from './simulated-world.ts';
 import { useTemporal } from './temporal.ts';
@@ -58,7 +66,7 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
     create,
     /** Sends a command as the actor "tester". */
     send: <Name extends CommandName>(name: string, command: Name, request: Omit<Requests[Name], 'actor'>) =>
-      handleOf(name).executeUpdate<CommandAccepted, [unknown]>(command, { args: [{ actor: 'tester', ...request }] }),
+      sendTo(handleOf(name))(command, request),
     /** Starts workers with fake activities, for `await using`. */
     startWorld,
     /**

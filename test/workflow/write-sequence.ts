@@ -1,4 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { z } from 'zod';
+import type { SimulatorClient } from '../../activities/simulator/client.ts';
 
 export type WrittenSequence = {
   /** Keys whose writes the simulated etcd has acknowledged, in the order of their acknowledgement. */
@@ -6,9 +8,15 @@ export type WrittenSequence = {
   readonly refused: number;
 };
 
+/** Writes a key to a simulated cluster's etcd, with itself as its value. */
+export function writeKey(simulator: SimulatorClient, cluster: string, key: string): Promise<unknown> {
+  return simulator.call('control/write', { cluster, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() });
+}
+
 /** Writes a sequence of keys continuously until `stop`. `written` holds the results so far. */
 export function startWriting(
-  write: (key: string) => Promise<unknown>,
+  simulator: SimulatorClient,
+  uid: string,
   everyMs = 20,
 ): { readonly written: WrittenSequence; readonly stop: () => Promise<WrittenSequence> } {
   const acknowledged: string[] = [];
@@ -16,7 +24,7 @@ export function startWriting(
   const ended = new AbortController();
   const writing = (async () => {
     for (let index = 0; !ended.signal.aborted; index += 1) {
-      const ok = await write(String(index)).then(
+      const ok = await writeKey(simulator, uid, String(index)).then(
         () => true,
         () => false,
       );

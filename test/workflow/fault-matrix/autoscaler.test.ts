@@ -8,11 +8,11 @@ import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { autoscaler } from '../../../domain/state/operation.ts';
 import { hostTaskQueue, workflowTypes, type AutoscaleInput, type AutoscaleResult } from '../../../workflows/contracts/contracts.ts';
 import { autoscaleSignal, clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
-import { clusterHandle, operationEnded } from '../cluster-fixture.ts';
+import { clusterHandle, namesOf, operationEnded } from '../cluster-fixture.ts';
 import { applyDesired, simulatedDesired } from '../simulated-world.ts';
 import { useTemporal } from '../temporal.ts';
 import { growing, waitingPods } from '../waiting-pods.ts';
-import type { Fault } from './faults.ts';
+import { killIn, type Fault } from './faults.ts';
 import { createMatrixWorld, type MatrixWorld } from './matrix-world.ts';
 import { readHeld } from './snapshot.ts';
 import { untilAnswered } from './until-answered.ts';
@@ -26,8 +26,7 @@ beforeAll(async () => {
 });
 afterAll(async () => world.remove());
 
-const workers = ({ machines }: ClusterState) => machines.filter(({ role }) => role === 'worker').map(({ name }) => name);
-const kill = (subject: string, kind: Fault['kind']): Fault => ({ subject, kind, afterMs: 1, late: false, endless: false });
+const workers = (state: ClusterState) => namesOf(state, 'worker');
 
 test('a scale by the autoscaler is carried out exactly once, whenever its worker is killed', { timeout: 20 * 60_000 }, async () => {
   await applyDesired(env(), growing(simulatedDesired(cluster, 1, 1)));
@@ -43,7 +42,11 @@ async function shrinkBesideKills(): Promise<void> {
   const [leaving = '', ...staying] = workers(state).toSorted();
   const size = workers(state).length;
   await world.worker.forget();
-  await world.worker.arm([kill('drainNode', 'killed during'), kill('deleteNode', 'killed before'), kill('deleteMachine', 'killed after')]);
+  await world.worker.arm([
+    killIn('drainNode', 'killed during'),
+    killIn('deleteNode', 'killed before'),
+    killIn('deleteMachine', 'killed after'),
+  ]);
   const change = {
     group: state.desired.machineDeployments[0]?.name ?? '',
     from: size,
@@ -81,7 +84,7 @@ async function growBesideKills(kind: Fault['kind'], size: number): Promise<reado
   expect(decided.changes).toEqual([change]);
 
   await world.worker.forget();
-  await world.worker.arm([kill('decideAutoscaling', kind), kill('provisionMachine', kind)]);
+  await world.worker.arm([killIn('decideAutoscaling', kind), killIn('provisionMachine', kind)]);
   const request: AutoscaleInput = { cluster: identity, host, decision: decided.id, decided };
   const carriedOut: Promise<AutoscaleResult> = env().client.workflow.execute(workflowTypes.autoscale, {
     workflowId: `${clusterWorkflowId(cluster)}/autoscaler`,

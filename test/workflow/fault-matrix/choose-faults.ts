@@ -1,5 +1,5 @@
 import { draw } from '../../../simulator/rules/random.ts';
-import { faultKinds, type Fault } from './faults.ts';
+import { faultKinds, killIn, killKinds, type Fault } from './faults.ts';
 import { rowOf, type ScenarioName } from './rows.ts';
 
 /** Durations in milliseconds of the activities in one operation without faults, by activity or kubeadm stage. */
@@ -24,19 +24,30 @@ export function chooseFaults(request: {
   const placed = chosen.map((subject) => {
     const where = operations.flatMap((runs, index) => (runs.has(subject) ? [index] : []));
     const operation = pick(where, draw(seed, `${subject}/${life}/operation`)) ?? 0;
-    const durations = (operations[operation]?.get(subject) ?? []).toSorted((a, b) => a - b);
-    const typical = durations[Math.floor(durations.length / 2)] ?? 0;
     const row = rowOf(subject);
     const fault: Fault = {
       subject,
       kind: faultKinds[(Math.floor(draw(seed, subject) * livesOfAll) + life) % livesOfAll] ?? 'killed before',
-      afterMs: Math.round(draw(seed, `${subject}/${life}/moment`) * typical),
+      afterMs: momentIn(operations[operation]?.get(subject) ?? [], draw(seed, `${subject}/${life}/moment`)),
       late: draw(seed, `${subject}/${life}/late`) < 0.5,
       endless: row !== undefined && 'in' in row && row.endless === true,
     };
     return { operation, fault };
   });
   return operations.map((_, index) => placed.filter(({ operation }) => operation === index).map(({ fault }) => fault));
+}
+
+/** Chooses for each activity when its worker is killed. Each activity gets the next kind of kill in the next run. */
+export function chooseKills(runs: OperationRuns, seed: string, life: number): readonly Fault[] {
+  return [...runs].map(([subject, durations]) => {
+    const kind = killKinds[(Math.floor(draw(seed, subject) * killKinds.length) + life) % killKinds.length] ?? 'killed before';
+    return killIn(subject, kind, momentIn(durations, draw(seed, `${subject}/${life}/moment`)));
+  });
+}
+
+/** Returns a share of an activity's median duration, in milliseconds. */
+function momentIn(durations: readonly number[], share: number): number {
+  return Math.round(share * (durations.toSorted((a, b) => a - b)[Math.floor(durations.length / 2)] ?? 0));
 }
 
 /** Returns the scenario in which an activity or kubeadm stage gets its fault. */

@@ -11,5 +11,4 @@ describeMatrix({
     await cluster.scale('control-plane', 1);
     await cluster.delete();
   },
-  end: 'gone',
 });

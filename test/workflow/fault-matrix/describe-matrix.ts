@@ -18,24 +18,18 @@ const lifeTimeoutMs = 20 * 60_000;
  */
 export function describeMatrix(scenario: Scenario): void {
   const { env } = useTemporal();
-  let world: MatrixWorld | undefined;
+  let world: MatrixWorld;
   let operations: readonly OperationRuns[] = [];
   const prefix = scenario.name.replaceAll(' ', '-');
 
   beforeAll(async () => {
     world = await createMatrixWorld(env());
   });
-  afterAll(async () => {
-    await world?.remove();
-  });
-  const ready = (): MatrixWorld => {
-    if (world === undefined) throw new Error('the world did not come up');
-    return world;
-  };
+  afterAll(async () => world.remove());
 
   describe(`fault matrix: ${scenario.name}`, () => {
     test('the activities that run are those that the matrix lists', { timeout: lifeTimeoutMs }, async () => {
-      ({ operations } = await runLife({ world: ready(), scenario, cluster: `${prefix}-plain`, faults: [], seed }));
+      ({ operations } = await runLife({ world, scenario, cluster: `${prefix}-plain`, faults: [], seed }));
       const ran = new Set(operations.flatMap((runs) => [...runs.keys()]));
       expect([...ran].filter((subject) => !runsBeside(subject)).toSorted()).toEqual(subjectsOf(scenario.name));
     });
@@ -47,7 +41,7 @@ export function describeMatrix(scenario: Scenario): void {
         expect(operations, 'without the life before nobody knows what to strike').not.toEqual([]);
         const faults = chooseFaults({ scenario: scenario.name, operations, seed, life });
         note(`${scenario.name}, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${faults.flat().length} faults`);
-        const lived = await runStruckLives({ world: ready(), scenario, cluster: `${prefix}-${life}`, faults, seed: `${seed}/${life}` });
+        const lived = await runStruckLives({ world, scenario, cluster: `${prefix}-${life}`, faults, seed: `${seed}/${life}` });
         expect(lived.at(-1)?.missed).toEqual([]);
         // Activities that run only after a fault need an entry in rows.ts, too.
         const subjects = new Set(lived.flatMap(({ operations: all }) => all.flatMap((runs) => [...runs.keys()])));

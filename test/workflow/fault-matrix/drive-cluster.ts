@@ -10,8 +10,8 @@ import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
 import { draw } from '../../../simulator/rules/random.ts';
 import type { CommandAccepted } from '../../../domain/commands/command.ts';
 import type { ResumeHow } from '../../../domain/commands/resume.ts';
-import { clusterQuery, commandUpdate } from '../../../workflows/contracts/messages.ts';
-import { clusterHandle } from '../cluster-fixture.ts';
+import { clusterQuery } from '../../../workflows/contracts/messages.ts';
+import { clusterHandle, namesOf, sendTo } from '../cluster-fixture.ts';
 import { applyDesired } from '../simulated-world.ts';
 import { startWriting } from '../write-sequence.ts';
 import { checkInvariants } from './check-invariants.ts';
@@ -43,6 +43,7 @@ export function driveCluster(life: Life): {
   const { world, scenario, cluster, faults, seed } = life;
   const { worker, simulator } = world;
   const handle = clusterHandle(world.env, cluster);
+  const command = sendTo(handle);
   const operations: OperationRuns[] = [];
   const owner = (role: MachineRole) => ({ role, name: `${cluster}-${role === 'worker' ? 'md-0' : 'control-plane'}` });
   let size: Size = { controlPlanes: 0, workers: 0 };
@@ -128,70 +129,46 @@ export function driveCluster(life: Life): {
     look,
     apply: (change) => operation(size, () => applyManifest(change(scenario.manifest(cluster, size)))),
     pauseRollout: async (role) => {
-      await againWhereLost(() =>
-        handle.executeUpdate(commandUpdate('pauseRollout'), {
-          args: [{ owner: owner(role), paused: true, actor: 'tester', reason: 'not now' }],
-        }),
-      );
+      await againWhereLost(() => command('pauseRollout', { owner: owner(role), paused: true, reason: 'not now' }));
     },
     undo: async (role, { revision, desired }) => {
-      await operation(size, () =>
-        handle.executeUpdate(commandUpdate('undo'), {
-          args: [{ owner: owner(role), target: { revision, desired }, actor: 'tester', reason: 'it was better before' }],
-        }),
-      );
+      await operation(size, () => command('undo', { owner: owner(role), target: { revision, desired }, reason: 'it was better before' }));
     },
     simulate: async (asked, request) => {
       await simulator.call(asked, request(uid), { signal: AbortSignal.timeout(30_000), answer: z.unknown() });
     },
     create: async (wanted) => {
       await operation(wanted, () => applyManifest(scenario.manifest(cluster, wanted)));
-      writing = startWriting(
-        (key) =>
-          simulator.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() }),
-        50,
-      );
+      writing = startWriting(simulator, uid, 50);
     },
     scale: async (role, replicas, { blocks } = {}) => {
       const expected = role === 'worker' ? { ...size, workers: replicas } : { ...size, controlPlanes: replicas };
-      await operation(
-        expected,
-        () => handle.executeUpdate(commandUpdate('scale'), { args: [{ owner: owner(role), replicas, actor: 'tester' }] }),
-        blocks === true ? 1 : 0,
-      );
+      await operation(expected, () => command('scale', { owner: owner(role), replicas }), blocks === true ? 1 : 0);
     },
     deleteMachine: async (role) => {
       const { state, held } = await look();
       const leader = held.etcd.members.find(({ id }) => id === held.etcd.leader)?.name;
-      const candidates = state.machines.filter((machine) => machine.role === role).map(({ name }) => name);
+      const candidates = namesOf(state, role);
       const machine = candidates.find((name) => name === leader) ?? candidates[0] ?? '';
-      await operation(size, () =>
-        ifThere(machine, () => handle.executeUpdate(commandUpdate('replace'), { args: [{ machine, actor: 'tester' }] })),
-      );
+      await operation(size, () => ifThere(machine, () => command('replace', { machine })));
     },
     remediate: async (rung) => {
       const { state } = await look();
       const machine = state.machines.find(({ role }) => role === 'worker')?.name ?? '';
-      await operation(size, () =>
-        ifThere(machine, () => handle.executeUpdate(commandUpdate('remediate'), { args: [{ machine, rung, actor: 'tester' }] })),
-      );
+      await operation(size, () => ifThere(machine, () => command('remediate', { machine, rung })));
     },
     patch: async () => {
-      const machines = (await look()).state.machines.filter(({ role }) => role === 'worker').map(({ name }) => name);
-      await operation(size, () => handle.executeUpdate(commandUpdate('patch'), { args: [{ machines, actor: 'tester' }] }));
+      const machines = namesOf((await look()).state, 'worker');
+      await operation(size, () => command('patch', { machines }));
     },
     retire: async () => {
       // The list of Machines set aside for repair is empty if an abort has returned the Machine to service.
       const machine = (await look()).state.breakfix?.[0]?.machine.name;
-      await operation(size, async () =>
-        machine === undefined
-          ? undefined
-          : handle.executeUpdate(commandUpdate('breakfix'), { args: [{ machine, how: 'retire', actor: 'tester' }] }),
-      );
+      await operation(size, async () => (machine === undefined ? undefined : command('breakfix', { machine, how: 'retire' })));
     },
     delete: async () => {
       await writing?.stop();
-      await operation(size, () => handle.executeUpdate(commandUpdate('delete'), { args: [{ actor: 'tester' }] }));
+      await operation(size, () => command('delete', {}));
       await handle.result();
     },
   };

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 
+export const killKinds = ['killed before', 'killed during', 'killed after'] as const;
+
 /**
  * Faults of an activity:
  *  killed before   its worker process gets SIGKILL before the effect begins
@@ -8,7 +10,7 @@ import { z } from 'zod';
  *  fails once      it fails with an error that is retried, before the effect or, if `late`, after it
  *  fails for ever  it fails with the same error until the test removes the fault, and is retried only if `endless`
  */
-export const faultKinds = ['killed before', 'killed during', 'killed after', 'fails once', 'fails for ever'] as const;
+export const faultKinds = [...killKinds, 'fails once', 'fails for ever'] as const;
 
 export const faultSchema = z.object({
   /** Type of the activity; for kubeadm with its stage, such as "runKubeadm etcd". The first one that runs gets the fault. */
@@ -38,6 +40,10 @@ export const announcementSchema = z.discriminatedUnion('event', [
 ]);
 export type Announcement = z.output<typeof announcementSchema>;
 export type Struck = Extract<Announcement, { event: 'struck' }>;
+
+export function killIn(subject: string, kind: Fault['kind'], afterMs = 1): Fault {
+  return { subject, kind, afterMs, late: false, endless: false };
+}
 
 export function isKill({ kind }: Pick<Fault, 'kind'>): boolean {
   return kind.startsWith('killed');

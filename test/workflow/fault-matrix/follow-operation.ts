@@ -8,8 +8,8 @@ import { isOpen, type Operation } from '../../../domain/state/operation.ts';
 import type { Owner } from '../../../domain/state/owner.ts';
 import type { clusterWorkflow } from '../../../workflows/cluster/cluster.ts';
 import type { ResumeHow } from '../../../domain/commands/resume.ts';
-import { clusterQuery, commandUpdate } from '../../../workflows/contracts/messages.ts';
-import { clusterHandle } from '../cluster-fixture.ts';
+import { clusterQuery } from '../../../workflows/contracts/messages.ts';
+import { clusterHandle, sendTo } from '../cluster-fixture.ts';
 import { injectedMessage, isInjectedText } from './faults.ts';
 import type { MatrixWorld } from './matrix-world.ts';
 
@@ -60,9 +60,7 @@ export async function followOperation(
       await followed.onBlocked(state);
       for (const subject of lasting) await world.worker.lift(subject);
       const how = followed.decide(operation);
-      const accepted = await handle.executeUpdate(commandUpdate('resume'), {
-        args: [{ how, actor: 'tester', reason: 'the cause was taken away' }],
-      });
+      const accepted = await sendTo(handle)('resume', { how, reason: 'the cause was taken away' });
       current = accepted.operationId;
     } else if (state !== undefined && operation !== undefined && !isOpen(operation)) {
       return { state, aborted: current !== operationId };
@@ -102,16 +100,14 @@ export function isInjected(error: unknown, subject: string): boolean {
   return false;
 }
 
-const actor = 'tester';
-
 /** Approves gates and resumes paused rollouts, as a person would. */
 async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, state: ClusterState): Promise<void> {
   try {
     for (const gate of APPROVAL_GATES.filter((each) => waitingAt(state, each).length > 0)) {
-      await handle.executeUpdate(commandUpdate('approve'), { args: [{ gate, actor, reason: 'looked at' }] });
+      await sendTo(handle)('approve', { gate, reason: 'looked at' });
     }
     for (const owner of heldOwners(state)) {
-      await handle.executeUpdate(commandUpdate('pauseRollout'), { args: [{ owner, paused: false, actor, reason: 'go on' }] });
+      await sendTo(handle)('pauseRollout', { owner, paused: false, reason: 'go on' });
     }
   } catch (error) {
     // Ignores a refused update: the rollout may have continued, or the workflow's run ended, since the last check. The caller checks again.

@@ -9,6 +9,7 @@ import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import { startSimulator } from '../../start-simulator.ts';
+import { writeKey } from '../write-sequence.ts';
 import { keepWorker, type KeptWorker } from './keep-worker.ts';
 
 /** Factor by which simulated Machines are faster than real time. Events that are seconds apart keep their order. */
@@ -23,6 +24,8 @@ export type MatrixWorld = {
   readonly records: ClusterRecords;
   /** Public key to which secrets of manifests are sealed. */
   readonly sealingKey: string;
+  /** Writes a key to a cluster's etcd, with itself as its value. */
+  readonly write: (uid: string, key: string) => Promise<unknown>;
   readonly remove: () => Promise<void>;
 };
 
@@ -49,6 +52,7 @@ export async function createMatrixWorld(env: TestWorkflowEnvironment): Promise<M
     store,
     records: createClusterRecords(store),
     sealingKey: box.publicKey,
+    write: (cluster, key) => writeKey(simulator, cluster, key),
     remove: async () => {
       await worker.stop();
       simulator.close();

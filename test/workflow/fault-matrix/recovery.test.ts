@@ -1,26 +1,21 @@
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { z } from 'zod';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import type { CheckedBackup } from '../../../domain/recovery/checked-backup.ts';
-import { draw } from '../../../simulator/rules/random.ts';
 import type { RecoverLostInput } from '../../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
-import { commandUpdate } from '../../../workflows/contracts/messages.ts';
 import { note } from '../../e2e/harness/note.ts';
-import { until } from '../../e2e/harness/until.ts';
-import { clusterHandle, operationEnded, operationOf } from '../cluster-fixture.ts';
+import { clusterHandle, namesOf, operationEnded, sendTo } from '../cluster-fixture.ts';
 import { applyDesired, simulatedDesired } from '../simulated-world.ts';
 import { useTemporal } from '../temporal.ts';
-import type { Fault } from './faults.ts';
+import { chooseKills } from './choose-faults.ts';
+import { expectRestored } from './expect-restored.ts';
+import { killIn, killKinds, type Fault } from './faults.ts';
 import { createMatrixWorld, type MatrixWorld } from './matrix-world.ts';
 import { rowOf } from './rows.ts';
-import { readHeld, readRecords } from './snapshot.ts';
 import { untilAnswered } from './until-answered.ts';
 import { anyAnswer } from '../simulator-calls.ts';
 
 const seed = inject('faultMatrixSeed');
-/** Kinds of faults. The scenario runs once for each, so that every activity is killed in every way. */
-const kinds = ['killed before', 'killed during', 'killed after'] as const;
 /** Activities that run only in a recovery, or have another task in it. */
 const own = ['stopControlPlane', 'setBackends', 'deliverSnapshot', 'runKubeadm restore', 'waitForApiServer', 'deleteLostNodes'];
 const lifeTimeoutMs = 20 * 60_000;
@@ -31,8 +26,6 @@ let world: MatrixWorld;
 let uid = '';
 let backup: CheckedBackup;
 
-const write = (key: string) =>
-  world.simulator.call('control/write', { cluster: uid, key, value: key }, { signal: AbortSignal.timeout(5000), answer: z.unknown() });
 const look = (done: (state: ClusterState) => boolean) => untilAnswered(world, cluster, done);
 
 beforeAll(async () => {
@@ -43,16 +36,15 @@ afterAll(async () => world.remove());
 async function createCluster(): Promise<void> {
   await applyDesired(env(), simulatedDesired(cluster, 3, 1));
   uid = (await look(operationEnded)).identity.uid;
-  await write('before');
+  await world.write(uid, 'before');
   const taken = await ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' });
   backup = await ask('checkBackup', { cluster, uid, id: taken.backup.id });
 }
 
 /** Writes a value that the backup does not have, and switches two of three members off for good. */
 async function loseQuorum(): Promise<readonly string[]> {
-  await write('after');
-  const { machines } = await look(operationEnded);
-  const old = machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
+  await world.write(uid, 'after');
+  const old = namesOf(await look(operationEnded), 'control-plane');
   for (const machine of old.slice(1)) {
     await world.simulator.call('control/setPower', { cluster: uid, machine, on: false }, anyAnswer());
   }
@@ -65,9 +57,7 @@ const restorable = () => {
 };
 
 async function recoverInPlace(): Promise<string> {
-  return (
-    await clusterHandle(env(), cluster).executeUpdate(commandUpdate('recover'), { args: [{ actor: 'tester', backup: restorable() }] })
-  ).operationId;
+  return (await sendTo(clusterHandle(env(), cluster))('recover', { backup: restorable() })).operationId;
 }
 
 /** Removes the cluster from Temporal and from the store, except for the key to which its backup is sealed, and recovers it. */
@@ -82,36 +72,8 @@ async function recoverLost(): Promise<string> {
 
 /** Checks a cluster after its recovery, whichever workers were killed. */
 async function expectRecovered(operationId: string, old: readonly string[]): Promise<void> {
-  const state = await look(
-    (seen) => operationOf(seen).id === operationId && (operationEnded(seen) || operationOf(seen).phase === 'Blocked'),
-  );
-  expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
-  expect(state.recovery).toBeUndefined();
-  const names = state.machines.map(({ name }) => name).toSorted();
-  for (const name of old) expect(names).not.toContain(name);
-  const held = await readHeld(world.simulator, uid);
-  expect(held.etcd.values).toMatchObject({ before: 'before' });
-  expect(held.etcd.values).not.toHaveProperty('after');
-  expect(held.etcd.members.map(({ learner }) => learner)).toEqual([false, false, false]);
-  expect(held.machines.map(({ name }) => name).toSorted()).toEqual(names);
-  expect(held.nodes.map(({ name }) => name).toSorted()).toEqual(names);
-  expect(Object.keys(held.ports).toSorted()).toEqual([...names, 'apiServer'].toSorted());
-  await until('the journal to have its end', async () => {
-    const { journal } = await readRecords(world, { name: cluster, uid });
-    return journal.some(({ id }) => id === `${operationId}/ended`) ? true : undefined;
-  });
-}
-
-/**
- * Chooses for each activity when its worker is killed. The moment differs in each run of the scenario.
- * @param runs durations in milliseconds of each activity's runs
- */
-function chooseKills(runs: ReadonlyMap<string, readonly number[]>, life: number): readonly Fault[] {
-  return [...runs].map(([subject, durations]) => {
-    const typical = durations.toSorted((a, b) => a - b)[Math.floor(durations.length / 2)] ?? 0;
-    const kind = kinds[(Math.floor(draw(seed, subject) * kinds.length) + life) % kinds.length] ?? 'killed before';
-    return { subject, kind, afterMs: Math.round(draw(seed, `${subject}/${life}/moment`) * typical), late: false, endless: false };
-  });
+  const { machines } = await expectRestored(world, cluster, operationId, 3);
+  expect(machines.filter(({ name }) => old.includes(name))).toEqual([]);
 }
 
 async function strike(faults: readonly Fault[]): Promise<void> {
@@ -122,7 +84,7 @@ async function strike(faults: readonly Fault[]): Promise<void> {
 /** A single test, because each recovery uses the cluster that the one before has left. */
 test(
   `a recovery goes on whichever activity the worker is killed in, seed ${seed}`,
-  { timeout: (kinds.length + 1) * lifeTimeoutMs },
+  { timeout: (killKinds.length + 1) * lifeTimeoutMs },
   async () => {
     await createCluster();
     let old = await loseQuorum();
@@ -132,26 +94,18 @@ test(
     expect([...runs.keys()]).toEqual(expect.arrayContaining(own));
     expect([...runs.keys()].filter((subject) => rowOf(subject) === undefined)).toEqual([]);
 
-    for (const life of kinds.keys()) {
+    for (const life of killKinds.keys()) {
       old = await loseQuorum();
-      const kills = chooseKills(runs, life);
+      const kills = chooseKills(runs, seed, life);
       note(`recovery, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${kills.length} kills`);
       await strike(kills);
       await expectRecovered(await recoverInPlace(), old);
       expect(world.worker.pending().map(({ subject }) => subject)).toEqual([]);
     }
-    for (const kind of kinds) {
+    for (const kind of killKinds) {
       old = await loseQuorum();
       note(`recovery of a cluster that nobody knows any more: ${kind}`);
-      await strike(
-        ['seedCluster', 'ensureInfrastructure', 'runKubeadm restore'].map((subject) => ({
-          subject,
-          kind,
-          afterMs: 20,
-          late: false,
-          endless: false,
-        })),
-      );
+      await strike(['seedCluster', 'ensureInfrastructure', 'runKubeadm restore'].map((subject) => killIn(subject, kind, 20)));
       await expectRecovered(await recoverLost(), old);
       expect(world.worker.pending().map(({ subject }) => subject)).toEqual([]);
     }

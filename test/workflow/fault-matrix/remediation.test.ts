@@ -31,7 +31,6 @@ describeMatrix({
     await cluster.deleteMachine('worker');
     await cluster.delete();
   },
-  end: 'gone',
 });
 
 async function failKubeadm(cluster: DrivenCluster, phase: string, times: number): Promise<void> {

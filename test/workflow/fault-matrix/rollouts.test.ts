@@ -26,7 +26,6 @@ describeMatrix({
     await cluster.undo('worker', before);
     await cluster.delete();
   },
-  end: 'gone',
 });
 
 /** Upgrades to the next patch release without a free machine, and checks that no Machine was replaced. */

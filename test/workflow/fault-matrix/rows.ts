@@ -31,6 +31,7 @@ const wherePlanned = { in: ['control plane', 'repairs', 'rollouts'] } as const;
 const beforeUpgrade = { in: ['rollouts'] } as const;
 const backedUp = { not: 'backups run beside the cluster: test/workflow/backups.test.ts' } as const;
 const takenOver = { not: "begins a cluster's workflow from an older release's: test/e2e/take-over.test.ts" } as const;
+const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/unit/activities/inventory-activities.test.ts' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
@@ -55,7 +56,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   waitForSsh: { in: ['rollouts'] },
   setBackends: everywhere,
   'runKubeadm init': everywhere,
-  'runKubeadm restore': { not: 'a recovery: recovery.test.ts strikes it' },
+  'runKubeadm restore': recovering,
   'runKubeadm join': { in: ['workers', 'repairs', 'rollouts'] },
   'runKubeadm prepare': wherePlanned,
   'runKubeadm etcd': wherePlanned,
@@ -91,16 +92,16 @@ export const rows: Readonly<Record<Subject, Row>> = {
   removeStrayMember: { in: ['repairs'] },
   markOutOfService: { in: ['repairs'] },
 
-  checkBackup: { not: 'a recovery: recovery.test.ts strikes it' },
-  seedCluster: { not: 'a recovery: recovery.test.ts strikes it' },
+  checkBackup: recovering,
+  seedCluster: recovering,
   checkSource: asked,
   isSourceServing: asked,
-  seedNewCluster: { not: 'a recovery: recovery.test.ts strikes it' },
-  concludeSeed: { not: 'a recovery: recovery.test.ts strikes it' },
-  moveEndpoint: { not: 'a recovery: recovery.test.ts strikes it' },
-  deleteLostNodes: { not: 'a recovery: recovery.test.ts strikes it' },
-  deliverSnapshot: { not: 'a recovery: recovery.test.ts strikes it' },
-  stopControlPlane: { not: 'a recovery: recovery.test.ts strikes it' },
+  seedNewCluster: recovering,
+  concludeSeed: recovering,
+  moveEndpoint: recovering,
+  deleteLostNodes: recovering,
+  deliverSnapshot: recovering,
+  stopControlPlane: recovering,
   uploadConfig: { in: ['rollouts'] },
   stageSoftware: { in: ['rollouts'] },
   upgradeNode: { in: ['rollouts'] },

@@ -26,7 +26,7 @@ export async function runLife(life: Life): Promise<LivedLife> {
   try {
     await Promise.race([scenario.drive(driven), world.worker.broken]);
     const missed = world.worker.pending().map(({ subject }) => subject);
-    const left = scenario.end === 'gone' ? await whatIsLeft(world, cluster) : [];
+    const left = await whatIsLeft(world, cluster);
     if (left.length > 0) throw new Error(`the cluster was deleted, and is still there:\n${left.join('\n')}`);
     const failures = await replay(
       await fetchHistories(world.env, (id) => id === `cluster/${cluster}` || id.startsWith(`cluster/${cluster}/`)),

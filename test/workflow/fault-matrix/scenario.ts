@@ -35,14 +35,12 @@ export type DrivenCluster = {
   readonly simulate: <O extends Operation>(operation: O, request: (uid: string) => RequestOf<O>) => Promise<void>;
 };
 
-/** A sequence of operations. It runs several times, so that each activity in it gets every kind of fault. */
+/** A sequence of operations that ends with the cluster's deletion. It runs several times, so that each activity in it gets every kind of fault. */
 export type Scenario = {
   readonly name: ScenarioName;
   /** Returns the specification of the cluster for this size. */
   readonly manifest: (cluster: string, size: Size) => DesiredCluster;
   readonly drive: (cluster: DrivenCluster) => Promise<void>;
-  /** Expected size of the cluster at the end of the scenario, or "gone" if it is deleted. */
-  readonly end: 'gone' | Size;
   /** If true, the cluster's workflow continues as new after each pass. */
   readonly continueAsNewEveryPass?: true;
 };

@@ -22,5 +22,4 @@ describeMatrix({
     await cluster.scale('worker', 1);
     await cluster.delete();
   },
-  end: 'gone',
 });

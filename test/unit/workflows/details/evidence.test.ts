@@ -1,5 +1,4 @@
-import { ActivityFailure, TimeoutFailure } from '@temporalio/common';
-import { RetryState, TimeoutType } from '@temporalio/common';
+import { ActivityFailure, RetryState, TimeoutFailure, TimeoutType } from '@temporalio/common';
 import { expect, test } from 'vitest';
 import { toEvidence } from '../../../../workflows/details/evidence.ts';
 
