@@ -27,7 +27,7 @@ class ControlPlaneRunsOnError extends Error {
 
   constructor(machine: string, exitCode: number, stderr: string) {
     super(
-      `the old control plane on Machine ${machine} does not stop (exit code ${exitCode}): ${lastLines(scrub(stderr), 3)} Nothing was restored yet.`,
+      `the old control plane on Machine ${machine} does not stop, so nothing was restored yet. Exit code ${exitCode}: ${lastLines(scrub(stderr), 3)}`,
     );
   }
 }

@@ -6,45 +6,28 @@ import type { SecretBox } from '../store/secret-box.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';
 import { backupKeySchema, createBackupKey, type BackupKey, type ExportedBackupKeys } from './backup-key.ts';
 
-/** The key pairs for which this installation's backups are encrypted. The store keeps the private keys encrypted. */
-export type BackupKeys = {
-  /** Returns the newest key, with which new backups are encrypted. Creates one if there is none. */
-  ensureCurrent(): Promise<BackupKey>;
-  /** Lists all keys, newest first. Old backups need the key that was current when they were taken. */
-  list(): Promise<readonly BackupKey[]>;
-  /** Creates a new key pair, with which later backups are encrypted. The older ones stay. */
-  rotate(): Promise<BackupKey>;
-  /**
-   * Imports keys of an exported file, so that their backups can be read. New backups use an imported key only if the
-   * installation has none of its own.
-   */
-  import(keys: readonly BackupKey[], actor: string): Promise<void>;
-  /** Returns all keys, for the file that the user keeps outside of Slipway. */
-  export(): Promise<ExportedBackupKeys>;
-  /** Records that these backup keys were exported. Must only be called after the export file was written. */
-  markExported(keyIds: readonly string[], actor: string): Promise<void>;
-  view(): Promise<readonly BackupKeyView[]>;
-};
+export type BackupKeys = ReturnType<typeof createBackupKeys>;
 
 const PREFIX = 'backup-keys/';
 const IMPORTED = 'backup-keys-imported/';
 const exportedKey = (keyId: string): string => `backup-keys-exported/${keyId}.json`;
 const exportedSchema = z.object({ at: z.number(), actor: z.string() });
 
-export function createBackupKeys(deps: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }): BackupKeys {
-  const { store, box, now } = deps;
-
+/** Keeps the key pairs for which this installation's backups are encrypted. The store has the private keys encrypted. */
+export function createBackupKeys({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
   const read = async (prefix: string): Promise<readonly BackupKey[]> => {
     const names = await store.list(prefix);
     const found = await Promise.all(names.toReversed().map(async (name) => ({ name, bytes: await store.get(name) })));
     return found.flatMap(({ name, bytes }) => (bytes === undefined ? [] : [decode(box.decrypt(bytes, name), name)]));
   };
+  /** Lists all keys, newest first. Old backups need the key that was current when they were taken. */
   const list = async (): Promise<readonly BackupKey[]> => {
     const own = await read(PREFIX);
     const others = (await read(IMPORTED)).filter(({ keyId }) => !own.some((key) => key.keyId === keyId));
     return [...own, ...others.toSorted((a, b) => b.createdAt - a.createdAt)];
   };
-  const markExported: BackupKeys['markExported'] = async (keyIds, actor) => {
+  /** Records that these backup keys were exported. Must only be called after the export file was written. */
+  const markExported = async (keyIds: readonly string[], actor: string): Promise<void> => {
     const known = (await list()).map(({ keyId }) => keyId);
     for (const keyId of keyIds) if (known.includes(keyId)) await store.createIfAbsent(exportedKey(keyId), encodeJson({ at: now(), actor }));
   };
@@ -60,24 +43,26 @@ export function createBackupKeys(deps: { readonly store: Store; readonly box: Se
 
   return {
     list,
-    ensureCurrent: async () => (await list())[0] ?? makeNext(0),
+    /** Returns the newest key, with which new backups are encrypted. Creates one if there is none. */
+    ensureCurrent: async (): Promise<BackupKey> => (await list())[0] ?? makeNext(0),
+    /** Creates a new key pair, with which later backups are encrypted. The older ones stay. */
     rotate: async () => makeNext((await read(PREFIX)).length),
-    async import(keys, actor) {
+    /** Imports keys of an exported file, so that their backups can be read. New backups use one only if there is no other key. */
+    async import(keys: readonly BackupKey[], actor: string): Promise<void> {
       for (const key of keys) {
         const name = `${IMPORTED}${key.keyId}`;
         await store.createIfAbsent(name, box.encrypt(JSON.stringify(key), name));
       }
-      await markExported(
-        keys.map(({ keyId }) => keyId),
-        actor,
-      );
+      const keyIds = keys.map(({ keyId }) => keyId);
+      await markExported(keyIds, actor);
     },
-    export: async () => {
+    /** Returns all keys, for the file that the user keeps outside of Slipway. */
+    async export(): Promise<ExportedBackupKeys> {
       const keys = await list();
       return { kind: 'SlipwayBackupKeys', schemaVersion: 1, installation: store.id, keys: keys.length === 0 ? [await makeNext(0)] : keys };
     },
     markExported,
-    async view() {
+    async view(): Promise<readonly BackupKeyView[]> {
       const keys = await list();
       return Promise.all(
         keys.map(async ({ keyId, createdAt }, index) => {

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +5,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { scratchOfFile } from '../../scratch.ts';
+import { mountSmallDisk } from '../local/small-disk.ts';
 import { describeDestination } from './destination.contract.ts';
 
 const { signal } = new AbortController();
@@ -43,8 +43,7 @@ describe('backups in a directory', () => {
     const path = join(root, 'abandoned');
     const destination = createDirectoryDestination({ path, create: true });
     await destination.put('demo/uid/1', object(), quiet);
-    const [old, young] = ['old', 'young'].map((name) => join(path, '.incomplete', name));
-    if (old === undefined || young === undefined) throw new Error('two files');
+    const [old, young] = [join(path, '.incomplete/old'), join(path, '.incomplete/young')];
     for (const file of [old, young]) writeFileSync(file, 'half');
     utimesSync(old, 1, 1);
     expect(await destination.removeAbandoned(Date.now() - 60_000, signal)).toBe(1);
@@ -53,40 +52,23 @@ describe('backups in a directory', () => {
   });
 
   test('fail on a full disk without leaving a partial file, and the previous backup stays', async () => {
-    const path = join(root, 'small');
-    mkdirSync(path);
-    mount(['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', path]);
-    try {
-      const destination = createDirectoryDestination({ path, create: false });
-      await destination.put('demo/uid/1', object(300_000), quiet);
-      await expect(
-        destination.put('demo/uid/2', Readable.from(Array.from({ length: 20 }, () => randomBytes(100_000))), quiet),
-      ).rejects.toMatchObject({
-        name: 'BackupDestinationFullError',
-        message: expect.stringContaining('unharmed'),
-      });
-      expect(await destination.list('demo/', signal)).toEqual([{ key: 'demo/uid/1', bytes: 300_000 }]);
-      expect(readdirSync(join(path, '.incomplete'))).toEqual([]);
-    } finally {
-      spawnSync('umount', [path]);
-    }
+    const path = mountSmallDisk();
+    const destination = createDirectoryDestination({ path, create: false });
+    await destination.put('demo/uid/1', object(300_000), quiet);
+    await expect(
+      destination.put('demo/uid/2', Readable.from(Array.from({ length: 20 }, () => randomBytes(100_000))), quiet),
+    ).rejects.toMatchObject({
+      name: 'BackupDestinationFullError',
+      message: expect.stringContaining('unharmed'),
+    });
+    expect(await destination.list('demo/', signal)).toEqual([{ key: 'demo/uid/1', bytes: 300_000 }]);
+    expect(readdirSync(join(path, '.incomplete'))).toEqual([]);
   });
 
   test('can be read from a read-only file system, and writing there fails with the reason', async () => {
-    const path = join(root, 'read-only');
-    mkdirSync(path);
-    mount(['-t', 'tmpfs', '-o', 'ro,size=1m', 'tmpfs', path]);
-    try {
-      const destination = createDirectoryDestination({ path, create: false });
-      await expect(destination.put('demo/uid/1', object(), quiet)).rejects.toMatchObject({ name: 'BackupCredentialsError' });
-      expect(await destination.list('demo/', signal)).toEqual([]);
-    } finally {
-      spawnSync('umount', [path]);
-    }
+    const path = mountSmallDisk('ro');
+    const destination = createDirectoryDestination({ path, create: false });
+    await expect(destination.put('demo/uid/1', object(), quiet)).rejects.toMatchObject({ name: 'BackupCredentialsError' });
+    expect(await destination.list('demo/', signal)).toEqual([]);
   });
 });
-
-function mount(args: readonly string[]): void {
-  const { status, stderr } = spawnSync('mount', [...args], { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`a file system of a megabyte is needed, and root to mount it: ${stderr}`);
-}

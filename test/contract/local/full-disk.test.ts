@@ -1,28 +1,17 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { ConflictError, NoWorkerError } from '../../../cli/errors.ts';
 import { explainError } from '../../../cli/explain-error.ts';
 import { localHome, prepareHome } from '../../../cli/local/home.ts';
 import { writeRecord } from '../../../cli/local/process-record.ts';
+import { mountSmallDisk } from './small-disk.ts';
 
-let disk: string;
-
-beforeEach(() => {
-  disk = mkdtempSync(join(tmpdir(), 'slipway small disk '));
-  const { status, stderr } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', disk], { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`a file system of a megabyte is needed, and root to mount it: ${stderr}`);
-  vi.stubEnv('SLIPWAY_HOME', join(disk, 'home'));
-});
-afterEach(() => {
-  vi.unstubAllEnvs();
-  spawnSync('umount', [disk]);
-  rmSync(disk, { recursive: true, force: true });
-});
+afterEach(() => void vi.unstubAllEnvs());
 
 test("if a full disk stops Temporal, the error names the disk, the folder and Temporal's own message", () => {
+  const disk = mountSmallDisk();
+  vi.stubEnv('SLIPWAY_HOME', join(disk, 'home'));
   const home = localHome();
   prepareHome(home);
   writeRecord(home, { name: 'temporal', pid: 2, identity: '', startedAt: 0, log: '', address: '127.0.0.1:7233', version: '' });

@@ -111,7 +111,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       await world.writeBootstrapData(first, 'init');
       expect(await world.run(first, 'init', 12_001)).toMatchObject({ exitCode: 0 });
       expect(await world.run(first, 'init', 13_001)).toMatchObject({ exitCode: 0 });
-      await expect(run(first, 'init', 12_002)).rejects.toMatchObject({ name: 'FencedAttemptError' });
+      await expect(world.run(first, 'init', 12_002)).rejects.toMatchObject({ name: 'FencedAttemptError' });
       await world.untilApiAnswers();
     });
   });
