@@ -4,13 +4,13 @@ export type ErrorFacts = {
   /** The error's headline: what failed, as a sentence without a full stop. */
   readonly what: string;
   /** Where the error occurred: host, file, workflow or Machine. */
-  readonly where?: string;
+  readonly where?: string | undefined;
   /** What the failed command has left unchanged, as a sentence for the user. */
-  readonly unchanged?: string;
+  readonly unchanged?: string | undefined;
   /** What the user can do about the error: commands or sentences, in the order in which to try them. */
-  readonly next?: readonly string[];
+  readonly next?: readonly string[] | undefined;
   /** Last lines of output of the failed program, without secrets. */
-  readonly evidence?: string;
+  readonly evidence?: string | undefined;
   readonly cause?: unknown;
 };
 
@@ -116,4 +116,31 @@ export class HostUnfitError extends CliError {
 /** Thrown when the user stops following with Ctrl-C. The work continues. */
 export class DetachedError extends CliError {
   readonly kind = 'detached';
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** Returns an error and the chain of its causes, at most ten errors in all. */
+export function causesOf(error: unknown): readonly Error[] {
+  const causes: Error[] = [];
+  for (let current = error; current instanceof Error && causes.length < 10; current = current.cause) causes.push(current);
+  return causes;
+}
+
+/** Returns a function for a promise's `catch` that handles errors of one class, and throws all others again. */
+export function onlyFor<Handled, T>(
+  errorClass: abstract new (facts: ErrorFacts) => Handled,
+  handle: (error: Handled) => T,
+): (error: unknown) => T {
+  return (error) => {
+    if (error instanceof errorClass) return handle(error);
+    throw error;
+  };
+}
+
+/** Returns the code of an operating system error, for example "ENOENT" or "EEXIST". */
+export function errnoOf(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }

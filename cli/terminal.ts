@@ -8,7 +8,8 @@ type Stream = { readonly isTTY?: boolean };
  * Returns the colours for one stream. picocolors itself checks only stdout, but messages go to stderr. NO_COLOR
  * (https://no-color.org) overrides all other settings.
  */
-export function colorsFor(stream: Stream, env: NodeJS.ProcessEnv = process.env): Colors {
+export function colorsFor(stream: Stream): Colors {
+  const { env } = process;
   const refused = (env['NO_COLOR'] ?? '') !== '';
   const forced = (env['FORCE_COLOR'] ?? '') !== '' && env['FORCE_COLOR'] !== '0';
   const terminal = stream.isTTY === true && env['TERM'] !== 'dumb';
@@ -16,8 +17,8 @@ export function colorsFor(stream: Stream, env: NodeJS.ProcessEnv = process.env):
 }
 
 /** Returns whether a live tree can be shown, which needs a terminal with a movable cursor. */
-export function isLiveTerminal(stream: Stream, env: NodeJS.ProcessEnv = process.env): boolean {
-  return stream.isTTY === true && env['TERM'] !== 'dumb' && (env['CI'] ?? '') === '';
+export function isLiveTerminal(stream: Stream): boolean {
+  return stream.isTTY === true && process.env['TERM'] !== 'dumb' && (process.env['CI'] ?? '') === '';
 }
 
 /** Returns whether a user can answer a question. */
@@ -47,6 +48,14 @@ export function currentVerbosity(): Verbosity {
 /** Writes a message for users to stderr, unless -q is set. */
 export function writeStory(text: string): void {
   if (verbosity !== 'quiet') writeProblem(text);
+}
+
+export function writeSuccess(text: string): void {
+  writeStory(`${colorsFor(process.stderr).green('✓')} ${text}`);
+}
+
+export function writeWarning(text: string): void {
+  writeStory(`${colorsFor(process.stderr).yellow('!')} ${text}`);
 }
 
 /** Writes a part of an error to stderr, even if -q is set. */

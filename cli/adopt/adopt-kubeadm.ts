@@ -9,7 +9,7 @@ import { renderNext } from '../render/next.ts';
 import { shellWord } from '../render/shell-word.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal } from '../temporal/session.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { colorsFor, writeData, writeStory, writeSuccess } from '../terminal.ts';
 import { renderKubeadmReport } from './render-report.ts';
 
 export type AdoptKubeadmFlags = {
@@ -72,7 +72,7 @@ function writeManifest({ manifest, cluster }: KubeadmReport, file: string): void
 }
 
 function tellOfTakeOver({ cluster }: KubeadmReport, machines: number): void {
-  writeStory(`${colorsFor(process.stderr).green('✓')} cluster ${cluster} is under management: ${machines} Machines, as they were`);
+  writeSuccess(`cluster ${cluster} is under management: ${machines} Machines, as they were`);
   writeStory(renderNext([`slipway describe cluster ${cluster}`, `slipway backup create ${cluster}`]));
 }
 

@@ -2,8 +2,9 @@ import { UsageError } from '../errors.ts';
 
 export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig';
 
-/** Kinds of objects whose plural equals the singular. */
-export const uncountable: readonly ResourceKind[] = ['kubeconfig', 'breakfix'];
+export function pluralOf(kind: ResourceKind): string {
+  return kind === 'kubeconfig' || kind === 'breakfix' ? kind : `${kind}s`;
+}
 
 export type ResourceArgument = { readonly kind: ResourceKind; readonly names: readonly string[] };
 
@@ -89,7 +90,7 @@ function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKi
   if (kind !== undefined && allowed.includes(kind)) return kind;
   throw new UsageError({
     what: `this command does not take the kind "${text}"`,
-    next: [`use one of: ${allowed.map((each) => (uncountable.includes(each) ? each : `${each}s`)).join(', ')}`],
+    next: [`use one of: ${allowed.map(pluralOf).join(', ')}`],
   });
 }
 

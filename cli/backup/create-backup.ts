@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
 import { makeBackupId } from '../../domain/backup/backup-id.ts';
@@ -7,7 +8,7 @@ import type { BackupInput } from '../../workflows/contracts/backup-contracts.ts'
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { backupQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor } from '../actor.ts';
-import { DetachedError, TimeoutError } from '../errors.ts';
+import { TimeoutError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
@@ -16,7 +17,8 @@ import { fetchCluster } from '../temporal/clusters.ts';
 import { translateFailure } from '../temporal/failures.ts';
 import { requestMetadata } from '../temporal/run-workflow.ts';
 import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { writeData, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
+import { untilDetached } from '../signals.ts';
 import { fetchKeys } from './request.ts';
 
 const POLL_MS = 300;
@@ -34,10 +36,9 @@ export async function createBackup(cluster: string, flags: FollowFlags & { reado
       writeStory(`backup ${id} of cluster ${cluster} is under way`);
       return writeData(id);
     }
-    const { backup } = await follow(session, { workflowId, id, cluster, ...defined({ timeoutMs: flags.timeout }) });
-    const colors = colorsFor(process.stderr);
-    writeStory(
-      `${colors.green('✓')} backup ${id} of cluster ${cluster}: ${formatBytes(backup.bytes)} in ${formatDuration(Date.now() - startedAt)}, etcd revision ${backup.etcd.revision} of ${backup.etcd.machine}`,
+    const { backup } = await follow(session, { workflowId, id, cluster, timeoutMs: flags.timeout });
+    writeSuccess(
+      `backup ${id} of cluster ${cluster}: ${formatBytes(backup.bytes)} in ${formatDuration(Date.now() - startedAt)}, etcd revision ${backup.etcd.revision} of ${backup.etcd.machine}`,
     );
     writeData(id);
     await remindOfKey(session, backup.keyId);
@@ -61,22 +62,23 @@ async function start(session: TemporalSession, workflowId: string, input: Backup
 
 async function follow(
   session: TemporalSession,
-  target: { readonly workflowId: string; readonly id: string; readonly cluster: string; readonly timeoutMs?: number },
+  target: { readonly workflowId: string; readonly id: string; readonly cluster: string; readonly timeoutMs: number | undefined },
 ): Promise<BackupResult> {
   const { workflowId, id, cluster, timeoutMs } = target;
   const handle = session.client.getHandle<(input: BackupInput) => Promise<BackupResult>>(workflowId);
   const next = [`slipway backup list cluster/${cluster}`];
-  const detached = Promise.withResolvers<never>();
-  detached.promise.catch(() => undefined);
-  const detach = (): void =>
-    detached.reject(new DetachedError({ what: `detached from backup ${id}`, unchanged: 'the backup continues in the background', next }));
-  process.once('SIGINT', detach);
-  process.once('SIGTERM', detach);
+  const detached = { what: `detached from backup ${id}`, unchanged: 'the backup continues in the background', next };
   const abort = new AbortController();
+  const timeOut = async (ms: number): Promise<never> => {
+    await delay(ms, undefined, { signal: abort.signal });
+    throw new TimeoutError({ what: `backup ${id} was not complete within ${formatDuration(ms)}`, unchanged: 'the backup continues', next });
+  };
   try {
     void tellPhases(session, workflowId, abort.signal);
-    const waits = [handle.result(), detached.promise, ...(timeoutMs === undefined ? [] : [timeOut(timeoutMs, { id, next }, abort.signal)])];
-    return await Promise.race(waits);
+    const waits = [handle.result(), ...(timeoutMs === undefined ? [] : [timeOut(timeoutMs)])];
+    return await untilDetached(detached, (signal) =>
+      Promise.race([...waits, once(signal, 'abort').then(() => Promise.reject(signal.reason))]),
+    );
   } catch (error) {
     throw translateFailure(error, {
       session,
@@ -86,18 +88,7 @@ async function follow(
     });
   } finally {
     abort.abort();
-    process.off('SIGINT', detach);
-    process.off('SIGTERM', detach);
   }
-}
-
-async function timeOut(
-  ms: number,
-  { id, next }: { readonly id: string; readonly next: readonly string[] },
-  signal: AbortSignal,
-): Promise<never> {
-  await delay(ms, undefined, { signal });
-  throw new TimeoutError({ what: `backup ${id} was not complete within ${formatDuration(ms)}`, unchanged: 'the backup continues', next });
 }
 
 /** Prints the name of each phase of a backup once, when it begins. */
@@ -121,8 +112,6 @@ async function tellPhases(session: TemporalSession, workflowId: string, signal: 
 async function remindOfKey(session: TemporalSession, keyId: string): Promise<void> {
   const key = (await fetchKeys(session)).find((known) => known.keyId === keyId);
   if (key === undefined || key.exported !== undefined) return;
-  writeStory(
-    `${colorsFor(process.stderr).yellow('!')} its key ${keyId} was never exported: if this installation is lost, the backup cannot be decrypted`,
-  );
+  writeWarning(`its key ${keyId} was never exported: if this installation is lost, the backup cannot be decrypted`);
   writeStory(renderNext(['slipway backup key export -f FILE']));
 }

@@ -11,6 +11,6 @@ export async function deleteBackup({ cluster, id }: NamedBackup, flags: { readon
     what: 'a deleted backup cannot be restored',
   });
   if (!agreed) return writeStory(`backup ${id} stays`);
-  await withTemporal((session) => askBackups(session, { type: 'deleteBackup', cluster, what: 'delete-backup', input }));
+  await withTemporal((session) => askBackups(session, 'deleteBackup', input));
   writeStory(`backup ${id} of cluster ${cluster} is deleted`);
 }

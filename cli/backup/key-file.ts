@@ -1,11 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import { seal } from '../../api/secrets/sealed-box.ts';
-import { UsageError } from '../errors.ts';
-import { describeInstallation } from '../local/worker.ts';
+import { UsageError, messageOf } from '../errors.ts';
 import type { TemporalSession } from '../temporal/session.ts';
+import { fetchSealingKey } from '../local/worker.ts';
 
-const TIMEOUT_MS = 60_000;
 const LARGEST_KEY_FILE = 1024 * 1024;
 
 /**
@@ -18,7 +17,7 @@ export async function readKeyFile(path: string): Promise<string> {
     if (bytes !== undefined) return new TextDecoder().decode(bytes);
   } catch (cause) {
     throw new UsageError({
-      what: `the key file ${path} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `the key file ${path} cannot be read: ${messageOf(cause)}`,
       unchanged: 'nothing was sent',
       cause,
     });
@@ -32,6 +31,5 @@ export async function readKeyFile(path: string): Promise<string> {
 
 /** Encrypts a key so that only this installation's worker can read it. */
 export async function sealKey(session: TemporalSession, text: string): Promise<string> {
-  const { sealingKey } = await describeInstallation(session, TIMEOUT_MS);
-  return seal(sealingKey, text, 'backup-key');
+  return seal(await fetchSealingKey(session), text, 'backup-key');
 }

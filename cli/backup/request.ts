@@ -1,47 +1,36 @@
-import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
-import type { BackupKeyView, BackupList } from '../../domain/backup/backup-view.ts';
+import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { NotFoundError, UsageError } from '../errors.ts';
 import { listClusterNames } from '../temporal/clusters.ts';
-import { runWorkflow, type InputOf, type ResultOf, type WorkflowType } from '../temporal/run-workflow.ts';
+import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 export type NamedBackup = { readonly cluster: string; readonly id: string };
 
-/** Runs a workflow that answers a question about backups. */
-export async function askBackups<Type extends WorkflowType>(
-  session: TemporalSession,
-  question: {
-    readonly type: Type;
-    readonly cluster: string;
-    readonly what: string;
-    readonly input: InputOf<Type>;
-    readonly unchanged?: string;
-    readonly timeoutMs?: number;
-  },
-): Promise<ResultOf<Type>> {
-  const { type, cluster, what, input, unchanged = 'nothing was changed', timeoutMs } = question;
-  return runWorkflow(session, {
-    type,
-    idPrefix: `${clusterWorkflowId(cluster)}/${what}`,
-    input,
-    where: `backups of cluster ${cluster}`,
-    unchanged,
-    ...defined({ timeoutMs }),
-  });
-}
+/** For each request about a cluster's backups: the last part of its workflow ID, and what differs from other requests. */
+const questions = {
+  listBackups: { id: 'backups' },
+  describeBackup: { id: 'describe-backup' },
+  deleteBackup: { id: 'delete-backup' },
+  observeBackups: { id: 'observe-backups', timeoutMs: 20_000 },
+  verifyBackup: { id: 'verify-backup', timeoutMs: 12 * 3_600_000, unchanged: 'the cluster was not touched' },
+  showBackupSchedule: { id: 'backup-schedule' },
+  changeBackupSchedule: { id: 'change-backup-schedule' },
+};
 
-export async function fetchBackups(session: TemporalSession, cluster: string): Promise<BackupList> {
-  return askBackups(session, { type: 'listBackups', cluster, what: 'backups', input: { cluster } });
+export async function askBackups<Type extends keyof typeof questions>(
+  session: TemporalSession,
+  type: Type,
+  input: InputOf<Type> & { readonly cluster: string },
+): Promise<ResultOf<Type>> {
+  const { id, timeoutMs, unchanged = 'nothing was changed' }: { id: string; timeoutMs?: number; unchanged?: string } = questions[type];
+  const idPrefix = `${clusterWorkflowId(input.cluster)}/${id}`;
+  return runWorkflow<Type>(session, { type, idPrefix, input, where: `backups of cluster ${input.cluster}`, unchanged, timeoutMs });
 }
 
 export async function fetchKeys(session: TemporalSession): Promise<readonly BackupKeyView[]> {
-  return runWorkflow(session, {
-    type: 'listBackupKeys',
-    idPrefix: 'installation/backup-keys',
-    unchanged: 'nothing was changed',
-  });
+  return runWorkflow(session, { type: 'listBackupKeys', idPrefix: 'installation/backup-keys', unchanged: 'nothing was changed' });
 }
 
 /**
@@ -49,7 +38,7 @@ export async function fetchKeys(session: TemporalSession): Promise<readonly Back
  * @throws NotFoundError
  */
 export async function newestBackup(session: TemporalSession, cluster: string): Promise<string> {
-  const { backups, location } = await fetchBackups(session, cluster);
+  const { backups, location } = await askBackups(session, 'listBackups', { cluster });
   const [newest] = backups;
   if (newest !== undefined) return newest.id;
   // Suggests `backup create` only for a cluster that Slipway manages, because no other can be backed up.

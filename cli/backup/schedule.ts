@@ -53,23 +53,17 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
   const change = readChange(flags);
   const schedule = await withTemporal(async (session) => {
     if (change.kind === 'show') {
-      return askBackups(session, { type: 'showBackupSchedule', cluster, what: 'backup-schedule', input: { cluster } });
+      return askBackups(session, 'showBackupSchedule', { cluster });
     }
     const input = { cluster, change: await keepWithCluster(session, cluster, change), actor: currentActor() };
-    return askBackups(session, {
-      type: 'changeBackupSchedule',
-      cluster,
-      what: 'change-backup-schedule',
-      input,
-    });
+    return askBackups(session, 'changeBackupSchedule', input);
   });
   if (flags.output === 'json' || flags.output === 'yaml') return writeValue(schedule === undefined ? null : view(schedule), flags.output);
   if (change.kind === 'trigger') writeStory('a backup starts now, unless one is already running');
   if (schedule !== undefined) return writeData(describe(schedule));
-  writeStory(change.kind === 'remove' ? 'the schedule is removed; backups stay' : `cluster ${cluster} has no schedule`);
-  return change.kind === 'remove'
-    ? undefined
-    : writeStory(renderNext([`slipway backup schedule cluster/${cluster} --cron "*/10 * * * *"`]));
+  if (change.kind === 'remove') return writeStory('the schedule is removed; backups stay');
+  writeStory(`cluster ${cluster} has no schedule`);
+  writeStory(renderNext([`slipway backup schedule cluster/${cluster} --cron "*/10 * * * *"`]));
 }
 
 /**
@@ -80,11 +74,7 @@ async function keepWithCluster(session: TemporalSession, cluster: string, change
   if (change.kind === 'show' || change.kind === 'trigger') return change;
   const changeRequest: ScheduleRequest =
     change.kind === 'set' ? { kind: 'set', schedule: completeSchedule(change.given, await fetchCluster(session, cluster)) } : change;
-  const { result } = await sendCommand(session, {
-    cluster,
-    command: 'schedule',
-    request: { change: changeRequest, ...currentCaller() },
-  });
+  const { result } = await sendCommand(session, { cluster, command: 'schedule', request: { change: changeRequest, ...currentCaller() } });
   return change.kind === 'set' || result === 'changed' ? { kind: 'show', settled: true } : change;
 }
 

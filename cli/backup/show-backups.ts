@@ -1,16 +1,16 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
+import { isoTime } from '../../domain/status/cluster-view.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderTable } from '../render/table.ts';
 import { withTemporal } from '../temporal/session.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { askBackups, fetchBackups, requireBackupId, type NamedBackup } from './request.ts';
-import { isoTime } from '../../domain/status/cluster-view.ts';
+import { writeData, writeStory, writeWarning } from '../terminal.ts';
+import { askBackups, requireBackupId, type NamedBackup } from './request.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {
-  const list = await withTemporal((session) => fetchBackups(session, cluster));
+  const list = await withTemporal((session) => askBackups(session, 'listBackups', { cluster }));
   if (output === 'json' || output === 'yaml') {
     await writeValue(
       { kind: 'BackupList', cluster, location: list.location, items: list.backups.map(viewBackup), unreadable: list.unreadable },
@@ -22,7 +22,7 @@ export async function listBackups(cluster: string, output: OutputFormat): Promis
     writeData(renderBackups(list, output === 'wide', Date.now()));
     writeStory(`in ${list.location}`);
   }
-  for (const { key, reason } of list.unreadable) writeStory(`${colorsFor(process.stderr).yellow('!')} ${key}: ${reason}`);
+  for (const { key, reason } of list.unreadable) writeWarning(`${key}: ${reason}`);
 }
 
 /** Returns a table with one line for each backup. */
@@ -52,14 +52,7 @@ export function renderBackups({ backups }: BackupList, wide: boolean, now: numbe
 
 export async function describeBackup({ cluster, id }: NamedBackup, output: OutputFormat): Promise<void> {
   const input = { cluster, id: requireBackupId(id, cluster) };
-  const { backup, location } = await withTemporal((session) =>
-    askBackups(session, {
-      type: 'describeBackup',
-      cluster,
-      what: 'describe-backup',
-      input,
-    }),
-  );
+  const { backup, location } = await withTemporal((session) => askBackups(session, 'describeBackup', input));
   if (output === 'json' || output === 'yaml') return writeValue({ ...viewBackup(backup), location }, output);
   const { etcd } = backup;
   const rows = [

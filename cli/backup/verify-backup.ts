@@ -7,8 +7,6 @@ import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { readKeyFile, sealKey } from './key-file.ts';
 import { askBackups, newestBackup, requireBackupId } from './request.ts';
 
-const TIMEOUT_MS = 12 * 3_600_000;
-
 /** Lets the worker verify a backup, because only the worker can read the storage that holds the backups. */
 export async function verifyBackup(
   { cluster, id }: { readonly cluster: string; readonly id: string | undefined },
@@ -21,14 +19,7 @@ export async function verifyBackup(
     const sealed = key === undefined ? {} : { key: await sealKey(session, key) };
     const input = { cluster, id: backup, restore: flags.restore === true, ...sealed };
     writeStory(`verifying backup ${backup} of cluster ${cluster}${flags.restore === true ? ', restoring it into a temporary etcd' : ''}`);
-    return askBackups(session, {
-      type: 'verifyBackup',
-      cluster,
-      what: 'verify-backup',
-      input,
-      timeoutMs: TIMEOUT_MS,
-      unchanged: 'the cluster was not touched',
-    });
+    return askBackups(session, 'verifyBackup', input);
   });
   const ageMs = Date.now() - verified.createdAt;
   if (flags.output === 'json' || flags.output === 'yaml') {

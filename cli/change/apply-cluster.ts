@@ -5,28 +5,28 @@ import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../.
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
+import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import { providerOf } from '../../api/provider-name.ts';
 import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError } from '../errors.ts';
 import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
-import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { bringHosts, findNewHosts, type HostsOfFile } from '../hosts/bring-hosts.ts';
 import { savePools } from '../hosts/save-pools.ts';
-import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { renderPlan } from '../render/plan.ts';
-import { requestPlan } from './change-after-plan.ts';
-import { followAnswer } from './send-command.ts';
-import { sealSecrets } from './seal-secrets.ts';
 import { deliverToCluster } from '../temporal/deliver-update.ts';
 import { isManaged } from '../temporal/clusters.ts';
 import { requestMetadata, runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { canAsk, colorsFor, writeStory } from '../terminal.ts';
-import { providerOf } from '../../api/provider-name.ts';
+import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { localHome, prepareHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
+import { requestPlan } from './change-after-plan.ts';
+import { followAnswer } from './send-command.ts';
+import { sealSecrets } from './seal-secrets.ts';
 
 const ADMISSION_TIMEOUT_MS = 60_000;
 
@@ -151,7 +151,7 @@ async function carryOut(
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
   // Prints no "unchanged" message if Machines of the cluster are missing, because the printed plan has just reported that.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
-  else if (!drifted) writeStory(`${colorsFor(process.stderr).green('✓')} ${accepted.message}`);
+  else if (!drifted) writeSuccess(`${accepted.message}`);
   await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);
   return accepted;
 }
@@ -213,5 +213,5 @@ async function startSimulatorFor(session: TemporalSession, desired: DesiredClust
   const home = localHome();
   prepareHome(home);
   const { record, started } = await withHomeLock(home, () => ensureSimulator(home, defaultSimulatorSpeed));
-  if (started) writeStory(`${colorsFor(process.stderr).green('✓')} simulator started: ${record.address}, process ${record.pid}`);
+  if (started) writeSuccess(`simulator started: ${record.address}, process ${record.pid}`);
 }

@@ -1,6 +1,5 @@
 import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import http from 'node:http';
 import { join, relative } from 'node:path';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
@@ -10,9 +9,11 @@ import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import { parseDocuments } from '../../api/read/parse-manifest.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
 import { readFiles, TOO_LARGE, type ManifestText } from '../../api/read/yaml-documents.ts';
-import { InvalidManifestError, UsageError } from '../errors.ts';
+import { InvalidManifestError, UsageError, messageOf } from '../errors.ts';
 import { renderProblems } from '../render/problems.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
+import { counted } from '../render/text.ts';
+import http from 'node:http';
 
 /** Paths of manifests: files, folders, URLs, or "-" for standard input. `what`: name of the input in messages. */
 export type ManifestPaths = { readonly paths: readonly string[]; readonly recursive?: true | undefined; readonly what?: string };
@@ -97,7 +98,7 @@ async function readManifest(path: string, what: string): Promise<ManifestText> {
   const [bytes, source] = open(path);
   const decoded = await decodeManifest(bytes, source).catch((cause: unknown) => {
     throw new UsageError({
-      what: `${what} ${source} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `${what} ${source} cannot be read: ${messageOf(cause)}`,
       unchanged: 'nothing was started',
       cause,
     });
@@ -139,7 +140,7 @@ export function nameFiles([first, ...more]: readonly Named[]): string {
 export function explainProblems(files: readonly Named[], problems: readonly ManifestProblem[]): InvalidManifestError {
   writeProblem(renderProblems(problems, colorsFor(process.stderr)));
   return new InvalidManifestError({
-    what: `${nameFiles(files)} ${files.length === 1 ? 'has' : 'have'} ${problems.length} ${problems.length === 1 ? 'error' : 'errors'}`,
+    what: `${nameFiles(files)} ${files.length === 1 ? 'has' : 'have'} ${counted(problems.length, 'error')}`,
     unchanged: 'nothing was started',
     next: ['fix the problems listed above, then run the command again'],
   });

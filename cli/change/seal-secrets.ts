@@ -1,10 +1,8 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { sealText } from '../../api/secrets/sealed-text.ts';
 import { mapSecrets } from '../../api/secrets/map-secrets.ts';
-import { describeInstallation } from '../local/worker.ts';
 import type { TemporalSession } from '../temporal/session.ts';
-
-const INSTALLATION_TIMEOUT_MS = 60_000;
+import { fetchSealingKey } from '../local/worker.ts';
 
 /**
  * Encrypts the secrets of a manifest to the store's public key, so that they do not leave this process as plain text.
@@ -17,6 +15,6 @@ export async function sealSecrets(session: TemporalSession, desired: DesiredClus
     return value;
   });
   if (!found) return desired;
-  const { sealingKey } = await describeInstallation(session, INSTALLATION_TIMEOUT_MS);
+  const sealingKey = await fetchSealingKey(session);
   return mapSecrets(desired, (value) => ('plain' in value ? { sealed: sealText(sealingKey, value.plain, 'manifest') } : value));
 }

@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
@@ -50,5 +49,5 @@ export async function followAnswer(
   if (detach === true || result === 'unchanged' || result === 'changed') return;
   // The code that follows an operation is loaded only when needed, because commands that start no operation should be fast.
   const { runFollowed } = await import('../follow/run-followed.ts');
-  await runFollowed(session, { cluster, operationId, ...defined({ timeoutMs: timeout }) });
+  await runFollowed(session, { cluster, operationId, timeoutMs: timeout });
 }

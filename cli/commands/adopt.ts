@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { AdoptKubeadmFlags } from '../adopt/adopt-kubeadm.ts';
 import { currentCaller } from '../actor.ts';
 import { ClusterUnreadableError, ConflictError } from '../errors.ts';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { reasonFlag, collectArgument } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import { renderNext } from '../render/next.ts';
@@ -10,7 +10,7 @@ import { parseNameOf, requireName } from '../arguments/resources.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeStory } from '../terminal.ts';
+import { writeStory, writeSuccess } from '../terminal.ts';
 
 const ADOPT_TIMEOUT_MS = 120_000;
 
@@ -45,7 +45,7 @@ export function register(command: Command): void {
           return adopt();
         }
       });
-      writeStory(`${colorsFor(process.stderr).green('✓')} cluster ${name} is under management again: ${machines} Machines, none touched`);
+      writeSuccess(`cluster ${name} is under management again: ${machines} Machines, none touched`);
       writeStory(renderNext([`slipway describe cluster ${name}`]));
     });
 }

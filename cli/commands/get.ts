@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { defined } from '../../api/defined.ts';
 import { UsageError } from '../errors.ts';
 import { collectArgument, durationArgument } from '../flags.ts';
 import type { KubeconfigFlags } from '../kubeconfig/get-kubeconfig.ts';
@@ -74,7 +73,7 @@ export function register(command: Command): void {
         format: { output: flags.output, headers: flags.headers },
       };
       if (flags.watch !== true) return (await import('../get/list-views.ts')).listViews(asked);
-      return (await import('../get/watch-views.ts')).watchViews({ ...asked, ...defined({ timeoutMs: flags.timeout }) });
+      return (await import('../get/watch-views.ts')).watchViews(asked, flags.timeout);
     });
 }
 

@@ -14,7 +14,7 @@ import { ensureWorker, type RunningWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
 import { openSession } from '../temporal/session.ts';
 import { isConfigured, resolveTarget } from '../temporal/target.ts';
-import { colorsFor, writeStory } from '../terminal.ts';
+import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { cliVersion } from '../version.ts';
 
 type UpFlags = { readonly port?: string; readonly uiPort?: string; readonly simulator?: boolean; readonly simulatorSpeed?: string };
@@ -106,10 +106,10 @@ function parseSpeed(text: string): string {
 function tellDocker(installation: InstallationDescription): void {
   const { dockerVersion, dockerProblem, dockerEndpoint, kubernetesVersions } = installation;
   const versions = kubernetesVersions.join(', ');
-  const other = otherEngineHere(installation, true);
+  const other = otherEngineHere(installation);
   if (other !== undefined) {
-    writeStory(
-      `${colorsFor(process.stderr).yellow('!')} the worker uses Docker at ${dockerEndpoint}; the docker command: ${other}. To change the worker's: slipway down, slipway up`,
+    writeWarning(
+      `the worker uses Docker at ${dockerEndpoint}; the docker command: ${other}. To change the worker's: slipway down, slipway up`,
     );
   }
   if (dockerVersion !== undefined) {
@@ -117,24 +117,20 @@ function tellDocker(installation: InstallationDescription): void {
       `  Docker ${dockerVersion}${dockerEndpoint === undefined ? '' : ` at ${dockerEndpoint}`}, machine images for ${versions === '' ? 'no version yet: slipway setup' : versions}`,
     );
   } else {
-    writeStory(
-      `${colorsFor(process.stderr).yellow('!')} ${dockerProblem ?? 'Docker does not answer'}\n  Until then only simulated clusters (backend.inMemory) can be made.`,
-    );
+    writeWarning(`${dockerProblem ?? 'Docker does not answer'}\n  Until then only simulated clusters (backend.inMemory) can be made.`);
   }
 }
 
 function tellTakenOver({ replaced, takenOver: { clusters, failed } }: RunningWorker): void {
-  const colors = colorsFor(process.stderr);
   if (replaced !== undefined) writeStory(`  in the place of ${replaced === cliVersion() ? 'an older one' : `one of version ${replaced}`}`);
   if (clusters.length > 0) {
-    writeStory(`${colors.green('✓')} taken over from an older version: ${clusters.map((name) => `cluster ${name}`).join(', ')}`);
+    writeSuccess(`taken over from an older version: ${clusters.map((name) => `cluster ${name}`).join(', ')}`);
   }
-  for (const { workflow, reason } of failed) writeStory(`${colors.yellow('!')} ${workflow} was not taken over: ${reason}`);
+  for (const { workflow, reason } of failed) writeWarning(`${workflow} was not taken over: ${reason}`);
 }
 
-function tell(what: string, process_: { readonly record: ProcessRecord; readonly started: boolean }): void {
-  const { record, started } = process_;
+function tell(what: string, { record, started }: { readonly record: ProcessRecord; readonly started: boolean }): void {
   const colors = colorsFor(process.stderr);
   const state = started ? 'started' : 'runs already';
-  writeStory(`${colors.green('✓')} ${what} ${state}: ${record.address}, process ${record.pid} ${colors.dim(`(log: ${record.log})`)}`);
+  writeSuccess(`${what} ${state}: ${record.address}, process ${record.pid} ${colors.dim(`(log: ${record.log})`)}`);
 }

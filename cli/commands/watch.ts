@@ -17,12 +17,12 @@ export function register(command: Command): void {
     .option('--timeout <duration>', 'stop following after this long ("90s", "10m")', durationArgument)
     .action(async (args: readonly string[], flags: { readonly timeout?: number }) => {
       const { kind, name } = parseNameOrResource(args, ['cluster', 'operation']);
-      const timeout = flags.timeout === undefined ? {} : { timeoutMs: flags.timeout };
       await withTemporal(async (session) => {
-        if (kind === 'operation') return runFollowed(session, { cluster: clusterOfOperation(name), operationId: name, ...timeout });
+        if (kind === 'operation')
+          return runFollowed(session, { cluster: clusterOfOperation(name), operationId: name, timeoutMs: flags.timeout });
         const operation = currentOperation(await fetchCluster(session, name));
         if (operation === undefined) return writeStory(`cluster ${name} has had no operation yet`);
-        return runFollowed(session, { cluster: name, operationId: operation.id, ...timeout });
+        return runFollowed(session, { cluster: name, operationId: operation.id, timeoutMs: flags.timeout });
       });
     });
 }

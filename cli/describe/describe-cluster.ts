@@ -1,23 +1,23 @@
-import { observeBackups } from '../backup/observe-backups.ts';
 import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
 import { nextForLost } from '../../domain/status/lost-next.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { operationsToTell } from '../../domain/state/operations-of.ts';
+import { observeBackups } from '../backup/observe-backups.ts';
 import { renderOperationTree } from '../follow/operation-tree.ts';
 import { fetchProgress, focusProgress, type Progress } from '../follow/progress.ts';
-import { observeCarriers } from './observe-carriers.ts';
-import { observeCluster } from './observe-cluster.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderNext } from '../render/next.ts';
 import { describeNotices } from '../render/notices.ts';
-import { paintLines } from '../render/text.ts';
+import { paintLines, indent } from '../render/text.ts';
 import { renderWaits } from '../render/waits.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, type Colors } from '../terminal.ts';
 import { viewDescription } from '../views/description-view.ts';
+import { observeCarriers } from './observe-carriers.ts';
+import { observeCluster } from './observe-cluster.ts';
 import { allWaits } from './waiting-next.ts';
 
 /** Prints a cluster with its current observed state and running operations. */
@@ -29,20 +29,15 @@ export async function describeCluster(asked: {
   readonly grouping: boolean;
 }): Promise<void> {
   const { name, output, showConditions, grouping } = asked;
-  const { progress, observation, backups, carriers } = await withTemporal(async (session) => {
-    const seen = await fetchProgress(session, name);
-    const [observed, condition, own] = await Promise.all([
-      observeCluster(session, seen.state),
-      observeBackups(session, seen.state.identity),
-      observeCarriers(session, seen.state),
-    ]);
-    return {
-      progress: { ...seen, infrastructure: observed.machines, backups: condition },
-      observation: observed,
-      backups: condition,
-      carriers: own,
-    };
+  const [seen, observation, backups, carriers] = await withTemporal(async (session) => {
+    const fetched = await fetchProgress(session, name);
+    const { state } = fetched;
+    return [
+      fetched,
+      ...(await Promise.all([observeCluster(session, state), observeBackups(session, state.identity), observeCarriers(session, state)])),
+    ] as const;
   });
+  const progress = { ...seen, infrastructure: observation.machines, backups };
   const all = clusterConditions(progress.state, observation);
   const conditions = { ...all, conditions: [...all.conditions, ...carriers] };
   if (output === 'json' || output === 'yaml') {
@@ -81,12 +76,7 @@ function describeOperation(progress: Progress, colors: Colors): readonly string[
   if (operation.evidence !== undefined) {
     const { at: where, error, attempts, message } = operation.evidence;
     lines.push('', `${colors.red('Stopped')} at ${where}: ${error}${attempts === 1 ? '' : ` after ${attempts} attempts`}`);
-    lines.push(
-      ...message
-        .trimEnd()
-        .split('\n')
-        .map((line) => `    ${line}`),
-    );
+    lines.push(indent(message, 4));
   }
   return lines;
 }

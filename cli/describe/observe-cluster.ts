@@ -1,7 +1,8 @@
+import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { unknownObservation, type ClusterObservation } from '../../domain/state/observation.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { CliError } from '../errors.ts';
+import { CliError, onlyFor } from '../errors.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
@@ -13,16 +14,16 @@ const OBSERVE_TIMEOUT_MS = 20_000;
  */
 export async function observeCluster(session: TemporalSession, { identity, allocation }: ClusterState): Promise<ClusterObservation> {
   if (allocation === undefined) return unknownObservation('nothing has been allocated yet', Date.now());
-  const input = { cluster: { identity, allocation } };
-  try {
-    return await runWorkflow(session, {
-      type: 'observeCluster',
-      idPrefix: `${clusterWorkflowId(identity.name)}/observe`,
-      input,
-      timeoutMs: OBSERVE_TIMEOUT_MS,
-    });
-  } catch (error) {
-    if (error instanceof CliError) return unknownObservation(error.facts.what, Date.now());
-    throw error;
-  }
+  return fetchObservation(session, { identity, allocation }).catch(
+    onlyFor(CliError, ({ message }) => unknownObservation(message, Date.now())),
+  );
+}
+
+export async function fetchObservation(
+  session: TemporalSession,
+  cluster: ClusterAccessReference,
+  timeoutMs = OBSERVE_TIMEOUT_MS,
+): Promise<ClusterObservation> {
+  const idPrefix = `${clusterWorkflowId(cluster.identity.name)}/observe`;
+  return runWorkflow(session, { type: 'observeCluster', idPrefix, input: { cluster }, timeoutMs });
 }

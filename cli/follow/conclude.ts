@@ -5,8 +5,8 @@ import { nextForWaiting } from '../describe/waiting-next.ts';
 import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../errors.ts';
 import { formatDuration } from '../render/age.ts';
 import { renderTimings } from '../render/timings.ts';
-import { colorsFor, writeStory } from '../terminal.ts';
-import type { Followed } from './follow-operation.ts';
+import { writeStory, writeSuccess } from '../terminal.ts';
+import type { Followed, Closed } from './follow-operation.ts';
 import type { Progress } from './progress.ts';
 
 type Subject = { readonly cluster: string; readonly operationId: string };
@@ -45,7 +45,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
         what: `${operation.id} is Blocked`,
         where,
         unchanged: 'finished steps stay; no new step is started',
-        ...(evidence === undefined ? {} : { evidence: evidence.message }),
+        evidence: evidence?.message,
         next: [
           `slipway describe cluster ${cluster}`,
           ...waysOutOf(progress.state, operation),
@@ -56,7 +56,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
       throw new OperationFailedError({
         what: `${operation.id} failed, and --on-failure=retain keeps everything that it created`,
         where,
-        ...(evidence === undefined ? {} : { evidence: evidence.message }),
+        evidence: evidence?.message,
         next: [`slipway describe cluster ${cluster}`, `slipway delete cluster ${cluster}`],
       });
     case 'Cancelled':
@@ -76,7 +76,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
     case 'Cancelling':
     case 'Undoing':
     case 'Succeeded':
-      succeed(`${operation.id} succeeded in ${formatDuration((operation.endedAt ?? progress.at) - operation.startedAt)}`);
+      writeSuccess(`${operation.id} succeeded in ${formatDuration((operation.endedAt ?? progress.at) - operation.startedAt)}`);
   }
 }
 
@@ -86,7 +86,7 @@ function removalAfter(operation: Operation, { state }: Progress): Operation | un
   return operation.phase === 'Superseded' && newest?.verb === 'delete' ? newest : undefined;
 }
 
-function concludeClosed(followed: Extract<Followed, { kind: 'closed' }>, { cluster, operationId }: Subject): void {
+function concludeClosed(followed: Closed, { cluster, operationId }: Subject): void {
   const { last } = followed;
   const operation = last?.state.operations.find(({ id }) => id === operationId);
   if (operation !== undefined && last !== undefined) tellTimings(operation, last);
@@ -95,7 +95,7 @@ function concludeClosed(followed: Extract<Followed, { kind: 'closed' }>, { clust
       if (operation !== undefined && operation.verb !== 'delete') {
         throw new OperationCancelledError({ what: `cluster ${cluster} was deleted while ${operationId} was under way` });
       }
-      succeed(`cluster ${cluster} is deleted: no machine, network, volume or secret of it is left`);
+      writeSuccess(`cluster ${cluster} is deleted: no machine, network, volume or secret of it is left`);
       return;
     case 'undone':
       throw undone(operationId, operation?.evidence?.message);
@@ -120,8 +120,4 @@ function undone(operationId: string, evidence: string | undefined): OperationFai
     evidence,
     next: ['fix the cause, then apply again; --on-failure=block keeps the cluster for inspection'],
   });
-}
-
-function succeed(text: string): void {
-  writeStory(`${colorsFor(process.stderr).green('✓')} ${text}`);
 }

@@ -47,11 +47,9 @@ function describeStepChanges(before: Look | undefined, after: Look): readonly st
     if (!known.has(`${name}@${startedAt}`)) lines.push(`${label}: ${name}`);
   }
   const givenUp = new Set(before === undefined ? [] : describeGaveUp(phasesOf(before)));
-  lines.push(
-    ...describeGaveUp(phasesOf(after))
-      .filter((line) => !givenUp.has(line))
-      .map((line) => `${label}: ${line}`),
-  );
+  for (const line of describeGaveUp(phasesOf(after))) {
+    if (!givenUp.has(line)) lines.push(`${label}: ${line}`);
+  }
   const told = new Set(describeAttempts(before?.progress));
   for (const attempt of describeAttempts(after.progress)) {
     if (!told.has(attempt)) lines.push(`${label}: ${attempt}`);

@@ -8,12 +8,12 @@ import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.
 import { planSteps } from '../../domain/plan/plan-steps.ts';
 import { isOpen, type Operation, type OperationPhase } from '../../domain/state/operation.ts';
 import type { Step } from '../../domain/state/step.ts';
+import { describeDown, machinesDown, type Down } from '../../domain/status/machines-down.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { countEqualRows, type CountedRow } from '../render/equal-rows.ts';
 import { stepLabel } from '../render/step-label.ts';
 import { firstLine, segment, type Line, type Style } from '../render/text.ts';
 import { renderTree, type TreeNode } from '../render/tree.ts';
-import { describeDown, machinesDown, type Down } from '../../domain/status/machines-down.ts';
 import { describeStepWork } from './activity-text.ts';
 import type { Progress } from './progress.ts';
 import { shownSteps } from './shown-steps.ts';
@@ -53,7 +53,7 @@ function pausedText(state: ClusterState, operation: Operation): string {
   return pauseThatHolds(state, operation) === undefined ? ` (goes through although ${by})` : ` (${by})`;
 }
 
-export function phaseStyle(phase: OperationPhase): Style {
+function phaseStyle(phase: OperationPhase): Style {
   if (phase === 'Succeeded') return 'green';
   if (phase === 'Blocked' || phase === 'Failed') return 'red';
   return phase === 'Running' ? 'cyan' : 'yellow';
@@ -127,7 +127,7 @@ function failureRows({ state, at }: Progress): readonly TreeNode[] {
 }
 
 function stepRow(step: Step, progress: Progress): TreeNode {
-  return row(rowState(step), { name: stepLabel(step), took: formatTook(step, progress.at), text: stepText(step, progress) });
+  return row(rowStates[step.state], { name: stepLabel(step), took: formatTook(step, progress.at), text: stepText(step, progress) });
 }
 
 type MachineFacts = {
@@ -143,7 +143,7 @@ function machineRow(machine: Machine, { progress, waits, steps }: MachineFacts, 
   const { name, phase } = machine;
   const step = steps.get(name);
   if (step !== undefined) {
-    return machineRowOf(rowState(step), { name, took: formatTook(step, at), text: `${phase}: ${stepText(step, progress)}` });
+    return machineRowOf(rowStates[step.state], { name, took: formatTook(step, at), text: `${phase}: ${stepText(step, progress)}` });
   }
   if (down !== undefined) {
     return machineRowOf('blocked', { name, took: down.since === undefined ? '' : formatAge(at - down.since), text: describeDown(down) });
@@ -170,32 +170,18 @@ function row(state: RowState, facts: RowFacts): TreeNode {
   return { cells: [segment(`${glyph} ${facts.name}`, style), segment(facts.took), segment(facts.text, textStyle)], children: [] };
 }
 
-function rowState(step: Step): RowState {
-  switch (step.state) {
-    case 'Running':
-      return 'running';
-    case 'Done':
-      return 'done';
-    case 'Blocked':
-      return 'blocked';
-    case 'Cancelled':
-      return 'cancelled';
-  }
-}
+const rowStates: Readonly<Record<Step['state'], RowState>> = {
+  Running: 'running',
+  Done: 'done',
+  Blocked: 'blocked',
+  Cancelled: 'cancelled',
+};
 
 function stepText(step: Step, progress: Progress): string {
-  switch (step.state) {
-    case 'Running':
-      return describeStepWork(step, progress.steps[step.id]);
-    case 'Blocked': {
-      const evidence = currentOperation(progress.state, progress.operation)?.evidence;
-      return evidence?.at.startsWith(step.id) === true ? firstLine(evidence.message) : 'Blocked';
-    }
-    case 'Done':
-      return 'done';
-    case 'Cancelled':
-      return 'cancelled';
-  }
+  if (step.state === 'Running') return describeStepWork(step, progress.steps[step.id]);
+  if (step.state !== 'Blocked') return rowStates[step.state];
+  const evidence = currentOperation(progress.state, progress.operation)?.evidence;
+  return evidence?.at.startsWith(step.id) === true ? firstLine(evidence.message) : 'Blocked';
 }
 
 function formatTook(step: Step, now: number): string {

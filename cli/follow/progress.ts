@@ -3,13 +3,13 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
 import type { ClusterObservation } from '../../domain/state/observation.ts';
-import type { PhaseRecord, Step, StepView } from '../../domain/state/step.ts';
+import type { PhaseRecord, Step } from '../../domain/state/step.ts';
 import { clusterWorkflowId, stepQuery } from '../../workflows/contracts/messages.ts';
+import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
+import { hostTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 import { hasWorker } from '../temporal/run-workflow.ts';
-import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
-import { hostTaskQueue } from '../../workflows/contracts/contracts.ts';
 
 const STEP_CALL_MS = 3_000;
 /**
@@ -71,12 +71,10 @@ export async function fetchProgress(session: TemporalSession, name: string, befo
   const state = await fetchCluster(session, name);
   const running = state.steps.filter((step) => step.state === 'Running');
   // Fetches the cluster workflow's pending activities once for all steps that run in it. Other steps have workflows of their own.
-  const pending = running.some(isOfCluster)
-    ? orElse(fetchActivities(session, clusterWorkflowId(name)), undefined)
-    : Promise.resolve(undefined);
+  const pending = running.some(isOfCluster) ? fetchActivities(session, clusterWorkflowId(name)).catch(() => undefined) : undefined;
   const host = servingHost(state);
   const isAsked = before === undefined || before.awayHost !== undefined || Math.floor(Date.now() / HOST_REST_MS) > before.at / HOST_REST_MS;
-  const isServed = host !== anyHost && isAsked ? orElse(hasWorker(session, undefined, hostTaskQueue(host)), true) : true;
+  const isServed = host !== anyHost && isAsked ? hasWorker(session, undefined, hostTaskQueue(host)).catch(() => true) : true;
   const answers = await Promise.all(
     running.map(async (step) => {
       const earlier = before?.steps[step.id];
@@ -121,24 +119,12 @@ async function fetchStep(session: TemporalSession, step: Step, before: StepProgr
   // Queries only an open run: until the step's child workflow starts, a closed run of an earlier cluster with the same name could
   // answer.
   const handle = session.openClient.getHandle(step.id);
-  const [view, activities] = await Promise.all([
-    orElse(
-      withDeadline<Pick<StepView, 'phases' | 'attempts'>>(session, () => handle.query(stepQuery), STEP_CALL_MS),
-      before ?? step,
-    ),
-    orElse(fetchActivities(session, step.id), before?.activities ?? []),
+  // These requests fail before the step's workflow has started. The next poll asks again.
+  const [{ phases, attempts }, activities] = await Promise.all([
+    withDeadline(session, () => handle.query(stepQuery), STEP_CALL_MS).catch(() => before ?? step),
+    fetchActivities(session, step.id).catch(() => before?.activities ?? []),
   ]);
-  const { phases, attempts } = view;
   return { phases, activities, askedAt: Date.now(), ...defined({ attempts }) };
-}
-
-/** Returns `fallback` if a request for a step's progress fails, as it does before its workflow starts. The next poll asks again. */
-async function orElse<T>(answer: Promise<T>, fallback: T): Promise<T> {
-  try {
-    return await answer;
-  } catch {
-    return fallback;
-  }
 }
 
 async function fetchActivities(session: TemporalSession, workflowId: string): Promise<readonly PendingActivity[]> {
@@ -146,11 +132,7 @@ async function fetchActivities(session: TemporalSession, workflowId: string): Pr
   const converter = session.client.options.loadedDataConverter;
   return Promise.all(
     (description.raw.pendingActivities ?? []).map(async (activity): Promise<PendingActivity> => {
-      const payloads = activity.heartbeatDetails?.payloads;
-      const details: unknown =
-        payloads === undefined || payloads === null
-          ? undefined
-          : await orElse(decodeFromPayloadsAtIndex(converter, 0, payloads), undefined);
+      const details: unknown = await decodeFromPayloadsAtIndex(converter, 0, activity.heartbeatDetails?.payloads).catch(() => undefined);
       const message = activity.lastFailure?.message;
       return {
         id: activity.activityId ?? '',

@@ -1,10 +1,10 @@
-import { NotFoundError } from '../errors.ts';
-import { uncountable, type ResourceKind } from '../arguments/resources.ts';
-import { clusterOfOperation, fetchCluster, listClusters } from '../temporal/clusters.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
+import { NotFoundError, onlyFor } from '../errors.ts';
+import { type ResourceKind, pluralOf } from '../arguments/resources.ts';
+import { clusterOfOperation, fetchCluster, listClusters } from '../temporal/clusters.ts';
+import type { TemporalSession } from '../temporal/session.ts';
 
 export type View = ClusterView | MachineView | OperationView | RemediationView | BreakfixView;
 
@@ -54,38 +54,21 @@ async function fetchSummaries(session: TemporalSession, { kind, names, cluster }
     return new Map((await listClusters(session)).map((summary) => [summary.cluster.name, summary]));
   }
   const clusters = [...new Set(names.map((name) => clusterOf(kind, name)))];
-  return new Map(
-    await Promise.all(
-      clusters.map(async (name) => [name, await fetchCluster(session, name).then(summarizeCluster).catch(unlessNotFound)] as const),
-    ),
-  );
+  const fetchSummary = (name: string) =>
+    fetchCluster(session, name).then(
+      summarizeCluster,
+      onlyFor(NotFoundError, (error) => error),
+    );
+  return new Map(await Promise.all(clusters.map(async (name) => [name, await fetchSummary(name)] as const)));
 }
 
 function clusterOf(kind: ViewQuestion['kind'], name: string): string {
   return kind === 'operation' ? clusterOfOperation(name) : name;
 }
 
-function unlessNotFound(error: unknown): NotFoundError {
-  if (error instanceof NotFoundError) return error;
-  throw error;
-}
-
-function viewsOf(
-  kind: ViewQuestion['kind'],
-  { cluster, machines, operations, remediations = [], breakfix = [] }: ClusterSummary,
-): readonly View[] {
-  switch (kind) {
-    case 'cluster':
-      return [cluster];
-    case 'machine':
-      return machines;
-    case 'operation':
-      return operations;
-    case 'remediation':
-      return remediations;
-    case 'breakfix':
-      return breakfix;
-  }
+function viewsOf(kind: ViewQuestion['kind'], summary: ClusterSummary): readonly View[] {
+  const { cluster, machines, operations, remediations = [], breakfix = [] } = summary;
+  return { cluster: [cluster], machine: machines, operation: operations, remediation: remediations, breakfix }[kind];
 }
 
 export function nameOfView(view: View): string {
@@ -102,10 +85,7 @@ function pick(views: readonly View[], { question, answers }: { readonly question
     const answer = ofMachines.includes(kind) ? undefined : answers.get(clusterOf(kind, name));
     return answer instanceof NotFoundError
       ? answer
-      : new NotFoundError({
-          what: `there is no ${kind} "${name}"`,
-          next: [`slipway get ${uncountable.includes(kind) ? kind : `${kind}s`}`],
-        });
+      : new NotFoundError({ what: `there is no ${kind} "${name}"`, next: [`slipway get ${pluralOf(kind)}`] });
   });
   return {
     views: found.filter((each) => !(each instanceof NotFoundError)),

@@ -1,10 +1,10 @@
 import { renderClusters, renderMachines, renderOperations, type ListingOptions } from '../render/listings.ts';
 import { renderBreakfix, renderRemediations } from '../render/remediations.ts';
-import { uncountable } from '../arguments/resources.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { NotFoundError } from '../errors.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { pluralOf } from '../arguments/resources.ts';
 import { findPresentViews, nameOfView, type View, type ViewQuestion } from './find-views.ts';
 
 export type ViewFormat = { readonly output: OutputFormat; readonly headers: boolean };
@@ -20,8 +20,6 @@ export async function listViews(asked: ViewQuestion & { readonly format: ViewFor
 }
 
 function joinMissing(missing: readonly NotFoundError[]): NotFoundError {
-  const [first, ...more] = missing;
-  if (first !== undefined && more.length === 0) return first;
   const all = (pick: (error: NotFoundError) => readonly string[]): readonly string[] => [...new Set(missing.flatMap(pick))];
   return new NotFoundError({ what: all(({ facts }) => [facts.what]).join('; '), next: all(({ facts }) => facts.next ?? []) });
 }
@@ -40,7 +38,7 @@ async function printViews(views: readonly View[], asked: ViewQuestion & { readon
 }
 
 export function nothingFound({ kind, cluster }: Pick<ViewQuestion, 'kind' | 'cluster'>): string {
-  return `no ${uncountable.includes(kind) ? `machine in ${kind}` : `${kind}s`} found${cluster === undefined ? '' : ` in cluster ${cluster}`}`;
+  return `no ${kind === 'breakfix' ? 'machine in breakfix' : pluralOf(kind)} found${cluster === undefined ? '' : ` in cluster ${cluster}`}`;
 }
 
 /** Returns a header and one line for each object. All objects must be of one kind. */

@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { NotFoundError } from '../errors.ts';
-import { fetchProgress, type Progress } from '../follow/progress.ts';
+import { NotFoundError, onlyFor } from '../errors.ts';
+import { fetchProgress } from '../follow/progress.ts';
 import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { allWaits } from '../describe/waiting-next.ts';
@@ -24,12 +24,11 @@ export type HistoryQuestion = {
 export async function fetchHistory(session: TemporalSession, question: HistoryQuestion): Promise<ClusterHistory> {
   const { name, operation } = question;
   // Fetches the running steps before the journal, so that a step that ends in between is found in the journal and not lost.
-  const live = await fetchLive(session, name);
+  const live = await fetchProgress(session, name).catch(onlyFor(NotFoundError, () => undefined));
   const { journal, uid, clusters, earlier } = await fetchJournal(session, question);
-  const own: { readonly live?: Progress } = live?.state.identity.uid === uid ? { live } : {};
-  const items = assembleHistory({ name, journal, ...own, ...defined({ operation }) });
-  const waits = own.live === undefined ? {} : { waits: allWaits(own.live) };
-  return { name, uid, clusters, items, earlier, at: live?.at ?? Date.now(), ...waits };
+  const own = live?.state.identity.uid === uid ? live : undefined;
+  const items = assembleHistory({ name, journal, ...defined({ live: own, operation }) });
+  return { name, uid, clusters, items, earlier, at: live?.at ?? Date.now(), ...defined({ waits: own && allWaits(own) }) };
 }
 
 type Journal = Pick<ClusterHistory, 'uid' | 'clusters' | 'earlier'> & { readonly journal: readonly JournalEntry[] };
@@ -51,15 +50,5 @@ async function fetchJournal(session: TemporalSession, question: HistoryQuestion)
     journal = [...page.entries, ...journal];
     if (from === 0 || journal.length >= limit) return { journal, uid, clusters, earlier: from };
     input = { ...asked, uid, limit: limit - journal.length, before: from };
-  }
-}
-
-/** Returns a cluster's current progress; undefined if its workflow has ended. */
-async function fetchLive(session: TemporalSession, name: string): Promise<Progress | undefined> {
-  try {
-    return await fetchProgress(session, name);
-  } catch (error) {
-    if (error instanceof NotFoundError) return undefined;
-    throw error;
   }
 }

@@ -10,6 +10,7 @@ import { renderNext } from '../render/next.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
+import { counted } from '../render/text.ts';
 import { askInventory } from './ask-inventory.ts';
 import { parseHost } from './host-argument.ts';
 
@@ -76,7 +77,7 @@ export function renderChecks(entries: readonly HostEntry[], colors: Colors, now:
       const { name, findings = [], quarantined } = host;
       const failures = findings.filter(({ severity }) => severity === 'failure').length;
       const counts = [
-        ...(failures === 0 ? [] : [`${failures} ${failures === 1 ? 'failure' : 'failures'}`]),
+        ...(failures === 0 ? [] : [`${counted(failures, 'failure')}`]),
         ...(findings.length === failures
           ? []
           : [`${findings.length - failures} ${findings.length - failures === 1 ? 'warning' : 'warnings'}`]),

@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import { checkPrivateKey, normalizePrivateKey } from '../../api/validation/ssh-private-keys.ts';
 import { shellWord } from '../render/shell-word.ts';
+import { messageOf } from '../errors.ts';
 
 export type PrivateKey =
   | { readonly key: string; /** Warning about file permissions, as ssh prints it. */ readonly warning?: string }
@@ -25,7 +26,7 @@ export async function readPrivateKey(written: string): Promise<PrivateKey> {
     };
   } catch (error) {
     return {
-      problem: `${path} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+      problem: `${path} cannot be read: ${messageOf(error)}`,
       next: 'name the file of the private key, such as ~/.ssh/id_ed25519',
     };
   }

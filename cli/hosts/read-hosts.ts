@@ -9,6 +9,7 @@ import { InvalidManifestError } from '../errors.ts';
 import { explainProblems } from '../change/manifest-input.ts';
 import { renderProblems } from '../render/problems.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
+import { counted } from '../render/text.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
 
 /** A host with the content of its private key file. `place`: where the host is described, for messages. */
@@ -113,7 +114,7 @@ export function writePlaced(problems: readonly PlacedProblem[]): void {
 function explainPlaced(source: string, problems: readonly PlacedProblem[]): InvalidManifestError {
   writePlaced(problems);
   return new InvalidManifestError({
-    what: `${source} has ${problems.length} ${problems.length === 1 ? 'error' : 'errors'}`,
+    what: `${source} has ${counted(problems.length, 'error')}`,
     unchanged: 'no host was added',
     next: ['fix the problems listed above, then run the command again'],
   });

@@ -1,8 +1,6 @@
 import { sealText } from '../../api/secrets/sealed-text.ts';
-import { describeInstallation } from '../local/worker.ts';
 import type { TemporalSession } from '../temporal/session.ts';
-
-const timeoutMs = 60_000;
+import { fetchSealingKey } from '../local/worker.ts';
 
 /** Encrypts private keys or pools so that only this installation's worker can read them. */
 export async function sealForInventory(
@@ -10,6 +8,6 @@ export async function sealForInventory(
   texts: readonly string[],
   purpose: 'host-key' | 'host-pool' = 'host-key',
 ): Promise<readonly string[]> {
-  const { sealingKey } = await describeInstallation(session, timeoutMs);
+  const sealingKey = await fetchSealingKey(session);
   return texts.map((text) => sealText(sealingKey, text, purpose));
 }

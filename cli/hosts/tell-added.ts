@@ -3,7 +3,8 @@ import { isQuarantined } from '../../domain/hosts/host-state.ts';
 import { renderFindings } from '../render/findings.ts';
 import { describeHostAddress } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
-import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
+import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
+import { counted } from '../render/text.ts';
 
 /**
  * Prints a line about a host that was added or changed. With `whole`, also prints all findings of the host's check.
@@ -17,8 +18,8 @@ export function tellAdded(
   const { name, findings = [] } = host;
   const done = `host ${name} (${describeHostAddress(host)}) is ${updated ? 'changed' : 'added'}`;
   if (!isQuarantined(host)) {
-    writeStory(
-      `${colors.green('✓')} ${done}${whole || findings.length === 0 ? '' : `; ${findings.length} ${findings.length === 1 ? 'warning' : 'warnings'}: slipway host describe ${name}`}`,
+    writeSuccess(
+      `${done}${whole || findings.length === 0 ? '' : `; ${counted(findings.length, 'warning')}: slipway host describe ${name}`}`,
     );
     if (whole && findings.length > 0) writeStory(renderFindings(findings, colors));
     return true;

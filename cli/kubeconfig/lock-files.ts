@@ -1,8 +1,7 @@
 import { closeSync, mkdirSync, openSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ConflictError, UsageError } from '../errors.ts';
-import { errnoOf } from '../local/errno.ts';
+import { ConflictError, UsageError, errnoOf, messageOf } from '../errors.ts';
 import { formatAge } from '../render/age.ts';
 
 const WAIT_MS = 3_000;
@@ -63,7 +62,7 @@ function create(lock: string): boolean {
 
 function cannotCreate(path: string, cause: unknown): UsageError {
   return new UsageError({
-    what: `${path} cannot be created: ${cause instanceof Error ? cause.message : String(cause)}`,
+    what: `${path} cannot be created: ${messageOf(cause)}`,
     unchanged: 'no kubeconfig was changed',
     cause,
   });

@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { UsageError } from '../errors.ts';
+import { UsageError, messageOf } from '../errors.ts';
 
 /**
  * Writes a file that only the user can read. Replaces an existing file only after the new text is completely on disk.
@@ -29,7 +29,7 @@ export function writePrivateFile(path: string, content: string | Uint8Array): vo
   } catch (cause) {
     rmSync(temporary, { force: true });
     throw new UsageError({
-      what: `${path} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `${path} cannot be written: ${messageOf(cause)}`,
       unchanged: 'the file is unchanged',
       cause,
     });

@@ -1,19 +1,18 @@
-import { closeSync, fstatSync, openSync, readSync, statfsSync, statSync } from 'node:fs';
+import { statfsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
-import { defined } from '../../api/defined.ts';
 import { localHome, type LocalHome } from './home.ts';
 import { readRecord } from './process-record.ts';
+import { lastLogLines } from './read-files.ts';
 
 /** Free bytes below which a disk counts as full, because Temporal's database could not write its next entry. */
 const LEAST_BYTES = 512 * 1024;
-const TAIL_BYTES = 16 * 1024;
 
 export type FullDisk = {
   readonly folder: string;
   /** Mount point of the full disk. */
   readonly disk: string;
   /** Last message about the full disk in Temporal's log. */
-  readonly evidence?: string;
+  readonly evidence: string | undefined;
 };
 
 /**
@@ -29,8 +28,10 @@ export function findFullDiskOfServer(): FullDisk | undefined {
 export function findFullDisk(home: LocalHome, others: readonly string[] = []): FullDisk | undefined {
   const folder = [home.root, ...(isAbsolute(home.store) ? [home.store] : []), ...others].find(hasNoRoom);
   if (folder === undefined) return undefined;
-  const evidence = lastComplaint(join(home.logs, 'temporal.log'));
-  return { folder, disk: mountPoint(folder), ...defined({ evidence }) };
+  const complaints = lastLogLines(join(home.logs, 'temporal.log')).match(
+    /database or disk is full[^"]*|no space left on device|disk quota exceeded/gi,
+  );
+  return { folder, disk: mountPoint(folder), evidence: complaints === null ? undefined : `Temporal's log: ${complaints.at(-1)}` };
 }
 
 function hasNoRoom(folder: string): boolean {
@@ -53,24 +54,4 @@ function mountPoint(folder: string): string {
   const here = nearestExisting(folder);
   const above = dirname(here);
   return above === here || statSync(above).dev !== statSync(here).dev ? here : mountPoint(above);
-}
-
-function lastComplaint(log: string): string | undefined {
-  try {
-    const file = openSync(log, 'r');
-    try {
-      const { size } = fstatSync(file);
-      const tail = Buffer.alloc(Math.min(size, TAIL_BYTES));
-      readSync(file, tail, 0, tail.length, size - tail.length);
-      const text = tail
-        .toString('utf8')
-        .match(/database or disk is full[^"]*|no space left on device|disk quota exceeded/gi)
-        ?.at(-1);
-      return text === undefined ? undefined : `Temporal's log: ${text}`;
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return undefined;
-  }
 }

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseStoreAddress, StoreAddressError, type StoreAddress } from '../../api/store-address.ts';
 import { readVariable } from '../../node-image/environment.mjs';
 import { slipwayHome } from '../../node-image/tool-paths.mjs';
-import { SetupError, UsageError } from '../errors.ts';
+import { SetupError, UsageError, messageOf } from '../errors.ts';
 
 /** Folders in which the local Temporal server and worker keep records, logs and data. */
 export type LocalHome = {
@@ -43,7 +43,7 @@ export function prepareHome(home: LocalHome): void {
     accessSync(home.run, constants.W_OK);
   } catch (cause) {
     throw new SetupError({
-      what: `${home.root} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `${home.root} cannot be written: ${messageOf(cause)}`,
       unchanged: 'nothing was started or stopped',
       next: ['make it writable, or set SLIPWAY_HOME to another folder'],
       cause,

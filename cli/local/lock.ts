@@ -1,10 +1,10 @@
-import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ConflictError } from '../errors.ts';
-import { errnoOf } from './errno.ts';
+import { ConflictError, errnoOf } from '../errors.ts';
 import type { LocalHome } from './home.ts';
 import { processIdentity } from './process-identity.ts';
+import { readJsonFields } from './read-files.ts';
 
 const WAIT_MS = 120_000;
 
@@ -72,12 +72,6 @@ function removeStale(path: string): void {
 }
 
 function readHolder(path: string): { readonly pid: number; readonly identity: string } | undefined {
-  try {
-    const holder: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    if (typeof holder !== 'object' || holder === null || !('pid' in holder) || !('identity' in holder)) return undefined;
-    const { pid, identity } = holder;
-    return typeof pid === 'number' && typeof identity === 'string' ? { pid, identity } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { pid, identity } = readJsonFields(path);
+  return typeof pid === 'number' && typeof identity === 'string' ? { pid, identity } : undefined;
 }

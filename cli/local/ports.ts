@@ -1,9 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { SetupError, UsageError } from '../errors.ts';
 import type { LocalHome } from './home.ts';
 import { findPortHolder, type PortHolder } from './port-holder.ts';
+import { readJsonFields } from './read-files.ts';
 
 type ServerPorts = { readonly port: number; readonly uiPort: number };
 
@@ -68,14 +69,8 @@ export function rememberPorts(home: LocalHome, ports: ServerPorts): void {
 }
 
 export function rememberedPorts(home: LocalHome): ServerPorts | undefined {
-  try {
-    const ports: unknown = JSON.parse(readFileSync(portsFile(home), 'utf8'));
-    if (typeof ports !== 'object' || ports === null || !('port' in ports) || !('uiPort' in ports)) return undefined;
-    const { port, uiPort } = ports;
-    return typeof port === 'number' && typeof uiPort === 'number' ? { port, uiPort } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { port, uiPort } = readJsonFields(portsFile(home));
+  return typeof port === 'number' && typeof uiPort === 'number' ? { port, uiPort } : undefined;
 }
 
 function portsFile(home: LocalHome): string {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { msToTs } from '@temporalio/common/time';
-import { SetupError, NeedsAdministratorError } from '../errors.ts';
+import { messageOf, NeedsAdministratorError, SetupError } from '../errors.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 import { searchAttributes } from './temporal-server.ts';
 
@@ -64,7 +64,7 @@ async function ensureSearchAttributes(session: TemporalSession): Promise<void> {
   } catch (cause) {
     const flags = Object.entries(searchAttributes).map(([name, type]) => `--name ${name} --type ${type}`);
     throw new NeedsAdministratorError({
-      what: `the search attributes that Slipway writes cannot be registered: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `the search attributes that Slipway writes cannot be registered: ${messageOf(cause)}`,
       where: `${session.target.address}, namespace ${namespace}`,
       unchanged: 'no worker was started',
       next: [

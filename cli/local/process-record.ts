@@ -1,7 +1,8 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LocalHome } from './home.ts';
 import { processIdentity } from './process-identity.ts';
+import { readJsonFields } from './read-files.ts';
 
 export type LocalProcessName = 'temporal' | 'worker' | 'simulator';
 
@@ -37,12 +38,8 @@ function recordPath(home: LocalHome, name: LocalProcessName): string {
 
 /** Returns the record of a process that `slipway up` started, even if the process has ended; undefined if there is no valid record. */
 export function readRecord(home: LocalHome, name: LocalProcessName): ProcessRecord | undefined {
-  try {
-    const parsed: unknown = JSON.parse(readFileSync(recordPath(home, name), 'utf8'));
-    return isRecord(parsed) && parsed.name === name ? parsed : undefined;
-  } catch {
-    return undefined;
-  }
+  const fields = readJsonFields(recordPath(home, name));
+  return isRecord(fields) && fields.name === name ? fields : undefined;
 }
 
 export function writeRecord(home: LocalHome, record: ProcessRecord): void {
@@ -67,9 +64,7 @@ export function runningRecord(home: LocalHome, name: LocalProcessName): ProcessR
   return record !== undefined && isRunning(record) ? record : undefined;
 }
 
-function isRecord(value: unknown): value is ProcessRecord {
-  if (typeof value !== 'object' || value === null) return false;
-  const record: Partial<Record<keyof ProcessRecord, unknown>> = value;
+function isRecord(record: Partial<Record<keyof ProcessRecord, unknown>>): record is ProcessRecord {
   return (
     typeof record.pid === 'number' &&
     Number.isSafeInteger(record.pid) &&

@@ -1,7 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
-import { SetupError } from '../errors.ts';
-import { errnoOf } from './errno.ts';
+import { once } from 'node:events';
+import { closeSync, openSync, renameSync, statSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { SetupError, errnoOf, messageOf } from '../errors.ts';
 import { processIdentity } from './process-identity.ts';
 
 /**
@@ -11,8 +12,6 @@ import { processIdentity } from './process-identity.ts';
 export const START_LIMIT_MS = 15 * 60_000;
 
 const LOG_KEPT_BYTES = 20 * 1024 * 1024;
-/** Number of bytes to read from the end of a log, because a log can be much larger than the size at which it is rotated. */
-const LOG_TAIL_BYTES = 64 * 1024;
 
 export type StartedProcess = {
   readonly pid: number;
@@ -34,15 +33,15 @@ export async function startProcess(request: {
   readonly log: string;
 }): Promise<StartedProcess> {
   const { command, args, env, cwd, log } = request;
-  rotate(log);
+  if ((statSync(log, { throwIfNoEntry: false })?.size ?? 0) > LOG_KEPT_BYTES) renameSync(log, `${log}.1`);
   const output = openSync(log, 'a', 0o600);
   let child: ChildProcess;
   try {
     child = spawn(command, args, { cwd, env, detached: true, stdio: ['ignore', output, output] });
-    await spawned(child);
+    await once(child, 'spawn');
   } catch (cause) {
     throw new SetupError({
-      what: `${command} cannot be started: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `${command} cannot be started: ${messageOf(cause)}`,
       unchanged: 'nothing was started',
       next: [errnoOf(cause) === 'ENOENT' ? 'slipway setup' : 'fix that, then run the command again'],
       cause,
@@ -59,33 +58,20 @@ export async function startProcess(request: {
   return { pid, identity: processIdentity(pid) ?? '', exited };
 }
 
-async function spawned(child: ChildProcess): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    child.once('spawn', resolve);
-    child.once('error', reject);
-  });
-}
-
-function rotate(log: string): void {
-  try {
-    if (statSync(log).size > LOG_KEPT_BYTES) renameSync(log, `${log}.1`);
-  } catch {
-    // The log does not exist yet, so there is nothing to rename.
-  }
-}
-
-/** Returns the last lines of a log, for an error message. */
-export function lastLogLines(log: string, count: number): string {
-  try {
-    const file = openSync(log, 'r');
-    try {
-      const tail = Buffer.alloc(LOG_TAIL_BYTES);
-      const length = readSync(file, tail, 0, tail.length, Math.max(0, fstatSync(file).size - tail.length));
-      return tail.toString('utf8', 0, length).trimEnd().split('\n').slice(-count).join('\n');
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return '';
+/**
+ * Polls a process that was just started until `isReady` is true.
+ * @throws the error of `failure`, which gets how the process ended, or undefined if START_LIMIT_MS has passed
+ */
+export async function untilReady(
+  { exited }: StartedProcess,
+  isReady: () => boolean | Promise<boolean>,
+  failure: (ended: string | undefined) => SetupError,
+): Promise<void> {
+  let ended: string | undefined;
+  void exited.then((how) => (ended = how));
+  const deadline = Date.now() + START_LIMIT_MS;
+  while (!(await isReady())) {
+    if (ended !== undefined || Date.now() >= deadline) throw failure(ended);
+    await delay(25);
   }
 }

@@ -1,10 +1,11 @@
 import { defined } from '../../api/defined.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
-import { CliError, NoWorkerError } from '../errors.ts';
+import { NoWorkerError, messageOf } from '../errors.ts';
+import { openSession, type TemporalSession, withDeadline } from '../temporal/session.ts';
+import { resolveTarget } from '../temporal/target.ts';
+import { counted } from '../render/text.ts';
 import { findFullDisk } from './full-disk.ts';
 import { otherEngineHere } from './other-engine.ts';
-import { openSession } from '../temporal/session.ts';
-import { resolveTarget } from '../temporal/target.ts';
 import { shownStore, type LocalHome } from './home.ts';
 import { hasStuckDatabase } from './stuck-database.ts';
 import { readRecord, isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
@@ -49,7 +50,7 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
     ({ address } = target);
     const session = await openSession(target, { patienceMs: 5_000 });
     try {
-      const version = await serverVersion(session);
+      const { serverVersion: version } = await withDeadline(session, () => session.connection.workflowService.getSystemInfo({}), 5_000);
       const isStuck = target.origin === 'local' && (await hasStuckDatabase(target.address));
       const state = isStuck ? 'cannot use its database any more: start it again' : 'answers';
       components.push({ ...server, name: 'temporal', healthy: !isStuck, state, address: target.address, version });
@@ -59,7 +60,7 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
       await session.connection.close();
     }
   } catch (error) {
-    components.push({ ...server, name: 'temporal', healthy: false, state: reasonOf(error), ...defined({ address }) });
+    components.push({ ...server, name: 'temporal', healthy: false, state: messageOf(error), ...defined({ address }) });
     components.push({ ...processFacts(home, 'worker'), name: 'worker', healthy: false, state: 'cannot work without Temporal' });
   }
   const simulator = readRecord(home, 'simulator');
@@ -70,34 +71,27 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   return { healthy: components.every(({ healthy }) => healthy), home: home.root, store, components };
 }
 
-type Session = Awaited<ReturnType<typeof openSession>>;
-
-async function serverVersion(session: Session): Promise<string> {
-  const info = await session.connection.withDeadline(Date.now() + 5_000, () => session.connection.workflowService.getSystemInfo({}));
-  return info.serverVersion;
-}
-
 async function webUiStatus(address: string): Promise<ComponentStatus> {
   try {
     const answer = await fetch(address, { signal: AbortSignal.timeout(3_000) });
     await answer.body?.cancel();
     return { name: 'web ui', healthy: answer.ok, state: answer.ok ? 'answers' : `HTTP status ${answer.status}`, address };
   } catch (error) {
-    return { name: 'web ui', healthy: false, state: reasonOf(error), address };
+    return { name: 'web ui', healthy: false, state: messageOf(error), address };
   }
 }
 
-async function workerStatus(home: LocalHome, session: Session): Promise<readonly ComponentStatus[]> {
+async function workerStatus(home: LocalHome, session: TemporalSession): Promise<readonly ComponentStatus[]> {
   const facts = processFacts(home, 'worker');
   try {
     const installation = await describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host);
     return [
       { ...facts, name: 'worker', healthy: true, state: 'answers', version: installation.workerVersion },
-      dockerStatus(installation, otherEngineHere(installation, facts.pid !== undefined)),
+      dockerStatus(installation, facts.pid === undefined ? undefined : otherEngineHere(installation)),
       ...(await Promise.all((installation.hosts ?? []).map((host) => hostStatus(session, host)))).flat(),
     ];
   } catch (error) {
-    return [{ ...facts, name: 'worker', healthy: false, state: reasonOf(error) }];
+    return [{ ...facts, name: 'worker', healthy: false, state: messageOf(error) }];
   }
 }
 
@@ -106,10 +100,10 @@ async function workerStatus(home: LocalHome, session: Session): Promise<readonly
  * workers do not answer, so that a retired host is not reported forever.
  */
 async function hostStatus(
-  session: Session,
+  session: TemporalSession,
   { name: host, clusters }: NonNullable<InstallationDescription['hosts']>[number],
 ): Promise<readonly ComponentStatus[]> {
-  const [name, carries] = [`host/${host}`, `${clusters} Docker ${clusters === 1 ? 'cluster' : 'clusters'}`];
+  const [name, carries] = [`host/${host}`, counted(clusters, 'Docker cluster')];
   try {
     const described = await describeInstallation(session, WORKER_TIMEOUT_MS, host);
     const docker = dockerStatus(described, undefined);
@@ -146,13 +140,8 @@ function dockerStatus(
 }
 
 function processFacts(home: LocalHome, name: LocalProcessName): Pick<ComponentStatus, 'pid' | 'startedAt' | 'log' | 'version'> {
-  const record = readRecord(home, name);
-  if (record === undefined || !isRunning(record)) return {};
+  const record = runningRecord(home, name);
+  if (record === undefined) return {};
   const { pid, log, version } = record;
   return { pid, log, version, startedAt: new Date(record.startedAt).toISOString() };
-}
-
-function reasonOf(error: unknown): string {
-  if (error instanceof CliError) return error.facts.what;
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { errnoOf } from './errno.ts';
+import { errnoOf } from '../errors.ts';
 import type { LocalHome } from './home.ts';
 import { isRunning, readRecord, removeRecord, type LocalProcessName } from './process-record.ts';
 

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
 import { toolPath } from '../../node-image/tool-paths.mjs';
 import { versions } from '../../node-image/versions.mjs';
 import { SetupError } from '../errors.ts';
 import { accepts } from '../temporal/listening.ts';
-import { writeStory } from '../terminal.ts';
+import { writeWarning } from '../terminal.ts';
 import type { LocalHome } from './home.ts';
 import { rememberPorts, requireFreePorts } from './ports.ts';
 import { runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
 import { hasStuckDatabase } from './stuck-database.ts';
 import { SERVER_GRACE_MS, stopRecorded } from './stop-process.ts';
-import { lastLogLines, START_LIMIT_MS, startProcess } from './start-process.ts';
+import { lastLogLines } from './read-files.ts';
+import { startProcess, untilReady } from './start-process.ts';
 
 /** Search attributes that are registered when the server starts. `slipway get clusters` and columns of the Web UI use them. */
 export const searchAttributes = {
@@ -52,7 +52,7 @@ export async function ensureTemporalServer(request: {
       });
     }
     if (!(await hasStuckDatabase(running.address))) return { record: running, started: false };
-    writeStory("! Temporal's server cannot use its database any more, and is started again: all histories are kept");
+    writeWarning("Temporal's server cannot use its database any more, and is started again: all histories are kept");
     await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS });
   }
   await requireFreePorts([
@@ -108,27 +108,22 @@ async function startServer(request: { home: LocalHome; port: number; uiPort: num
   };
   writeRecord(home, record);
   rememberPorts(home, { port, uiPort });
-  await untilAccepting(record, server.exited);
+  await untilReady(
+    server,
+    () => accepts(record.address, 500),
+    (ended) => startFailed(record, ended),
+  );
   return record;
 }
 
-async function untilAccepting(record: ProcessRecord, exited: Promise<string>): Promise<void> {
-  let ended: string | undefined;
-  void exited.then((how) => (ended = how));
-  const deadline = Date.now() + START_LIMIT_MS;
-  while (!(await accepts(record.address, 500))) {
-    if (ended === undefined && Date.now() < deadline) {
-      await delay(50);
-      continue;
-    }
-    throw new SetupError({
-      what: ended === undefined ? "Temporal's server did not answer in time" : `Temporal's server ended (${ended})`,
-      where: `${record.address}, log: ${record.log}`,
-      evidence: lastLogLines(record.log, 10),
-      next:
-        ended === undefined
-          ? ['slipway status   (shows whether it answers now)', 'slipway down, then slipway up']
-          : ['fix the error in the log, then: slipway up'],
-    });
-  }
+function startFailed({ address, log }: ProcessRecord, ended: string | undefined): SetupError {
+  return new SetupError({
+    what: ended === undefined ? "Temporal's server did not answer in time" : `Temporal's server ended (${ended})`,
+    where: `${address}, log: ${log}`,
+    evidence: lastLogLines(log, 10),
+    next:
+      ended === undefined
+        ? ['slipway status   (shows whether it answers now)', 'slipway down, then slipway up']
+        : ['fix the error in the log, then: slipway up'],
+  });
 }

@@ -4,6 +4,8 @@ import { pathToFileURL } from 'node:url';
 import { readVariable, variables } from '../../node-image/environment.mjs';
 import { takeOverWorkflowId, workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
+import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
+import { defined } from '../../api/defined.ts';
 import { ConflictError, SetupError } from '../errors.ts';
 import { exemptServer } from '../temporal/proxies.ts';
 import { hasWorker, runWorkflow } from '../temporal/run-workflow.ts';
@@ -13,10 +15,9 @@ import { hasCodeChangedSince } from './changed-code.ts';
 import { shownStore, type LocalHome } from './home.ts';
 import { ownProgram, productRoot } from './own-program.ts';
 import { isRunning, runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
-import { lastLogLines, START_LIMIT_MS, startProcess, type StartedProcess } from './start-process.ts';
+import { lastLogLines } from './read-files.ts';
+import { START_LIMIT_MS, startProcess } from './start-process.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
-import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
-import { defined } from '../../api/defined.ts';
 
 export const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
 
@@ -90,6 +91,11 @@ export async function describeInstallation(session: TemporalSession, timeoutMs: 
   });
 }
 
+/** Returns the public key to which the CLI encrypts secrets, so that only this installation's workers can read them. */
+export async function fetchSealingKey(session: TemporalSession): Promise<string> {
+  return (await describeInstallation(session, 60_000)).sealingKey;
+}
+
 /**
  * Returns the path of the worker's program. Prefers the prebuilt bundle, which needs less memory, if the sources have not
  * changed since `npm ci`.
@@ -131,24 +137,14 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
     host: readVariable('SLIPWAY_HOST') ?? variables.SLIPWAY_HOST.default,
   };
   writeRecord(home, record);
-  const installation = await untilAnswering({ session, started, record });
+  const ended = started.exited.then((how): never => {
+    throw endedWorker(log, how);
+  });
+  const installation = await Promise.race([ended, answerWhenPolling(session, record)]);
   const takenOver = await session.connection.withDeadline(Date.now() + TAKE_OVER_TIMEOUT_MS, () =>
     session.client.getHandle<() => Promise<TakeOverResult>>(takeOverWorkflowId).result(),
   );
   return { record, started: true, installation, takenOver };
-}
-
-async function untilAnswering(request: {
-  readonly session: TemporalSession;
-  readonly started: StartedProcess;
-  readonly record: ProcessRecord;
-}): Promise<InstallationDescription> {
-  const { session, started, record } = request;
-  const { log } = record;
-  const ended = started.exited.then((how): never => {
-    throw endedWorker(log, how);
-  });
-  return Promise.race([ended, answerWhenPolling(session, record)]);
 }
 
 function endedWorker(log: string, how?: string): SetupError {

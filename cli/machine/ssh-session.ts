@@ -1,10 +1,12 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { MachineAccess } from '../../workflows/contracts/request-contracts.ts';
-import { GeneralError, SetupError } from '../errors.ts';
+import { GeneralError, SetupError, messageOf } from '../errors.ts';
 import { shellWord } from '../render/shell-word.ts';
+import { withSignalHandler } from '../signals.ts';
 
 /**
  * Parses the worker's answer with the SSH access to a Machine. Messages never quote it, because it contains a key.
@@ -56,30 +58,20 @@ export async function runSsh(access: MachineAccess, remote: readonly string[]): 
 }
 
 async function spawnSsh(cwd: string, args: readonly string[]): Promise<number> {
-  // Ignores Ctrl-C, because it is meant for the remote command, and this process must still delete the key.
-  process.on('SIGINT', ignoreSignal);
-  process.on('SIGTERM', ignoreSignal);
+  const child = spawn('ssh', args, { cwd, stdio: 'inherit' });
   try {
-    return await new Promise<number>((resolve, reject) => {
-      const child = spawn('ssh', args, { cwd, stdio: 'inherit' });
-      child.once('error', (cause) =>
-        reject(
-          new SetupError({
-            what: `ssh cannot be started: ${cause.message}`,
-            unchanged: 'nothing was run',
-            next: ["install OpenSSH's client (package openssh-client)"],
-            cause,
-          }),
-        ),
-      );
-      child.once('exit', (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));
+    // Ignores Ctrl-C, because ssh receives it too, and this process must still delete the key.
+    await withSignalHandler(
+      () => undefined,
+      () => once(child, 'exit'),
+    );
+  } catch (cause) {
+    throw new SetupError({
+      what: `ssh cannot be started: ${messageOf(cause)}`,
+      unchanged: 'nothing was run',
+      next: ["install OpenSSH's client (package openssh-client)"],
+      cause,
     });
-  } finally {
-    process.off('SIGINT', ignoreSignal);
-    process.off('SIGTERM', ignoreSignal);
   }
-}
-
-function ignoreSignal(): void {
-  // An empty signal listener: ssh receives the same signal and reacts to it.
+  return child.exitCode ?? 128 + (child.signalCode === null ? 0 : constants.signals[child.signalCode]);
 }

@@ -5,18 +5,18 @@ import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
 import { recover } from '../../domain/commands/recover.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentActor } from '../actor.ts';
+import { currentActor, currentCaller } from '../actor.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { ConflictError, DeletedClusterError, NotFoundError } from '../errors.ts';
+import { ConflictError, DeletedClusterError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
 import { formatAge } from '../render/age.ts';
 import { sendCommand } from '../change/send-command.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeStory } from '../terminal.ts';
+import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
+import { findCluster } from '../temporal/clusters.ts';
 
 export type RecoverFlags = FollowFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
 
@@ -29,14 +29,27 @@ const unchanged = 'the cluster was not touched';
  * request goes to its workflow. For a cluster unknown to Temporal, the recovery starts a new workflow.
  */
 export async function recoverCluster(name: string, flags: RecoverFlags): Promise<void> {
+  await followRecovery(
+    name,
+    flags,
+    async (session, wanted) => (wanted.state && findUnderWay(wanted.state, flags)) ?? begin(session, wanted, flags),
+  );
+}
+
+/** The cluster to recover, its state if it is managed, and the content of the file that --key names. */
+export type Wanted = { readonly name: string; readonly state: ClusterState | undefined; readonly key: string | undefined };
+
+/** Follows the recovery whose operation ID `start` returns. `start` returns undefined if the user declined. */
+export async function followRecovery(
+  name: string,
+  flags: RecoverFlags,
+  start: (session: TemporalSession, wanted: Wanted) => Promise<string | undefined>,
+): Promise<void> {
   const key = flags.key === undefined ? undefined : await readKeyFile(flags.key);
   await withTemporal(async (session) => {
-    const state = await findCluster(session, name);
-    const operationId =
-      (state === undefined ? undefined : findUnderWay(state, flags)) ?? (await begin(session, { name, state, key, flags }));
+    const operationId = await start(session, { name, state: await findCluster(session, name), key });
     if (operationId === undefined) return writeStory('nothing was changed');
-    const timeout = flags.timeout === undefined ? {} : { timeoutMs: flags.timeout };
-    if (flags.detach !== true) await runFollowed(session, { cluster: name, operationId, ...timeout });
+    if (flags.detach !== true) await runFollowed(session, { cluster: name, operationId, timeoutMs: flags.timeout });
   });
 }
 
@@ -55,18 +68,11 @@ function findUnderWay(state: ClusterState, { key, backup }: RecoverFlags): strin
   return operation.id;
 }
 
-type Wanted = {
-  readonly name: string;
-  readonly state: ClusterState | undefined;
-  readonly key: string | undefined;
-  readonly flags: RecoverFlags;
-};
-
 /**
  * Starts the recovery.
  * @returns the ID of its operation; undefined if the user declined
  */
-async function begin(session: TemporalSession, { name, state, key, flags }: Wanted): Promise<string | undefined> {
+async function begin(session: TemporalSession, { name, state, key }: Wanted, flags: RecoverFlags): Promise<string | undefined> {
   const where = `cluster ${name}`;
   const actor = currentActor();
   const input = {
@@ -75,43 +81,35 @@ async function begin(session: TemporalSession, { name, state, key, flags }: Want
     ...(flags.backup === undefined || flags.backup === 'newest' ? {} : { id: flags.backup }),
     ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
   };
-  const question = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
-  const backup = await runWorkflow(session, { type: 'checkBackup', input, ...question });
+  const request = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
+  const backup = await runWorkflow(session, { type: 'checkBackup', input, ...request });
   const changes = state === undefined ? lossesOfLost(backup) : decide(state, backup);
   tellOfBackup(backup, changes);
-  if (
-    !(await confirmOrRefuse({
-      yes: flags.yes,
-      question: `Recover cluster ${name} from backup ${backup.id}?`,
-      what: `recovering cluster ${name} loses data`,
-    }))
-  ) {
-    return undefined;
-  }
+  const question = `Recover cluster ${name} from backup ${backup.id}?`;
+  if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
   const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
-  const why = flags.reason === undefined ? {} : { reason: flags.reason };
   const { operationId } = await (state === undefined
     ? runWorkflow(session, {
         type: workflowTypes.recoverLost,
-        input: { name, uid: backup.cluster.uid, backup: restorable, changes, actor, ...why },
-        ...question,
+        input: { name, uid: backup.cluster.uid, backup: restorable, changes, ...currentCaller() },
+        ...request,
         idPrefix: `${clusterWorkflowId(name)}/recover`,
         unchanged: 'no machine was touched',
         next: ['run the same command again: it continues where it was interrupted'],
       }).catch((error: unknown) => {
-        throw otherwise(name, error);
+        throw adviseNewCluster(name, error);
       })
     : sendCommand(session, {
         cluster: name,
         command: 'recover',
-        request: { actor, backup: restorable, seenRevision: state.revision, ...why },
+        request: { backup: restorable, seenRevision: state.revision, ...currentCaller() },
       }));
   writeStory(`cluster ${name}: operation ${operationId} started`);
   return operationId;
 }
 
 /** Adds advice if the cluster was deleted: its data can only be recovered into a new cluster. */
-export function otherwise(name: string, error: unknown): unknown {
+export function adviseNewCluster(name: string, error: unknown): unknown {
   if (!(error instanceof DeletedClusterError)) return error;
   return new DeletedClusterError({
     ...error.facts,
@@ -133,8 +131,8 @@ function decide(state: ClusterState, backup: CheckedBackup): readonly string[] {
 
 export function tellOfBackup(backup: CheckedBackup, losses: readonly string[]): void {
   const colors = colorsFor(process.stderr);
-  writeStory(
-    `${colors.green('✓')} backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, ${backup.bytes} bytes of etcd at revision ${backup.etcdRevision}`,
+  writeSuccess(
+    `backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, ${backup.bytes} bytes of etcd at revision ${backup.etcdRevision}`,
   );
   for (const id of backup.passedOver ?? []) {
     writeStory(
@@ -142,13 +140,4 @@ export function tellOfBackup(backup: CheckedBackup, losses: readonly string[]): 
     );
   }
   writeStory(losses.map((line) => `  ${colors.yellow('!')} ${line}`).join('\n'));
-}
-
-export async function findCluster(session: TemporalSession, name: string): Promise<ClusterState | undefined> {
-  try {
-    return await fetchCluster(session, name);
-  } catch (error) {
-    if (error instanceof NotFoundError) return undefined;
-    throw error;
-  }
 }

@@ -4,15 +4,14 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { decideRecoverOnto } from '../../domain/recovery/decide-recover-onto.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentActor } from '../actor.ts';
-import { readKeyFile, sealKey } from '../backup/key-file.ts';
+import { currentActor, currentCaller } from '../actor.ts';
+import { sealKey } from '../backup/key-file.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError, UsageError } from '../errors.ts';
-import { runFollowed } from '../follow/run-followed.ts';
 import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import type { TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { CHECK_TIMEOUT_MS, findCluster, tellOfBackup, type RecoverFlags } from './recover-cluster.ts';
+import { CHECK_TIMEOUT_MS, tellOfBackup, type RecoverFlags, followRecovery, type Wanted } from './recover-cluster.ts';
 
 export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true };
 type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;
@@ -32,14 +31,9 @@ export async function recoverOnto(name: string, flags: RecoverOntoFlags): Promis
       next: [`slipway recover cluster/${name}   (in place)`],
     });
   }
-  const key = flags.key === undefined ? undefined : await readKeyFile(flags.key);
-  await withTemporal(async (session) => {
-    const state = await findCluster(session, name);
-    const operationId = state === undefined ? await begin(session, { name, source, key, flags }) : underWay(state, source);
-    if (operationId === undefined) return writeStory('nothing was changed');
-    const timeout = flags.timeout === undefined ? {} : { timeoutMs: flags.timeout };
-    if (flags.detach !== true) await runFollowed(session, { cluster: name, operationId, ...timeout });
-  });
+  await followRecovery(name, flags, async (session, wanted) =>
+    wanted.state === undefined ? begin(session, { ...wanted, source }, flags) : underWay(wanted.state, source),
+  );
 }
 
 /**
@@ -83,12 +77,8 @@ function underWay({ identity, recovery, operations }: ClusterState, { from, id }
  */
 async function begin(
   session: TemporalSession,
-  {
-    name,
-    source,
-    key,
-    flags,
-  }: { readonly name: string; readonly source: Source; readonly key: string | undefined; readonly flags: RecoverOntoFlags },
+  { name, key, source }: Wanted & { readonly source: Source },
+  flags: RecoverOntoFlags,
 ): Promise<string | undefined> {
   const actor = currentActor();
   const common = { timeoutMs: CHECK_TIMEOUT_MS, where: `cluster ${name}` };
@@ -117,7 +107,7 @@ async function begin(
   if (!agreed) return undefined;
   const { operationId } = await runWorkflow(session, {
     type: workflowTypes.recoverOnto,
-    input: { name, checked, allowClone, changes, actor, ...defined({ reason: flags.reason }) },
+    input: { name, checked, allowClone, changes, ...currentCaller() },
     ...common,
     idPrefix: `${clusterWorkflowId(name)}/recover-onto`,
     unchanged: 'no machine was made',

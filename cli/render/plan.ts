@@ -5,7 +5,7 @@ import type { StepKind } from '../../domain/state/step.ts';
 import type { Colors } from '../terminal.ts';
 import { countEqualRows, type CountedRow } from './equal-rows.ts';
 import { asTyped } from './next.ts';
-import { paintLines, segment, type Line, type Style } from './text.ts';
+import { paintLines, segment, type Line, type Style, counted } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 
 /**
@@ -34,7 +34,7 @@ export function renderPlan(plan: ClusterPlan, colors: Colors, { wide = false }: 
 
 function headline({ cluster, action, reasons, steps, waiting, drift = [] }: ClusterPlan): Line {
   const name = segment(`Cluster/${cluster}`, 'bold');
-  const count = `${steps.length} ${steps.length === 1 ? 'step' : 'steps'}`;
+  const count = `${counted(steps.length, 'step')}`;
   switch (action) {
     case 'create':
       return [name, segment(` would be created in ${count}:`)];

@@ -41,3 +41,13 @@ export function firstLine(text: string): string {
   const [first = '', next] = text.trim().split('\n', 2);
   return next === undefined ? first : first.replace(/(?<=\.) [^.]*:$/, '');
 }
+
+/** Returns for example "1 step" or "3 steps". */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Indents each line of a text, and drops its final line break. */
+export function indent(text: string, spaces: number): string {
+  return text.trimEnd().replaceAll(/^/gm, ' '.repeat(spaces));
+}

@@ -5,6 +5,7 @@ import type { Colors } from '../terminal.ts';
 import { formatAge } from './age.ts';
 import { renderNext } from './next.ts';
 import { printableLine } from './printable.ts';
+import { indent } from './text.ts';
 
 /**
  * Largest number of lines shown of the reason for a wait. `describe` shows the complete output of a failed command
@@ -32,10 +33,6 @@ function renderWait(
   return [
     `${colors.yellow('Waiting')}: ${what}${times.length === 0 ? '' : ` (${times.join(', ')})`}`,
     ...explainWait({ why: why.slice(0, mostReasons), ...defined({ waitsFor }) }).map((line) => `  ${printableLine(line)}`),
-    ...(next.length === 0 ? [] : [indent(renderNext(next))]),
+    ...(next.length === 0 ? [] : [indent(renderNext(next), 2)]),
   ].join('\n');
-}
-
-function indent(text: string): string {
-  return text.replaceAll(/^/gm, '  ');
 }

@@ -1,26 +1,15 @@
 import { createLogUpdate } from 'log-update';
 import { describeSilence, SilenceLines } from '../follow/silence.ts';
 import { describeRollout, renderRollout } from '../render/rollout.ts';
-import { colorsFor, currentVerbosity, isLiveTerminal, writeData, writeStory } from '../terminal.ts';
+import { colorsFor, isLiveTerminal, writeData, writeStory } from '../terminal.ts';
 import type { StatusView } from './follow-status.ts';
 
-/** Returns a table that is redrawn on a terminal; otherwise prints one line for each change. */
-export function createStatusView(): StatusView {
-  return isLiveTerminal(process.stdout) ? createLiveView() : createLineView();
-}
-
-/** Returns a rollout view that shows no progress, for commands that print JSON or YAML at the end. */
-export function createSilentStatusView(): StatusView {
-  const silences = new SilenceLines();
-  return {
-    show: () => void silences.over(),
-    silent: (silence) => tellLine(silences.next(silence)),
-    end: () => undefined,
-  };
-}
-
-function tellLine(line: string | undefined): void {
-  if (line !== undefined && currentVerbosity() !== 'quiet') writeStory(line);
+/**
+ * Returns a table that is redrawn on a terminal; otherwise prints one line for each change. Without `showsProgress`, for JSON and
+ * YAML, it only reports that Temporal or the workers do not answer.
+ */
+export function createStatusView({ showsProgress }: { readonly showsProgress: boolean }): StatusView {
+  return showsProgress && isLiveTerminal(process.stdout) ? createLiveView() : createLineView(showsProgress ? describeRollout : () => []);
 }
 
 function createLiveView(): StatusView {
@@ -41,17 +30,20 @@ function createLiveView(): StatusView {
   };
 }
 
-function createLineView(): StatusView {
+function createLineView(describe: typeof describeRollout): StatusView {
   let last: readonly string[] = [];
   const silences = new SilenceLines();
   return {
     show: (shown) => {
       silences.over();
-      const lines = describeRollout(shown);
+      const lines = describe(shown);
       for (const line of lines.filter((candidate) => !last.includes(candidate))) writeData(line);
       last = lines;
     },
-    silent: (silence) => tellLine(silences.next(silence)),
+    silent: (silence) => {
+      const line = silences.next(silence);
+      if (line !== undefined) writeStory(line);
+    },
     end: () => undefined,
   };
 }

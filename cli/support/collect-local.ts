@@ -1,8 +1,9 @@
-import { open } from 'node:fs/promises';
 import { localHome } from '../local/home.ts';
 import { readRecord } from '../local/process-record.ts';
 import { observeStatus } from '../local/status.ts';
 import { cliVersion } from '../version.ts';
+import { messageOf } from '../errors.ts';
+import { readTail } from '../local/read-files.ts';
 import type { Bundle } from './bundle.ts';
 
 const tailBytes = 400_000;
@@ -16,24 +17,16 @@ export async function collectLocal(bundle: Bundle): Promise<void> {
   for (const name of ['temporal', 'worker'] as const) {
     const log = readRecord(home, name)?.log;
     if (log === undefined) bundle.miss(`logs/${name}.log`, 'slipway up has not started it on this host');
-    else await addTail(bundle, `logs/${name}.log`, log);
+    else addTail(bundle, `logs/${name}.log`, log);
   }
 }
 
 /** Adds the end of a log file to a support bundle, starting at a whole line. */
-async function addTail(bundle: Bundle, path: string, log: string): Promise<void> {
+function addTail(bundle: Bundle, path: string, log: string): void {
   try {
-    const file = await open(log, 'r');
-    try {
-      const { size } = await file.stat();
-      const start = Math.max(0, size - tailBytes);
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.min(size, tailBytes)), 0, Math.min(size, tailBytes), start);
-      const text = buffer.toString('utf8', 0, bytesRead);
-      bundle.add({ path, content: start === 0 ? text : text.slice(text.indexOf('\n') + 1) });
-    } finally {
-      await file.close();
-    }
+    const tail = readTail(log, tailBytes);
+    bundle.add({ path, content: tail.toString('utf8', tail.length < tailBytes ? 0 : tail.indexOf('\n') + 1) });
   } catch (error) {
-    bundle.miss(path, error instanceof Error ? error.message : String(error));
+    bundle.miss(path, messageOf(error));
   }
 }

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts';
-import { CliError, NotFoundError } from '../errors.ts';
+import { NotFoundError, messageOf } from '../errors.ts';
 import type { Bundle } from './bundle.ts';
 
 /** Requests one part of a support bundle from a worker. */
@@ -31,7 +31,7 @@ export async function collectRemote(
       return answer;
     } catch (error) {
       if (error instanceof NotFoundError) throw error;
-      bundle.miss(name, error instanceof CliError ? error.facts.what : String(error));
+      bundle.miss(name, messageOf(error));
       return undefined;
     }
   };

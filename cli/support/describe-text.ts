@@ -1,16 +1,15 @@
 import pc from 'picocolors';
 import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { CliError } from '../errors.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderHistory } from '../render/history.ts';
 import { paintLines } from '../render/text.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { cliVersion } from '../version.ts';
+import { messageOf } from '../errors.ts';
+import { fetchObservation } from '../describe/observe-cluster.ts';
 import type { Bundle } from './bundle.ts';
 
 const plain = pc.createColors(false);
@@ -34,19 +33,8 @@ async function describe(session: TemporalSession, name: string): Promise<string>
   const state = await fetchCluster(session, name);
   const { identity, allocation } = state;
   if (allocation === undefined) return `cluster ${name}: nothing has been allocated yet\n`;
-  const input = { cluster: { identity, allocation } };
-  const observation = await runWorkflow(session, {
-    type: 'observeCluster',
-    idPrefix: `${clusterWorkflowId(name)}/observe`,
-    input,
-  });
-  const lines = renderDescription({
-    name,
-    conditions: clusterConditions(state, observation),
-    show: 'all',
-    grouping: false,
-    now: Date.now(),
-  });
+  const conditions = clusterConditions(state, await fetchObservation(session, { identity, allocation }, 60_000));
+  const lines = renderDescription({ name, conditions, show: 'all', grouping: false, now: Date.now() });
   return `${paintLines(lines, plain)}\n`;
 }
 
@@ -54,6 +42,6 @@ async function attempt(bundle: Bundle, path: string, make: () => Promise<string>
   try {
     bundle.add({ path, content: await make() });
   } catch (error) {
-    bundle.miss(path, error instanceof CliError ? error.facts.what : String(error));
+    bundle.miss(path, messageOf(error));
   }
 }

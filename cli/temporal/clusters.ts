@@ -1,15 +1,24 @@
+import { WorkflowNotFoundError } from '@temporalio/client';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { CliError, ClusterUnreadableError, NotFoundError, NoWorkerError, UsageError, type ErrorFacts } from '../errors.ts';
-import { writeStory } from '../terminal.ts';
+import { describeOwner, type Owner } from '../../domain/state/owner.ts';
+import {
+  CliError,
+  ClusterUnreadableError,
+  NotFoundError,
+  NoWorkerError,
+  UsageError,
+  type ErrorFacts,
+  messageOf,
+  onlyFor,
+} from '../errors.ts';
+import { writeWarning } from '../terminal.ts';
 import { translateFailure } from './failures.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
 import { isStuck, stuckCluster, waysOut } from './stuck.ts';
-import { describeOwner, type Owner } from '../../domain/state/owner.ts';
-import { WorkflowNotFoundError } from '@temporalio/client';
 
 /**
  * Fetches the state of a cluster from its workflow.
@@ -28,9 +37,14 @@ export async function fetchCluster(session: TemporalSession, name: string): Prom
   }
 }
 
+/** Fetches the state of a cluster; undefined if no such cluster is managed. */
+export async function findCluster(session: TemporalSession, name: string): Promise<ClusterState | undefined> {
+  return fetchCluster(session, name).catch(onlyFor(NotFoundError, () => undefined));
+}
+
 function unreadable(name: string, error: unknown): ClusterUnreadableError {
   return new ClusterUnreadableError({
-    what: `the workflow of cluster "${name}" cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+    what: `the workflow of cluster "${name}" cannot be read: ${messageOf(error)}`,
     where: `workflow ${clusterWorkflowId(name)}`,
     unchanged: 'nothing was changed; other clusters are not affected',
     next: ["slipway status   (names the worker's log)", ...waysOut(name)],
@@ -53,9 +67,8 @@ export async function listClusterNames(session: TemporalSession): Promise<readon
 
 type Entry = {
   readonly name: string;
-  /** The cluster's summary from Temporal's workflow list; undefined while the cluster is changing. */ readonly summary:
-    | ClusterSummary
-    | undefined;
+  /** The cluster's summary from Temporal's workflow list; undefined while the cluster is changing. */
+  readonly summary: ClusterSummary | undefined;
 };
 
 async function listEntries(session: TemporalSession): Promise<readonly Entry[]> {
@@ -85,31 +98,22 @@ export async function findClusters(
   matches: (summary: ClusterSummary) => boolean,
 ): Promise<readonly ClusterSummary[]> {
   const entries = await listEntries(session);
-  const answers = await Promise.all(
-    entries.map(async ({ name, summary }) => summary ?? askForSummary(session, name).catch(unlessUnreadable)),
-  );
+  const answers = await Promise.all(entries.map(async ({ name, summary }) => summary ?? askForSummary(session, name)));
   const unread = answers.filter((answer) => answer instanceof ClusterUnreadableError);
   const found = answers.flatMap((answer) =>
     answer === undefined || answer instanceof ClusterUnreadableError || !matches(answer) ? [] : [answer],
   );
   const [first] = unread;
   if (found.length === 0 && first !== undefined) throw first;
-  for (const { facts } of unread) writeStory(`! ${facts.what}`);
+  for (const { facts } of unread) writeWarning(facts.what);
   return found;
 }
 
-function unlessUnreadable(error: unknown): ClusterUnreadableError {
-  if (error instanceof ClusterUnreadableError) return error;
-  throw error;
-}
-
-async function askForSummary(session: TemporalSession, name: string): Promise<ClusterSummary | undefined> {
-  try {
-    return summarizeCluster(await fetchCluster(session, name));
-  } catch (error) {
-    if (error instanceof NotFoundError) return undefined;
-    throw error;
-  }
+async function askForSummary(session: TemporalSession, name: string): Promise<ClusterSummary | ClusterUnreadableError | undefined> {
+  return findCluster(session, name).then(
+    (state) => state && summarizeCluster(state),
+    onlyFor(ClusterUnreadableError, (error) => error),
+  );
 }
 
 /**

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { meetingOf, translateFailure } from './failures.ts';
+import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
+import { whyUpdateFailed, translateFailure } from './failures.ts';
 import type { Attempt } from './no-answer.ts';
 import { hasWorker as anyWorker } from './run-workflow.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
 import { isStuck, stuckCluster } from './stuck.ts';
-import { setTimeout as delay } from 'node:timers/promises';
-import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 
 const UPDATE_TIMEOUT_MS = 60_000;
 
@@ -42,7 +42,7 @@ export async function deliverUpdate<Answer>(delivery: Delivery<Answer>): Promise
     try {
       return await delivery.send(updateId);
     } catch (error) {
-      if (!(await isWorthAnother(meetingOf(error), { ...delivery, elapsedMs: Date.now() - startedAt }))) throw error;
+      if (!(await isWorthAnother(whyUpdateFailed(error), { ...delivery, elapsedMs: Date.now() - startedAt }))) throw error;
     }
     await pause(Math.min(PAUSE_MAX_MS, PAUSE_MS * 2 ** (attempt - 1)));
   }
@@ -51,8 +51,8 @@ export async function deliverUpdate<Answer>(delivery: Delivery<Answer>): Promise
 type Asked = Pick<Delivery<unknown>, 'isOpen' | 'hasWorker'> & { readonly elapsedMs: number };
 
 /** Returns whether to send a failed update again; false if Temporal cannot say whether the workflow is open or a worker polls. */
-async function isWorthAnother(met: ReturnType<typeof meetingOf>, { isOpen, hasWorker, elapsedMs }: Asked): Promise<boolean> {
-  switch (met) {
+async function isWorthAnother(why: ReturnType<typeof whyUpdateFailed>, { isOpen, hasWorker, elapsedMs }: Asked): Promise<boolean> {
+  switch (why) {
     case 'answer':
       return false;
     case 'closingRun':
@@ -83,9 +83,9 @@ export async function deliverToCluster(
     await untilListed(session, cluster);
     return accepted;
   } catch (error) {
-    if (meetingOf(error) === 'silence' && (await isStuck(session, cluster))) throw stuckCluster(cluster, error);
+    if (whyUpdateFailed(error) === 'silence' && (await isStuck(session, cluster))) throw stuckCluster(cluster, error);
     const unchanged =
-      meetingOf(error) === 'silence'
+      whyUpdateFailed(error) === 'silence'
         ? 'it is unknown whether the cluster has accepted the command; "slipway describe cluster" shows that'
         : 'the cluster is unchanged';
     throw translateFailure(error, {
@@ -107,7 +107,8 @@ const patienceMs = 3_000;
  * Waits until Temporal's workflow list contains the current state of a cluster. The list is updated late, and the user should not see the
  * old state after a command. Gives up after a while without an error.
  */
-async function untilListed({ client, ...session }: TemporalSession, cluster: string): Promise<void> {
+async function untilListed(session: TemporalSession, cluster: string): Promise<void> {
+  const { client } = session;
   const workflowId = clusterWorkflowId(cluster);
   const listed = async (): Promise<string | undefined> => {
     for await (const { memo } of client.list({ query: `WorkflowId = '${workflowId}' AND ExecutionStatus = 'Running'` })) {
@@ -121,7 +122,7 @@ async function untilListed({ client, ...session }: TemporalSession, cluster: str
   };
   const end = Date.now() + patienceMs;
   try {
-    while (!(await withDeadline({ client, ...session }, isListed, patienceMs)) && Date.now() < end) await delay(25);
+    while (!(await withDeadline(session, isListed, patienceMs)) && Date.now() < end) await delay(25);
   } catch {
     // The command was already accepted, so a failure to read Temporal's workflow list is ignored.
   }

@@ -1,5 +1,4 @@
 import { ApplicationFailure, TimeoutFailure, WorkflowNotFoundError } from '@temporalio/common';
-import { defined } from '../../api/defined.ts';
 import {
   BackupDestinationError,
   BackupUnusableError,
@@ -14,6 +13,8 @@ import {
   SetupError,
   VersionNotAvailableError,
   type ErrorFacts,
+  messageOf,
+  causesOf,
 } from '../errors.ts';
 import { noWorker, tooMany, tooSlow, type Attempt } from './no-answer.ts';
 import { grpcCode } from './refusal.ts';
@@ -92,7 +93,7 @@ export function translateFailure(error: unknown, attempt: Attempt): unknown {
  * - closingRun: it reached a run that was ending; if the workflow is open, a new run can accept it
  * - silence: no answer arrived in time, or too many updates are waiting; it may still be carried out
  */
-export function meetingOf(error: unknown): 'answer' | 'closingRun' | 'silence' {
+export function whyUpdateFailed(error: unknown): 'answer' | 'closingRun' | 'silence' {
   if (isNamed(error, 'WorkflowUpdateRPCTimeoutOrCancelledError')) return 'silence';
   if (isNamed(error, 'WorkflowUpdateFailedError')) {
     const { cause } = error;
@@ -113,28 +114,11 @@ function isNamed(error: unknown, name: string): error is Error {
 }
 
 function translateCause(error: Error, attempt: Attempt): CliError {
-  const root = rootFailure(error);
+  // The original failure is below those of the child workflow and the activity.
+  const causes = causesOf(error);
+  const root = causes.find((cause) => cause instanceof ApplicationFailure) ?? causes.at(-1);
   if (root instanceof TimeoutFailure) return tooSlow(attempt, error);
   const type = root instanceof ApplicationFailure ? (root.type ?? '').replace(/Error$/, '') : '';
   const { where, unchanged, next } = attempt;
-  const facts: ErrorFacts = {
-    what: messageOf(root),
-    cause: error,
-    ...defined({ where, unchanged, next }),
-  };
-  return new (byType[type] ?? GeneralError)(facts);
-}
-
-/** Returns the original failure: follows the causes from child workflow to activity to the failure that says what happened. */
-function rootFailure(error: Error): Error {
-  let current = error;
-  for (let depth = 0; depth < 10; depth += 1) {
-    if (current instanceof ApplicationFailure || !(current.cause instanceof Error)) return current;
-    current = current.cause;
-  }
-  return current;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return new (byType[type] ?? GeneralError)({ what: messageOf(root), cause: error, where, unchanged, next });
 }

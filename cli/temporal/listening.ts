@@ -1,6 +1,7 @@
 import { connect as connectSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { writeStory } from '../terminal.ts';
+import { hostOf } from './proxies.ts';
 
 /** Milliseconds within which a healthy server answers. After that, the user is told that the command is waiting. */
 const USUAL_MS = 5_000;
@@ -35,10 +36,8 @@ export async function accepts(address: string, timeoutMs = 2_000): Promise<boole
 
 /** Returns why no connection to an address is possible; undefined if one is. */
 export async function tryConnection(address: string, timeoutMs = 2_000): Promise<Error | undefined> {
-  const colon = address.lastIndexOf(':');
-  const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
   return new Promise((resolve) => {
-    const socket = connectSocket({ host, port: Number(address.slice(colon + 1)), timeout: timeoutMs });
+    const socket = connectSocket({ host: hostOf(address), port: Number(address.split(':').at(-1)), timeout: timeoutMs });
     const settle = (refusal?: Error): void => {
       socket.destroy();
       resolve(refusal);

@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import { NoWorkerError, type ErrorFacts } from '../errors.ts';
 import type { TemporalSession } from './session.ts';
 
@@ -19,7 +18,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
       attempt.session.target.origin === 'environment'
         ? ['start the worker on its host: slipway up there', 'slipway status']
         : ['slipway up', 'slipway status'],
-    ...defined({ cause }),
+    cause,
   });
 }
 

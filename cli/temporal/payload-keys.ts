@@ -1,6 +1,6 @@
 import { parsePayloadKeys, type PayloadKeys } from '../../api/encrypted-payloads.ts';
 import { readVariableFile } from '../../node-image/temporal-config.mjs';
-import { SetupError } from '../errors.ts';
+import { SetupError, messageOf } from '../errors.ts';
 
 /**
  * Returns the keys that encrypt Temporal's payloads; undefined if SLIPWAY_PAYLOAD_KEYS_FILE is not set.
@@ -11,6 +11,6 @@ export function loadPayloadKeys(): PayloadKeys | undefined {
     const text = readVariableFile('SLIPWAY_PAYLOAD_KEYS_FILE');
     return text === undefined ? undefined : parsePayloadKeys(text);
   } catch (cause) {
-    throw new SetupError({ what: cause instanceof Error ? cause.message : String(cause), unchanged: 'nothing was sent', cause });
+    throw new SetupError({ what: messageOf(cause), unchanged: 'nothing was sent', cause });
   }
 }

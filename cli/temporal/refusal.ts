@@ -1,5 +1,5 @@
 import { PayloadKeyError } from '../../api/encrypted-payloads.ts';
-import { NotAllowedError, SetupError, NeedsAdministratorError, type CliError } from '../errors.ts';
+import { causesOf, NeedsAdministratorError, NotAllowedError, SetupError, type CliError } from '../errors.ts';
 
 // Codes of google.rpc.Code, which gRPC uses.
 const PERMISSION_DENIED = 7;
@@ -68,11 +68,4 @@ export function grpcCode(error: unknown): number | undefined {
   return causesOf(error)
     .map((cause): unknown => ('code' in cause ? cause.code : undefined))
     .find((code) => typeof code === 'number');
-}
-
-/** Returns an error and the chain of its causes, at most five errors in all. */
-function causesOf(error: unknown): readonly Error[] {
-  const causes: Error[] = [];
-  for (let current = error; current instanceof Error && causes.length < 5; current = current.cause) causes.push(current);
-  return causes;
 }

@@ -1,19 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SearchAttributePair } from '@temporalio/common';
-import type * as workflows from '../../workflows/all.ts';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
+import type * as workflows from '../../workflows/all.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
-import { translateFailure } from './failures.ts';
-import { noWorker, type Attempt } from './no-answer.ts';
-import { writeTrace } from '../terminal.ts';
-import { unreachable, withDeadline, sinceMs, type TemporalSession } from './session.ts';
 import { isRead, readersWorkflowId, readQuery, readWorkflowId } from '../../workflows/contracts/reads.ts';
-import { isDenied } from './refusal.ts';
 import { clusterNameKey, startUnlisted } from '../../workflows/contracts/search-attributes.ts';
+import { writeTrace } from '../terminal.ts';
 import { currentActor, currentCaller } from '../actor.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
+import { translateFailure } from './failures.ts';
+import { noWorker, type Attempt } from './no-answer.ts';
+import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
+import { isDenied } from './refusal.ts';
 
 const POLLER_CHECK_MS = 1_000;
 
@@ -45,7 +45,7 @@ type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
   /** Beginning of the workflow's ID. A random end makes the ID unique. */
   readonly idPrefix: string;
   readonly input?: InputOf<Type>;
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 };
 
 /**

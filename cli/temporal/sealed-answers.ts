@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import { createSealingKeyPair, unseal } from '../../api/secrets/sealed-box.ts';
 import type { SealedAnswer } from '../../workflows/contracts/request-contracts.ts';
 import { runWorkflow, type InputOf, type ResultOf, type WorkflowType } from './run-workflow.ts';
@@ -26,12 +25,7 @@ export async function askSealedBytes<Type extends SealedType>(
   question: SealedQuestion<Type>,
 ): Promise<Uint8Array> {
   const { publicKey, privateKey } = createSealingKeyPair();
-  const { sealed } = await runWorkflow(session, {
-    type: question.type,
-    idPrefix: question.idPrefix,
-    input: question.input(publicKey),
-    unchanged: 'nothing was changed',
-    ...defined({ timeoutMs: question.timeoutMs }),
-  });
-  return unseal(privateKey, sealed, question.context);
+  const { type, idPrefix, context, input, timeoutMs } = question;
+  const { sealed } = await runWorkflow(session, { type, idPrefix, input: input(publicKey), timeoutMs, unchanged: 'nothing was changed' });
+  return unseal(privateKey, sealed, context);
 }

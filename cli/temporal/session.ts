@@ -1,5 +1,4 @@
 import type { Connection, WorkflowClient, WorkflowClientInterceptor } from '@temporalio/client';
-import { defined } from '../../api/defined.ts';
 import { payloadConverter } from '../../api/encrypted-payloads.ts';
 import { TemporalUnreachableError } from '../errors.ts';
 import { writeTrace } from '../terminal.ts';
@@ -101,7 +100,7 @@ export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): 
         ? ['run the same command again   (Temporal is running, but answers late on a busy host)', 'slipway down, then slipway up']
         : [`check the address${target.connection.tls ? ', the certificates' : ''} and the network, then run the command again`]),
     ],
-    ...defined({ cause }),
+    cause,
   });
 }
 

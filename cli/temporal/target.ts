@@ -1,6 +1,6 @@
 import type { ClientConnectConfig } from '@temporalio/envconfig';
 import { loadTemporalConfig } from '../../node-image/temporal-config.mjs';
-import { SetupError, TemporalUnreachableError } from '../errors.ts';
+import { SetupError, TemporalUnreachableError, messageOf } from '../errors.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 
@@ -82,7 +82,7 @@ function loadConfig(): ClientConnectConfig {
     return loadTemporalConfig();
   } catch (cause) {
     throw new SetupError({
-      what: `Temporal's client configuration cannot be used: ${cause instanceof Error ? cause.message : String(cause)}`,
+      what: `Temporal's client configuration cannot be used: ${messageOf(cause)}`,
       unchanged: 'nothing was sent',
       next: ['check TEMPORAL_PROFILE, TEMPORAL_CONFIG_FILE and the files that the configuration names'],
       cause,

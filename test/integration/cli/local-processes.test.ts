@@ -13,7 +13,8 @@ import { withHomeLock } from '../../../cli/local/lock.ts';
 import { parsePort, rememberedPorts, rememberPorts, requireFreePorts } from '../../../cli/local/ports.ts';
 import { processIdentity } from '../../../cli/local/process-identity.ts';
 import { isRunning, readRecord, runningRecord, writeRecord, type ProcessRecord } from '../../../cli/local/process-record.ts';
-import { lastLogLines, startProcess, type StartedProcess } from '../../../cli/local/start-process.ts';
+import { lastLogLines } from '../../../cli/local/read-files.ts';
+import { startProcess, type StartedProcess } from '../../../cli/local/start-process.ts';
 import { stopRecorded } from '../../../cli/local/stop-process.ts';
 import { listen } from '../../listen.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DeletedClusterError } from '../../../cli/errors.ts';
-import { otherwise } from '../../../cli/recover/recover-cluster.ts';
+import { adviseNewCluster } from '../../../cli/recover/recover-cluster.ts';
 import { sourceOf } from '../../../cli/recover/recover-onto.ts';
 
 const [one, other] = ['20261121-144055-x7k2p9', '20261121-150000-x7k2p9'];
@@ -8,7 +8,7 @@ const [one, other] = ['20261121-144055-x7k2p9', '20261121-150000-x7k2p9'];
 describe('slipway recover --from', () => {
   test.for<readonly [string, Parameters<typeof sourceOf>[0], ReturnType<typeof sourceOf>]>([
     ["with cluster/NAME takes that cluster's newest backup", { from: 'old' }, { from: 'old' }],
-    ['accepts "cluster NAME" as two words', { from: 'old', backup: 'newest' }, { from: 'old' }],
+    ['with cluster/NAME and --backup newest takes the newest backup too', { from: 'old', backup: 'newest' }, { from: 'old' }],
     ['with cluster/NAME and --backup takes that backup', { from: 'old', backup: one }, { from: 'old', id: one }],
     ["accepts a backup's ID from any cluster", { from: one }, { id: one }],
     ['accepts the same backup in --from and --backup', { from: one, backup: one }, { id: one }],
@@ -23,7 +23,7 @@ describe('slipway recover --from', () => {
 
 test('the error for a deleted cluster suggests a recovery under a new name, not the same command again', () => {
   const refused = new DeletedClusterError({ what: 'was deleted here, for good', next: ['run the same command again'] });
-  expect(otherwise('old', refused)).toMatchObject({
+  expect(adviseNewCluster('old', refused)).toMatchObject({
     kind: 'conflict',
     facts: { next: [expect.stringContaining('slipway recover cluster/NEW --from cluster/old')] },
   });
