@@ -4,9 +4,19 @@ import type { OnFailure } from '../domain/state/operation.ts';
 import type { ApplyRequest } from '../domain/commands/apply.ts';
 import { isLiveTerminal } from './terminal.ts';
 import { parseDuration } from './render/age.ts';
+import { parseNameOf } from './arguments/resources.ts';
+import { UsageError } from './errors.ts';
 
 /** The flag --reason, which every command has that changes something or issues a credential. `currentCaller` returns its value. */
 export const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
+
+export const ownerClusterFlag = [
+  '--cluster <name>',
+  'the cluster, if several have a control plane or MachineDeployment of that name',
+] as const;
+
+/** The argument that names a cluster in one word. The action gets the name. */
+export const clusterArgument = ['<cluster>', 'cluster/NAME or NAME', (text: string) => parseNameOf('cluster', [text])] as const;
 
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
 export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly host?: string };
@@ -17,21 +27,19 @@ export type CreateFlags = ApplyFlags & { readonly yes?: true };
 /** Flags of an apply that shows its plan first. */
 export type ConfirmedApplyFlags = CreateFlags & { readonly force?: true; readonly plan?: string };
 
-export function addConfirmFlags(command: Command): Command {
-  return command
-    .option('-y, --yes', 'do not ask')
-    .option('--force', 'override values that other commands have set since the last apply')
-    .option('--plan <hash>', 'apply only if the plan still has this hash, which `slipway plan` prints');
-}
-
 export function addFollowFlags(command: Command): Command {
   return command
     .option('--detach', 'return as soon as the operation has been accepted')
-    .addOption(
-      new Option('--timeout <duration>', 'stop following after this long; the operation continues ("90s", "10m", "1h30m")').argParser(
-        durationArgument,
-      ),
-    );
+    .option('--timeout <duration>', 'stop following after this long; the operation continues ("90s", "10m", "1h30m")', durationArgument);
+}
+
+/** Adds the flags of commands that change a control plane or MachineDeployment after showing a plan. */
+export function addChangeFlags(command: Command): Command {
+  return addFollowFlags(command)
+    .option(...ownerClusterFlag)
+    .option('--dry-run', 'show the steps, and do nothing')
+    .option('-y, --yes', 'do not ask before Machines are removed')
+    .option(...reasonFlag);
 }
 
 export function addApplyFlags(command: Command): Command {
@@ -54,6 +62,12 @@ export function onFailureOrDefault({ onFailure }: ApplyFlags): Pick<ApplyRequest
   return onFailure === undefined
     ? { onFailure: isLiveTerminal(process.stderr) ? 'block' : 'undo', onFailureByDefault: true }
     : { onFailure };
+}
+
+/** Parses a --reason that must not be empty. */
+export function reasonArgument(text: string): string {
+  if (text.trim() !== '') return text;
+  throw new UsageError({ what: '--reason is empty: the history needs a reason', unchanged: 'nothing was sent' });
 }
 
 export function durationArgument(text: string): number {

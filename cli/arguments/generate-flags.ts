@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander';
+import type { Wrong } from '../../api/validation/wrong.ts';
 import { defined } from '../../api/defined.ts';
 import { NAME_LENGTHS } from '../../api/limits.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
@@ -20,23 +21,18 @@ export type GenerateFlags = {
 export function addGenerateFlags(command: Command): Command {
   return command
     .option('--kubernetes-version <version>', 'Kubernetes version', versions.kubernetes)
-    .addOption(
-      new Option('--control-plane-machine-count <count>', 'number of control-plane Machines; must be odd')
-        .argParser(countArgument(1))
-        .default(1),
-    )
-    .addOption(new Option('--worker-machine-count <count>', 'Machines of the MachineDeployment').argParser(countArgument(0)).default(0))
+    .option('--control-plane-machine-count <count>', 'number of control-plane Machines; must be odd', countArgument(1), 1)
+    .option('--worker-machine-count <count>', 'number of worker Machines', countArgument(0), 0)
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .addOption(
       new Option('-i, --infrastructure <provider>', 'where the machines come from: docker makes them, ssh takes hosts that you own')
         .choices(['docker', 'ssh'])
         .default('docker'),
     )
-    .addOption(
-      new Option(
-        '--control-plane-endpoint <host[:port]>',
-        "with ssh: address of the API servers' load balancer; needed for more than one control plane",
-      ).argParser(endpointArgument),
+    .option(
+      '--control-plane-endpoint <host[:port]>',
+      "with ssh: address of the API servers' load balancer; needed for more than one control plane",
+      endpointArgument,
     );
 }
 
@@ -44,26 +40,11 @@ export function addGenerateFlags(command: Command): Command {
  * Returns a valid manifest as YAML.
  * @throws UsageError that names each flag with an invalid value
  */
-export async function generateFrom(name: string, flags: GenerateFlags): Promise<string> {
+export async function generateFrom(name: string, { targetNamespace: namespace, ...flags }: GenerateFlags): Promise<string> {
   // Loaded here and not at the start, because loading YAML and the schemas would delay messages about wrong flags.
   const { generateManifest, InvalidGenerateOptionsError } = await import('../../api/generate/manifest.ts');
-  const {
-    kubernetesVersion,
-    controlPlaneMachineCount,
-    workerMachineCount,
-    targetNamespace,
-    apiVersion,
-    infrastructure,
-    controlPlaneEndpoint,
-  } = flags;
   try {
-    return generateManifest({
-      name,
-      kubernetesVersion,
-      controlPlaneMachineCount,
-      workerMachineCount,
-      ...defined({ namespace: targetNamespace, apiVersion, infrastructure, controlPlaneEndpoint }),
-    });
+    return generateManifest({ ...flags, name, ...defined({ namespace }) });
   } catch (error) {
     if (error instanceof InvalidGenerateOptionsError) throw wrongFlags(error.problems);
     throw error;
@@ -79,13 +60,14 @@ export type PolicyFlags = { readonly cluster: string; readonly targetNamespace?:
 export async function generatePolicyFrom({ cluster, targetNamespace: namespace }: PolicyFlags): Promise<string> {
   const { generateRemediationPolicy } = await import('../../api/generate/remediation-policy.ts');
   const { checkName, checkNamespace } = await import('../../api/validation/names.ts');
-  for (const [flag, wrong] of [
-    ['--cluster', checkName(NAME_LENGTHS.cluster)(cluster)],
-    ['--target-namespace', namespace === undefined ? undefined : checkNamespace(namespace)],
-  ] as const) {
-    if (wrong !== undefined) throw new UsageError({ what: `${flag}: ${wrong.message}`, next: [wrong.expected] });
-  }
+  refuseWrong('--cluster', checkName(NAME_LENGTHS.cluster)(cluster));
+  if (namespace !== undefined) refuseWrong('--target-namespace', checkNamespace(namespace));
   return generateRemediationPolicy({ cluster, ...defined({ namespace }) });
+}
+
+/** @throws UsageError if a check has found something wrong with the value of a flag */
+export function refuseWrong(flag: string, wrong: Wrong | undefined): void {
+  if (wrong !== undefined) throw new UsageError({ what: `${flag}: ${wrong.message}`, next: [wrong.expected] });
 }
 
 /** Converts problems of the generated manifest to problems of flags, because the user has not seen that manifest. */
@@ -102,16 +84,11 @@ function wrongFlags(problems: readonly ManifestProblem[]): UsageError {
 
 function flagOf({ kind, path }: ManifestProblem): string {
   if (path.startsWith('spec.controlPlaneEndpoint')) return '--control-plane-endpoint';
-  switch (path) {
-    case 'metadata.name':
-      return 'NAME';
-    case 'metadata.namespace':
-      return '--target-namespace';
-    case 'spec.version':
-      return '--kubernetes-version';
-    case 'spec.replicas':
-      return kind === 'KubeadmControlPlane' ? '--control-plane-machine-count' : '--worker-machine-count';
-    default:
-      return `${kind ?? 'the manifest'} ${path}`;
-  }
+  const flags: Readonly<Record<string, string>> = {
+    'metadata.name': 'NAME',
+    'metadata.namespace': '--target-namespace',
+    'spec.version': '--kubernetes-version',
+    'spec.replicas': kind === 'KubeadmControlPlane' ? '--control-plane-machine-count' : '--worker-machine-count',
+  };
+  return flags[path] ?? `${kind ?? 'the manifest'} ${path}`;
 }

@@ -2,14 +2,10 @@ import type { Owner } from '../../domain/state/owner.ts';
 import { UsageError } from '../errors.ts';
 import { requireName } from './resources.ts';
 
-const roles: Readonly<Record<string, Owner['role']>> = {
-  kubeadmcontrolplane: 'control-plane',
-  kubeadmcontrolplanes: 'control-plane',
-  kcp: 'control-plane',
-  machinedeployment: 'worker',
-  machinedeployments: 'worker',
-  md: 'worker',
-};
+const roles = new Map<string, Owner['role']>([
+  ...['kubeadmcontrolplane', 'kubeadmcontrolplanes', 'kcp'].map((kind) => [kind, 'control-plane'] as const),
+  ...['machinedeployment', 'machinedeployments', 'md'].map((kind) => [kind, 'worker'] as const),
+]);
 
 /** Help text for an argument that names a KubeadmControlPlane or MachineDeployment. */
 export const ownerHelp = 'kubeadmcontrolplane/NAME (kcp/NAME) or machinedeployment/NAME (md/NAME)';
@@ -20,7 +16,7 @@ export const ownerHelp = 'kubeadmcontrolplane/NAME (kcp/NAME) or machinedeployme
  */
 export function parseOwner(argument: string, usage: readonly string[]): Owner {
   const [kind = '', name = '', ...rest] = argument.split('/');
-  const role = roles[kind.toLowerCase()];
+  const role = roles.get(kind.toLowerCase());
   if (role !== undefined && name !== '' && rest.length === 0) return { role, name };
   throw new UsageError({ what: `unknown resource "${argument}"`, unchanged: 'nothing was sent', next: usage });
 }

@@ -12,24 +12,19 @@ export type ResourceArgument = { readonly kind: ResourceKind; readonly names: re
  * Names by which the command line accepts each kind of object. As in kubectl: singular, plural, Cluster API's short names and full group
  * names.
  */
-const spellings: Readonly<Record<string, ResourceKind>> = {
-  cluster: 'cluster',
-  clusters: 'cluster',
-  cl: 'cluster',
-  'clusters.cluster.x-k8s.io': 'cluster',
-  machine: 'machine',
-  machines: 'machine',
-  ma: 'machine',
-  'machines.cluster.x-k8s.io': 'machine',
-  operation: 'operation',
-  operations: 'operation',
-  op: 'operation',
-  remediation: 'remediation',
-  remediations: 'remediation',
-  breakfix: 'breakfix',
-  breakfixes: 'breakfix',
-  kubeconfig: 'kubeconfig',
+const spellings: Readonly<Record<ResourceKind, readonly string[]>> = {
+  cluster: ['cluster', 'clusters', 'cl', 'clusters.cluster.x-k8s.io'],
+  machine: ['machine', 'machines', 'ma', 'machines.cluster.x-k8s.io'],
+  operation: ['operation', 'operations', 'op'],
+  remediation: ['remediation', 'remediations'],
+  breakfix: ['breakfix', 'breakfixes'],
+  kubeconfig: ['kubeconfig'],
 };
+
+/** Returns the one of `kinds` that a word such as "machines" or "ma" names. */
+export function kindNamed<Kind extends ResourceKind>(word: string, kinds: readonly Kind[]): Kind | undefined {
+  return kinds.find((kind) => spellings[kind].includes(word.toLowerCase()));
+}
 
 /**
  * Parses `cluster NAME`, `cluster/NAME`, `clusters`, and several as `cluster/A cluster/B`.
@@ -86,8 +81,8 @@ export function parseNameOrResource(
 }
 
 function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKind {
-  const kind = spellings[text.toLowerCase()];
-  if (kind !== undefined && allowed.includes(kind)) return kind;
+  const kind = kindNamed(text, allowed);
+  if (kind !== undefined) return kind;
   throw new UsageError({
     what: `this command does not take the kind "${text}"`,
     next: [`use one of: ${allowed.map(pluralOf).join(', ')}`],
@@ -98,4 +93,12 @@ function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKi
 export function requireName(name: string): string {
   if (/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(name)) return name;
   throw new UsageError({ what: `"${name}" is not a valid name: lower-case letters, digits, "-" and "." only` });
+}
+
+/**
+ * Parses NAME or host/NAME.
+ * @throws UsageError
+ */
+export function parseHost(text: string): string {
+  return requireName(text.replace(/^hosts?\//, ''));
 }

@@ -5,7 +5,7 @@ import { parseQuantity } from '../../api/quantity.ts';
 import { TENANT_NAME_LENGTH } from '../../api/tenant.ts';
 import { checkName, checkNamespace } from '../../api/validation/names.ts';
 import type { Check } from '../../api/validation/wrong.ts';
-import { UsageError } from '../errors.ts';
+import { refuseWrong } from './generate-flags.ts';
 
 export type TenantFlags = Readonly<Record<'cluster' | 'cpu' | 'memory' | 'storage' | 'pods', string>> & {
   readonly namespace?: readonly string[];
@@ -28,16 +28,12 @@ const checkOwnNamespace: Check<string> = (name) =>
 /** Returns the manifest of a tenant. @throws UsageError for a flag that is not valid */
 export function generateTenantFrom(name: string, flags: TenantFlags): string {
   const { cluster, cpu, memory, storage, pods, namespace = [name], pool, targetNamespace } = flags;
-  for (const [flag, wrong] of [
-    ['NAME', checkName(TENANT_NAME_LENGTH)(name)],
-    ['--cluster', checkName(NAME_LENGTHS.cluster)(cluster)],
-    ...namespace.map((each) => [flags.namespace === undefined ? 'NAME' : '--namespace', checkOwnNamespace(each)] as const),
-    ...Object.entries({ cpu, memory, storage }).map(([resource, amount]) => [`--${resource}`, checkQuantity(amount)] as const),
-    ['--pods', checkCount(pods)],
-    ['--target-namespace', targetNamespace === undefined ? undefined : checkNamespace(targetNamespace)],
-  ] as const) {
-    if (wrong !== undefined) throw new UsageError({ what: `${flag}: ${wrong.message}`, next: [wrong.expected] });
-  }
+  refuseWrong('NAME', checkName(TENANT_NAME_LENGTH)(name));
+  refuseWrong('--cluster', checkName(NAME_LENGTHS.cluster)(cluster));
+  for (const each of namespace) refuseWrong(flags.namespace === undefined ? 'NAME' : '--namespace', checkOwnNamespace(each));
+  for (const [resource, amount] of Object.entries({ cpu, memory, storage })) refuseWrong(`--${resource}`, checkQuantity(amount));
+  refuseWrong('--pods', checkCount(pods));
+  if (targetNamespace !== undefined) refuseWrong('--target-namespace', checkNamespace(targetNamespace));
   const quota = { cpu, memory, storage, pods };
   return generateTenant({
     name,

@@ -8,29 +8,20 @@ import type { ExtraPods } from '../../domain/autoscaler/read/add-pods.ts';
 import { podsOf } from '../../domain/autoscaler/read/read-workloads.ts';
 import { UsageError } from '../errors.ts';
 import { explainProblems, nameFiles, readManifests } from '../change/manifest-input.ts';
-import { writeValue } from '../output.ts';
-import { renderAutoscaler } from '../render/autoscaler.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
-import { writeData, writeStory } from '../terminal.ts';
-import { viewAutoscaler } from '../views/autoscaler-view.ts';
-import { askAutoscaler } from './ask-autoscaler.ts';
+import { writeStory } from '../terminal.ts';
+import type { OutputFlags } from '../output.ts';
+import { showStatus } from './show-autoscaler.ts';
 
-export type SimulateFlags = {
+export type SimulateFlags = OutputFlags & {
   readonly filename?: readonly string[];
   readonly replay?: string;
   readonly set: readonly string[];
-  readonly output: 'table' | 'json' | 'yaml';
 };
 
 export async function simulate(cluster: string, { filename, replay, set, output }: SimulateFlags): Promise<void> {
   const settings = readSettings(set);
   const pods = filename === undefined ? undefined : await readPods(filename);
-  const view = await withTemporal(async (session) =>
-    askAutoscaler(session, await fetchCluster(session, cluster), defined({ replay, pods, settings })),
-  );
-  if (output !== 'table') return writeValue(viewAutoscaler(cluster, view), output);
-  writeData(renderAutoscaler(view));
+  await showStatus(cluster, { output }, defined({ replay, pods, settings }));
 }
 
 /**

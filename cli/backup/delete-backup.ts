@@ -1,9 +1,9 @@
 import { confirmOrRefuse } from '../confirm.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { askBackups, requireBackupId, type NamedBackup } from './request.ts';
+import { askBackups, requireBackupId } from './request.ts';
 
-export async function deleteBackup({ cluster, id }: NamedBackup, flags: { readonly yes?: true }): Promise<void> {
+export async function deleteBackup(cluster: string, id: string, flags: { readonly yes?: true }): Promise<void> {
   const input = { cluster, id: requireBackupId(id, cluster) };
   const agreed = await confirmOrRefuse({
     yes: flags.yes,

@@ -9,7 +9,7 @@ import { formatBytes } from '../render/bytes.ts';
 import { askSealed } from '../temporal/sealed-answers.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { requireBackupId, type NamedBackup } from './request.ts';
+import { requireBackupId } from './request.ts';
 
 const locationSchema: z.ZodType<BackupLocation> = z.union([
   z.object({ kind: z.literal('file'), path: z.string(), bytes: z.number() }),
@@ -20,7 +20,7 @@ const locationSchema: z.ZodType<BackupLocation> = z.union([
  * Saves the encrypted backup in a file that only the user can read. The worker returns its location, and this process
  * downloads it directly instead of through Temporal.
  */
-export async function downloadBackup({ cluster, id }: NamedBackup, flags: { readonly filename?: string }): Promise<void> {
+export async function downloadBackup(cluster: string, id: string, flags: { readonly filename?: string }): Promise<void> {
   const backup = requireBackupId(id, cluster);
   const file = flags.filename ?? `${backup}.slipway-backup`;
   if (existsSync(file)) {
@@ -57,10 +57,7 @@ async function fetchWhole(location: BackupLocation, path: string): Promise<void>
     }
     if (received !== location.bytes) {
       throw new BackupUnusableError({
-        what:
-          received > location.bytes
-            ? `more came than the ${location.bytes} bytes of the backup`
-            : `${received} of ${location.bytes} bytes came`,
+        what: `the download has ${received > location.bytes ? 'more than' : `only ${received} of`} the backup's ${location.bytes} bytes`,
         unchanged: `${path} was not written`,
         next: ['run the command again'],
       });

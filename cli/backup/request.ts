@@ -6,8 +6,6 @@ import { listClusterNames } from '../temporal/clusters.ts';
 import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
-export type NamedBackup = { readonly cluster: string; readonly id: string };
-
 /** For each request about a cluster's backups: the last part of its workflow ID, and what differs from other requests. */
 const questions = {
   listBackups: { id: 'backups' },

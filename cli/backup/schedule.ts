@@ -21,6 +21,7 @@ import { sendCommand } from '../change/send-command.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { renderFields } from '../render/table.ts';
 import { askBackups } from './request.ts';
 
 export type ScheduleFlags = {
@@ -118,10 +119,7 @@ export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...fla
   if (flags.remove === true) return { kind: 'remove' };
   if (!isSet) return { kind: 'show' };
   const time = readCronFlags(defined({ cron, timeZone }));
-  for (const [flag, value] of [
-    ['--max-age', maxAge],
-    ['--catchup-window', catchupWindow],
-  ] as const) {
+  for (const [flag, value] of Object.entries({ '--max-age': maxAge, '--catchup-window': catchupWindow })) {
     if (value !== undefined && value < MINUTE_MS) {
       throw new UsageError({ what: `${flag} must be at least a minute`, unchanged: 'nothing was sent' });
     }
@@ -131,17 +129,16 @@ export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...fla
 
 function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedNow, note, next, ...schedule }: BackupScheduleView): string {
   const [soonest] = next;
-  const rows = [
-    ['Schedule', `${describeTime(schedule)}${pausedNow ? ', paused' : ''}`],
-    ['Next', pausedNow || soonest === undefined ? '-' : `${describeTimeLeft(soonest, Date.now())} (${describeDateTime(soonest)})`],
-    ['Keeps', `the newest ${keep.last}, ${keep.hourly} hourly, ${keep.daily} daily`],
-    ['Limit', `unhealthy if the newest backup is older than ${formatAge(maxAgeMs)}`],
-    ['Catch-up', `a backup that is more than ${formatAge(catchupWindowMs)} late is skipped; never two at once`],
-    ['From', source === 'manifest' ? 'the manifest' : 'slipway backup schedule'],
-    ['In Temporal', scheduleId],
-    ['Note', note],
-  ];
-  return rows.map(([name = '', value = '']) => `${`${name}:`.padEnd(13)}${value}`).join('\n');
+  return renderFields({
+    Schedule: `${describeTime(schedule)}${pausedNow ? ', paused' : ''}`,
+    Next: pausedNow || soonest === undefined ? '-' : `${describeTimeLeft(soonest, Date.now())} (${describeDateTime(soonest)})`,
+    Keeps: `the newest ${keep.last}, ${keep.hourly} hourly, ${keep.daily} daily`,
+    Limit: `unhealthy if the newest backup is older than ${formatAge(maxAgeMs)}`,
+    'Catch-up': `a backup that is more than ${formatAge(catchupWindowMs)} late is skipped; never two at once`,
+    From: source === 'manifest' ? 'the manifest' : 'slipway backup schedule',
+    'In Temporal': scheduleId,
+    Note: note,
+  });
 }
 
 function view({ createdAt, next, ...schedule }: BackupScheduleView): object {

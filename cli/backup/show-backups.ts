@@ -1,13 +1,14 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
+import type { Written } from '../../test/integration/cli/support/host-pool.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
-import { renderTable } from '../render/table.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
-import { askBackups, requireBackupId, type NamedBackup } from './request.ts';
+import { renderColumns, renderFields } from '../render/table.ts';
+import { askBackups, requireBackupId } from './request.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {
   const list = await withTemporal((session) => askBackups(session, 'listBackups', { cluster }));
@@ -27,49 +28,42 @@ export async function listBackups(cluster: string, output: OutputFormat): Promis
 
 /** Returns a table with one line for each backup. */
 export function renderBackups({ backups }: BackupList, wide: boolean, now: number): string {
-  const header = [
-    'ID',
-    'AGE',
-    'ORIGIN',
-    'KUBERNETES',
-    'REVISION',
-    'SIZE',
-    'STATE',
-    ...(wide ? ['ETCD', 'KEYS', 'MACHINE', 'BACKUP-KEY', 'CLUSTER-UID'] : []),
-  ];
-  const rows = backups.map(({ id, createdAt, origin, kubernetesVersion, etcd, bytes, keyId, cluster, damaged }) => [
-    id,
-    formatAge(now - createdAt),
-    origin,
-    kubernetesVersion,
-    String(etcd.revision),
-    formatBytes(bytes),
-    damaged === undefined ? 'complete' : 'damaged',
-    ...(wide ? [etcd.version, String(etcd.totalKeys), etcd.machine, keyId, cluster.uid] : []),
-  ]);
-  return renderTable({ header, rows });
+  return renderColumns(backups, {
+    ID: ({ id }) => id,
+    AGE: ({ createdAt }) => formatAge(now - createdAt),
+    ORIGIN: ({ origin }) => origin,
+    KUBERNETES: ({ kubernetesVersion }) => kubernetesVersion,
+    REVISION: ({ etcd }) => etcd.revision,
+    SIZE: ({ bytes }) => formatBytes(bytes),
+    STATE: ({ damaged }) => (damaged === undefined ? 'complete' : 'damaged'),
+    ...(wide && {
+      ETCD: ({ etcd }) => etcd.version,
+      KEYS: ({ etcd }) => etcd.totalKeys,
+      MACHINE: ({ etcd }) => etcd.machine,
+      'BACKUP-KEY': ({ keyId }) => keyId,
+      'CLUSTER-UID': ({ cluster }) => cluster.uid,
+    }),
+  });
 }
 
-export async function describeBackup({ cluster, id }: NamedBackup, output: OutputFormat): Promise<void> {
+export async function describeBackup(cluster: string, id: string, output: OutputFormat): Promise<void> {
   const input = { cluster, id: requireBackupId(id, cluster) };
   const { backup, location } = await withTemporal((session) => askBackups(session, 'describeBackup', input));
   if (output === 'json' || output === 'yaml') return writeValue({ ...viewBackup(backup), location }, output);
-  const { etcd } = backup;
-  const rows = [
-    ['Backup', backup.id],
-    ['Cluster', `${backup.cluster.name} (UID ${backup.cluster.uid})`],
-    ['Taken', `${describeDateTime(backup.createdAt)}, ${formatAge(Date.now() - backup.createdAt)} ago, ${backup.origin}`],
-    ['Kubernetes', backup.kubernetesVersion],
-    ['etcd', `${etcd.version}, revision ${etcd.revision}, ${etcd.totalKeys} keys, hash ${etcd.hash}, from Machine ${etcd.machine}`],
-    ['Snapshot', `${formatBytes(etcd.bytes)}, SHA-256 ${etcd.sha256}`],
-    ['Object', `${formatBytes(backup.bytes)} in ${location}, format ${backup.formatVersion}, ${backup.compression}`],
-    ...(backup.damaged === undefined
-      ? []
-      : [['Damaged', `${backup.damaged.reason} (found ${formatAge(Date.now() - backup.damaged.at)} ago)`]]),
-    ['Sealed to', `backup key ${backup.keyId}`],
-    ['Written by', `Slipway ${backup.writtenBy}`],
-  ];
-  return writeData(rows.map(([name = '', value = '']) => `${`${name}:`.padEnd(12)}${value}`).join('\n'));
+  const { etcd, damaged } = backup;
+  const text = renderFields({
+    Backup: backup.id,
+    Cluster: `${backup.cluster.name} (UID ${backup.cluster.uid})`,
+    Taken: `${describeDateTime(backup.createdAt)}, ${formatAge(Date.now() - backup.createdAt)} ago, ${backup.origin}`,
+    Kubernetes: backup.kubernetesVersion,
+    etcd: `${etcd.version}, revision ${etcd.revision}, ${etcd.totalKeys} keys, hash ${etcd.hash}, from Machine ${etcd.machine}`,
+    Snapshot: `${formatBytes(etcd.bytes)}, SHA-256 ${etcd.sha256}`,
+    Object: `${formatBytes(backup.bytes)} in ${location}, format ${backup.formatVersion}, ${backup.compression}`,
+    Damaged: damaged && `${damaged.reason} (found ${formatAge(Date.now() - damaged.at)} ago)`,
+    'Sealed to': `backup key ${backup.keyId}`,
+    'Written by': `Slipway ${backup.writtenBy}`,
+  });
+  writeData(text);
 }
 
 /** Returns a backup for JSON and YAML. Users rely on the keys, so they must not change. Times are in ISO 8601. */

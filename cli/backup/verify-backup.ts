@@ -1,5 +1,6 @@
+import { isoTime } from '../../domain/status/cluster-view.ts';
 import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
-import { writeValue, type OutputFormat } from '../output.ts';
+import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { withTemporal } from '../temporal/session.ts';
@@ -7,11 +8,10 @@ import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { readKeyFile, sealKey } from './key-file.ts';
 import { askBackups, newestBackup, requireBackupId } from './request.ts';
 
+export type VerifyFlags = OutputFlags & { readonly restore?: true; readonly key?: string };
+
 /** Lets the worker verify a backup, because only the worker can read the storage that holds the backups. */
-export async function verifyBackup(
-  { cluster, id }: { readonly cluster: string; readonly id: string | undefined },
-  flags: { readonly restore?: true; readonly key?: string; readonly output: OutputFormat },
-): Promise<void> {
+export async function verifyBackup(cluster: string, id: string | undefined, flags: VerifyFlags): Promise<void> {
   const named = id === undefined ? undefined : requireBackupId(id, cluster);
   const key = flags.key === undefined ? undefined : await readKeyFile(flags.key);
   const verified = await withTemporal(async (session) => {
@@ -22,13 +22,8 @@ export async function verifyBackup(
     return askBackups(session, 'verifyBackup', input);
   });
   const ageMs = Date.now() - verified.createdAt;
-  if (flags.output === 'json' || flags.output === 'yaml') {
-    return writeValue(
-      { kind: 'VerifiedBackup', ...verified, createdAt: new Date(verified.createdAt).toISOString(), dataAgeMs: ageMs },
-      flags.output,
-    );
-  }
-  return writeData(renderVerified(verified, ageMs));
+  if (flags.output === 'table') return writeData(renderVerified(verified, ageMs));
+  return writeValue({ kind: 'VerifiedBackup', ...verified, createdAt: isoTime(verified.createdAt), dataAgeMs: ageMs }, flags.output);
 }
 
 function renderVerified({ id, bytes, parts, etcd, checkedInMs, restored }: VerifiedBackup, ageMs: number): string {

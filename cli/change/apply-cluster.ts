@@ -8,27 +8,29 @@ import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/mess
 import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { providerOf } from '../../api/provider-name.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { toolPath } from '../../node-image/tool-paths.mjs';
 import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError } from '../errors.ts';
 import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { bringHosts, findNewHosts, type HostsOfFile } from '../hosts/bring-hosts.ts';
-import { savePools } from '../hosts/save-pools.ts';
+import { savePools } from '../hosts/send-hosts.ts';
 import { renderPlan } from '../render/plan.ts';
 import { deliverToCluster } from '../temporal/deliver-update.ts';
 import { isManaged } from '../temporal/clusters.ts';
-import { requestMetadata, runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
+import { requestMetadata, runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { localHome, prepareHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
+import { renderNext } from '../render/next.ts';
+import { shellWord } from '../render/shell-word.ts';
 import { requestPlan } from './change-after-plan.ts';
 import { followAnswer } from './send-command.ts';
 import { sealSecrets } from './seal-secrets.ts';
-
-const ADMISSION_TIMEOUT_MS = 60_000;
 
 /** Fields that guard an apply: the revision and plan that the user saw, and whether it may overwrite values set by other commands. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan'>;
@@ -43,14 +45,14 @@ export type Applied = CommandAccepted | undefined;
 export async function applyAfterPlan(
   desired: DesiredCluster,
   flags: ConfirmedApplyFlags,
-  { hosts, pools = [], source }: HostsOfFile & { readonly pools?: readonly ProvisionedPool[] },
+  { hosts, pools, source }: HostsOfFile & { readonly pools: readonly ProvisionedPool[] },
 ): Promise<Applied> {
   return withTemporal(async (session) => {
     const coming = hosts.length === 0 ? [] : await findNewHosts(session, { hosts, source });
     const changedPools = await savePools(session, pools, { dryRun: true });
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
-    const force = flags.force === true ? { force: true as const } : {};
+    const force = defined({ force: flags.force });
     const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } });
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(desired.name, { wanted: flags.plan, now: plan.order?.hash });
@@ -146,7 +148,13 @@ async function carryOut(
   },
 ): Promise<CommandAccepted> {
   const { desired, flags, changeRequest, drifted = false } = request;
-  const admitted = await admit(session, { desired, ...defined({ host: flags.host }) });
+  const admitted = await runWorkflow(session, {
+    type: 'admitCluster',
+    idPrefix: `${clusterWorkflowId(desired.name)}/admission`,
+    input: { desired, ...defined({ host: flags.host }) },
+    where: `cluster ${desired.name}`,
+    unchanged: 'nothing was created',
+  });
   if (admitted.isPlaced === true) writeStory(describePlace(admitted, flags));
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
   // Prints no "unchanged" message if Machines of the cluster are missing, because the printed plan has just reported that.
@@ -160,18 +168,6 @@ function describePlace({ desired, placement: { host } }: ResultOf<'admitCluster'
   const why = flags.host === undefined ? ': it has the fewest clusters of the hosts that can carry it' : '';
   const reach = providerOf(desired.controlPlane.infrastructure) === 'docker' ? '. kubectl and slipway ssh reach it from that host' : '';
   return `cluster ${desired.name} goes to provider host ${host}${why}${reach}`;
-}
-
-async function admit(session: TemporalSession, input: InputOf<'admitCluster'>): Promise<ResultOf<'admitCluster'>> {
-  const { desired } = input;
-  return runWorkflow(session, {
-    type: 'admitCluster',
-    idPrefix: `${clusterWorkflowId(desired.name)}/admission`,
-    input,
-    timeoutMs: ADMISSION_TIMEOUT_MS,
-    where: `cluster ${desired.name}`,
-    unchanged: 'nothing was created',
-  });
 }
 
 async function sendApply(
@@ -194,7 +190,6 @@ async function sendApply(
   const request = { desired, placement, ...onFailureOrDefault(flags), ...currentCaller(), ...changeRequest };
   return deliverToCluster(session, {
     cluster: desired.name,
-    next: [`slipway describe cluster ${desired.name}`],
     send: (updateId) =>
       session.client.executeUpdateWithStart(commandUpdate('apply'), {
         args: [request],
@@ -214,4 +209,20 @@ async function startSimulatorFor(session: TemporalSession, desired: DesiredClust
   prepareHome(home);
   const { record, started } = await withHomeLock(home, () => ensureSimulator(home, defaultSimulatorSpeed));
   if (started) writeSuccess(`simulator started: ${record.address}, process ${record.pid}`);
+}
+
+/** Prints the commands that a user typically needs after creating a cluster. */
+export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster, applied: Applied, { detach }: ApplyFlags): void {
+  if (applied === undefined || applied.result === 'unchanged') return;
+  const access = abilitiesOf(controlPlane.infrastructure).hasApi
+    ? [
+        `slipway get kubeconfig ${cluster} -f ${cluster}.kubeconfig`,
+        `${shellWord(toolPath('kubectl'))} --kubeconfig ${cluster}.kubeconfig get nodes -o wide`,
+      ]
+    : [];
+  const commands =
+    detach === true
+      ? [`slipway watch cluster ${cluster}`, `slipway describe cluster ${cluster}`]
+      : [`slipway describe cluster ${cluster}`, ...access, `slipway delete cluster ${cluster}`];
+  writeStory(renderNext(commands));
 }

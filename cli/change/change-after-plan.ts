@@ -1,19 +1,19 @@
 import { defined } from '../../api/defined.ts';
 import type { RefusalType } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
-import { confirmOrRefuse } from '../confirm.ts';
-import type { FollowFlags } from '../flags.ts';
-import { renderPlan } from '../render/plan.ts';
-import { carryOut, type SentCommand } from './send-command.ts';
-import { type TemporalSession, withTemporal } from '../temporal/session.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { confirmOrRefuse } from '../confirm.ts';
+import type { FollowFlags } from '../flags.ts';
+import { renderPlan } from '../render/plan.ts';
+import { type TemporalSession, withTemporal } from '../temporal/session.ts';
+import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { ConflictError, InvalidManifestError, NotFoundError, NotSupportedError } from '../errors.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { currentCaller } from '../actor.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
+import { carryOut, type SentCommand } from './send-command.ts';
 
 /** Flags of commands that change an existing cluster. */
 export type ChangeFlags = FollowFlags & {
@@ -52,8 +52,6 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   await carryOut(session, { cluster, command, request: { ...request, ...seen } }, flags);
 }
 
-const PLAN_TIMEOUT_MS = 60_000;
-
 /**
  * Asks the worker what a command would do, and prints warnings about the cluster.
  * @throws CliError by kind of refusal, with all reasons
@@ -63,7 +61,6 @@ export async function requestPlan(session: TemporalSession, input: PlanInput): P
     type: 'planCluster',
     idPrefix: `${clusterWorkflowId(input.cluster)}/plan`,
     input,
-    timeoutMs: PLAN_TIMEOUT_MS,
     where: `cluster ${input.cluster}`,
     unchanged: 'nothing was changed',
   });

@@ -120,19 +120,21 @@ export type ReadManifest = {
  */
 export function parseOrExplain(files: readonly ManifestText[]): ReadManifest {
   const result = parseDocuments(readFiles(files), files[0]?.source);
+  if (!result.ok) throw explainProblems(files, result.problems);
+  tellWarnings(result.warnings);
+  return { cluster: result.cluster, hosts: result.hosts ?? [], pools: result.pools ?? [] };
+}
+
+export function tellWarnings(warnings: readonly ManifestProblem[]): void {
   const colors = colorsFor(process.stderr);
-  if (result.ok) {
-    if (result.warnings.length > 0) writeStory(`${colors.yellow('Warnings')}\n${renderProblems(result.warnings, colors)}`);
-    return { cluster: result.cluster, hosts: result.hosts ?? [], pools: result.pools ?? [] };
-  }
-  throw explainProblems(files, result.problems);
+  if (warnings.length > 0) writeStory(`${colors.yellow('Warnings')}\n${renderProblems(warnings, colors)}`);
 }
 
 type Named = Pick<ManifestText, 'source'>;
 
 /** Returns for example "prod.yaml" or "prod.yaml and 2 more files". */
 export function nameFiles([first, ...more]: readonly Named[]): string {
-  const others = more.length === 0 ? '' : ` and ${more.length} more ${more.length === 1 ? 'file' : 'files'}`;
+  const others = more.length === 0 ? '' : ` and ${counted(more.length, 'more file')}`;
   return `${first?.source ?? ''}${others}`;
 }
 

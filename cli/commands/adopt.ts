@@ -66,7 +66,7 @@ function registerKubeadm(command: Command): void {
     .option('--name <cluster>', 'name of the cluster in Slipway (default: its name in kubeadm)', requireName)
     .option('--take-over', 'bring it under management')
     .option('--manifest <file>', 'write the cluster\'s manifest to this file ("-": to standard output)')
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .option(...reasonFlag)
     .action(async (flags: AdoptKubeadmFlags) => (await import('../adopt/adopt-kubeadm.ts')).adoptKubeadm(flags));
 }

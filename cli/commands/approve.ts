@@ -1,10 +1,10 @@
 import { Option, type Command } from 'commander';
 import { APPROVAL_GATES, type ApprovalGate } from '../../api/approval-gates.ts';
 import { currentActor } from '../actor.ts';
-import { UsageError } from '../errors.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { withTemporal } from '../temporal/session.ts';
+import { reasonArgument } from '../flags.ts';
 
 export function register(command: Command): void {
   command
@@ -18,12 +18,9 @@ export function register(command: Command): void {
         .choices(APPROVAL_GATES)
         .makeOptionMandatory(),
     )
-    .requiredOption('--reason <text>', 'why, for the history')
+    .requiredOption('--reason <text>', 'why, for the history', reasonArgument)
     .action(async (args: readonly string[], { gate, reason }: { readonly gate: ApprovalGate; readonly reason: string }) => {
       const { name } = parseOneResource(args, ['cluster']);
-      if (reason.trim() === '') {
-        throw new UsageError({ what: '--reason is empty: the history needs a reason', unchanged: 'nothing was sent' });
-      }
       const request = { gate, reason, actor: currentActor() };
       await withTemporal((session) => carryOut(session, { cluster: name, command: 'approve', request }, { detach: true }));
     });

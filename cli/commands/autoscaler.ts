@@ -1,13 +1,8 @@
 import type { Command } from 'commander';
 import type { SimulateFlags } from '../autoscaler/simulate.ts';
 import { collectArgument } from '../flags.ts';
-import { outputOption, type OutputFormat } from '../output.ts';
+import { outputOption, type OutputFlags } from '../output.ts';
 import { parseNameOf } from '../arguments/resources.ts';
-
-type DataFormat = Extract<OutputFormat, 'table' | 'json' | 'yaml'>;
-type Flags = { readonly output: DataFormat };
-
-const output = () => outputOption(['table', 'json', 'yaml']);
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
 export function register(command: Command): void {
@@ -20,9 +15,9 @@ export function register(command: Command): void {
     .summary('show node groups, why Pods are pending, and why Nodes are not removed')
     .description("Shows a cluster's node groups, why each pending Pod waits, and why each Node is not removed.")
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
-    .addOption(output())
-    .action(async (args: readonly string[], flags: Flags) =>
-      (await import('../autoscaler/show-status.ts')).showStatus(parseNameOf('cluster', args), flags),
+    .addOption(outputOption())
+    .action(async (args: readonly string[], flags: OutputFlags) =>
+      (await import('../autoscaler/show-autoscaler.ts')).showStatus(parseNameOf('cluster', args), flags),
     );
   command
     .command('explain')
@@ -31,7 +26,7 @@ export function register(command: Command): void {
     .argument('<cluster>', 'cluster/NAME')
     .argument('<subject>', 'pod/NAMESPACE/NAME or node/NAME')
     .action(async (cluster: string, subject: string) =>
-      (await import('../autoscaler/explain-subject.ts')).explainSubject(parseNameOf('cluster', [cluster]), subject),
+      (await import('../autoscaler/show-autoscaler.ts')).explainSubject(parseNameOf('cluster', [cluster]), subject),
     );
   command
     .command('simulate')
@@ -47,13 +42,8 @@ export function register(command: Command): void {
       collectArgument,
     )
     .option('--replay <id>', "use the cluster's state at the time of this decision")
-    .option(
-      '--set <name=value>',
-      'override a field of the ClusterAutoscaler; may be repeated',
-      (value: string, before: readonly string[]) => [...before, value],
-      [],
-    )
-    .addOption(output())
+    .option('--set <name=value>', 'override a field of the ClusterAutoscaler; may be repeated', collectArgument, [])
+    .addOption(outputOption())
     .action(async (args: readonly string[], flags: SimulateFlags) =>
       (await import('../autoscaler/simulate.ts')).simulate(parseNameOf('cluster', args), flags),
     );
@@ -62,8 +52,8 @@ export function register(command: Command): void {
     .summary("list the autoscaler's decisions and their results")
     .description("Lists the decisions that changed a node group's size, with their alternatives and results.")
     .argument('<cluster...>', 'cluster NAME or cluster/NAME')
-    .addOption(output())
-    .action(async (args: readonly string[], flags: Flags) =>
-      (await import('../autoscaler/show-history.ts')).showHistory(parseNameOf('cluster', args), flags),
+    .addOption(outputOption())
+    .action(async (args: readonly string[], flags: OutputFlags) =>
+      (await import('../autoscaler/show-autoscaler.ts')).showHistory(parseNameOf('cluster', args), flags),
     );
 }

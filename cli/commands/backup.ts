@@ -1,11 +1,10 @@
 import type { Command } from 'commander';
-import { reasonFlag, addFollowFlags, durationArgument, type FollowFlags } from '../flags.ts';
+import type { VerifyFlags } from '../backup/verify-backup.ts';
+import { reasonFlag, addFollowFlags, durationArgument, type FollowFlags, clusterArgument } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
-import { parseNameOf } from '../arguments/resources.ts';
 import { keepArgument } from '../backup/keep-argument.ts';
 
-const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;
-const id = ['<id>', 'ID of the backup, as slipway backup list shows it'] as const;
+const idArgument = ['<id>', 'ID of the backup, as slipway backup list shows it'] as const;
 
 /**
  * Loads the code of each subcommand only when it runs, because loading Temporal's client would delay messages about
@@ -32,10 +31,10 @@ function registerCreate(command: Command): void {
   addFollowFlags(command)
     .summary('take a backup now')
     .description('Takes a backup now, and shows its progress. The backup is kept until you delete it.')
-    .argument(...cluster)
+    .argument(...clusterArgument)
     .option(...reasonFlag)
-    .action(async (argument: string, flags: FollowFlags & { readonly reason?: string }) =>
-      (await import('../backup/create-backup.ts')).createBackup(parseNameOf('cluster', [argument]), flags),
+    .action(async (cluster: string, flags: FollowFlags & { readonly reason?: string }) =>
+      (await import('../backup/create-backup.ts')).createBackup(cluster, flags),
     );
 }
 
@@ -44,20 +43,20 @@ function registerShowing(command: Command): void {
     .command('list')
     .summary("list a cluster's backups, newest first")
     .description("Lists a cluster's backups, newest first. Works for deleted clusters too.")
-    .argument(...cluster)
+    .argument(...clusterArgument)
     .addOption(outputOption(['table', 'wide', 'json', 'yaml', 'name']))
-    .action(async (argument: string, { output }: { readonly output: OutputFormat }) =>
-      (await import('../backup/show-backups.ts')).listBackups(parseNameOf('cluster', [argument]), output),
+    .action(async (cluster: string, { output }: { readonly output: OutputFormat }) =>
+      (await import('../backup/show-backups.ts')).listBackups(cluster, output),
     );
   command
     .command('describe')
     .summary("show a backup's details; needs no key")
     .description('Shows the details of a backup that can be read without its key.')
-    .argument(...cluster)
-    .argument(...id)
-    .addOption(outputOption(['table', 'json', 'yaml']))
-    .action(async (argument: string, backup: string, { output }: { readonly output: OutputFormat }) =>
-      (await import('../backup/show-backups.ts')).describeBackup({ cluster: parseNameOf('cluster', [argument]), id: backup }, output),
+    .argument(...clusterArgument)
+    .argument(...idArgument)
+    .addOption(outputOption())
+    .action(async (cluster: string, id: string, { output }: { readonly output: OutputFormat }) =>
+      (await import('../backup/show-backups.ts')).describeBackup(cluster, id, output),
     );
 }
 
@@ -68,17 +67,13 @@ function registerVerify(command: Command): void {
       "Checks a backup from its first byte to its last: seals, checksums, etcd's own hash. With --restore an etcd of its own has to\n" +
         'serve the snapshot; then this says how long that took, and the age of the data that a recovery would go back to.',
     )
-    .argument(...cluster)
+    .argument(...clusterArgument)
     .argument('[id]', 'of the backup (default: the newest)')
     .option('--restore', 'also restore the snapshot into a temporary etcd, and query that')
     .option('--key <file>', "decrypt with this file from slipway backup key export, instead of the installation's own keys")
-    .addOption(outputOption(['table', 'json', 'yaml']))
-    .action(
-      async (
-        argument: string,
-        backup: string | undefined,
-        flags: { readonly restore?: true; readonly key?: string; readonly output: OutputFormat },
-      ) => (await import('../backup/verify-backup.ts')).verifyBackup({ cluster: parseNameOf('cluster', [argument]), id: backup }, flags),
+    .addOption(outputOption())
+    .action(async (cluster: string, id: string | undefined, flags: VerifyFlags) =>
+      (await import('../backup/verify-backup.ts')).verifyBackup(cluster, id, flags),
     );
 }
 
@@ -87,23 +82,23 @@ function registerRest(command: Command): void {
     .command('delete')
     .summary('delete a backup')
     .description('Deletes a backup permanently.')
-    .argument(...cluster)
-    .argument(...id)
+    .argument(...clusterArgument)
+    .argument(...idArgument)
     .option('-y, --yes', 'do not ask')
     .option(...reasonFlag)
-    .action(async (argument: string, backup: string, flags: { readonly yes?: true }) =>
-      (await import('../backup/delete-backup.ts')).deleteBackup({ cluster: parseNameOf('cluster', [argument]), id: backup }, flags),
+    .action(async (cluster: string, id: string, flags: { readonly yes?: true }) =>
+      (await import('../backup/delete-backup.ts')).deleteBackup(cluster, id, flags),
     );
   command
     .command('download')
     .summary('download a backup, still encrypted')
     .description('Downloads a backup, still encrypted. The file appears only when it is complete.')
-    .argument(...cluster)
-    .argument(...id)
+    .argument(...clusterArgument)
+    .argument(...idArgument)
     .option('-f, --filename <file>', 'where to (default: ID.slipway-backup here)')
     .option(...reasonFlag)
-    .action(async (argument: string, backup: string, flags: { readonly filename?: string }) =>
-      (await import('../backup/download-backup.ts')).downloadBackup({ cluster: parseNameOf('cluster', [argument]), id: backup }, flags),
+    .action(async (cluster: string, id: string, flags: { readonly filename?: string }) =>
+      (await import('../backup/download-backup.ts')).downloadBackup(cluster, id, flags),
     );
 }
 
@@ -114,7 +109,7 @@ function registerSchedule(command: Command): void {
       "Shows, sets or changes a cluster's backup schedule. A BackupSchedule of the manifest can be paused and triggered here,\n" +
         'but changed only in the manifest. Settings without a flag stay unchanged; a new schedule has the defaults.',
     )
-    .argument(...cluster)
+    .argument(...clusterArgument)
     .option('--cron <expression>', 'when: minute hour day month weekday, or @daily and the like (default: "*/10 * * * *")')
     .option('--time-zone <name>', 'time zone of the schedule, such as Europe/Berlin (default: UTC)')
     .option('--keep <rule>', 'which backups to keep: "3" for the newest three, or any of "last=4,hourly=24,daily=7"', keepArgument)
@@ -128,11 +123,9 @@ function registerSchedule(command: Command): void {
     .option('--resume', 'resume a paused schedule')
     .option('--trigger', 'take a backup now, unless one is running')
     .option('--remove', 'no more schedule; backups stay')
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .option(...reasonFlag)
-    .action(async (argument: string, flags) =>
-      (await import('../backup/schedule.ts')).changeSchedule(parseNameOf('cluster', [argument]), flags),
-    );
+    .action(async (cluster: string, flags) => (await import('../backup/schedule.ts')).changeSchedule(cluster, flags));
 }
 
 function registerKey(command: Command): void {
@@ -159,6 +152,6 @@ function registerKey(command: Command): void {
     .command('list')
     .summary('list the backup keys, and who exported them')
     .description('Lists the backup keys, the current one first, with who exported each and when.')
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .action(async ({ output }: { readonly output: OutputFormat }) => (await import('../backup/keys.ts')).listKeys(output));
 }

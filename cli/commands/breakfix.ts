@@ -1,12 +1,14 @@
 import { Argument, type Command } from 'commander';
 import { breakfixEnds, type BreakfixEnd } from '../../domain/commands/breakfix.ts';
 import { currentActor } from '../actor.ts';
-import { NotFoundError, UsageError } from '../errors.ts';
-import { addFollowFlags, type FollowFlags } from '../flags.ts';
+import { NotFoundError } from '../errors.ts';
+import { addFollowFlags, type FollowFlags, reasonArgument } from '../flags.ts';
 import { requireName } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { findClusters } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
+
+type BreakfixFlags = FollowFlags & { readonly reason: string; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -18,26 +20,17 @@ export function register(command: Command): void {
     )
     .addArgument(new Argument('<how>', 'what becomes of it').choices(breakfixEnds))
     .argument('<machine>', 'its name')
-    .requiredOption('--reason <text>', 'what you found, for the history')
+    .requiredOption('--reason <text>', 'what you found, for the history', reasonArgument)
     .option('--cluster <name>', 'the cluster of the machine')
-    .action(
-      async (
-        how: BreakfixEnd,
-        name: string,
-        { reason, cluster: of, ...flags }: FollowFlags & { readonly reason: string; readonly cluster?: string },
-      ) => {
-        const machine = requireName(name.replace(/^machine\//, ''));
-        if (reason.trim() === '') {
-          throw new UsageError({ what: '--reason is empty: the history needs a reason', unchanged: 'nothing was sent' });
+    .action(async (how: BreakfixEnd, name: string, { reason, cluster: of, ...flags }: BreakfixFlags) => {
+      const machine = requireName(name.replace(/^machine\//, ''));
+      await withTemporal(async (session) => {
+        const cluster =
+          of ?? (await findClusters(session, ({ breakfix = [] }) => breakfix.some((ticket) => ticket.name === machine)))[0]?.cluster.name;
+        if (cluster === undefined) {
+          throw new NotFoundError({ what: `there is no Machine "${machine}" in breakfix`, next: ['slipway get breakfix'] });
         }
-        await withTemporal(async (session) => {
-          const cluster =
-            of ?? (await findClusters(session, ({ breakfix = [] }) => breakfix.some((ticket) => ticket.name === machine)))[0]?.cluster.name;
-          if (cluster === undefined) {
-            throw new NotFoundError({ what: `there is no Machine "${machine}" in breakfix`, next: ['slipway get breakfix'] });
-          }
-          await carryOut(session, { cluster, command: 'breakfix', request: { machine, how, reason, actor: currentActor() } }, flags);
-        });
-      },
-    );
+        await carryOut(session, { cluster, command: 'breakfix', request: { machine, how, reason, actor: currentActor() } }, flags);
+      });
+    });
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../actor.ts';
-import { OperationCancelledError } from '../errors.ts';
+import { OperationCancelledError, onlyFor } from '../errors.ts';
 import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
@@ -20,16 +20,11 @@ export function register(command: Command): void {
       const operationId = parseNameOf('operation', args);
       const cluster = clusterOfOperation(operationId);
       const request = { operationId, ...currentCaller() };
-      await withTemporal((session) => untilCancelled(carryOut(session, { cluster, command: 'cancel', request }, flags)));
+      await withTemporal((session) => carryOut(session, { cluster, command: 'cancel', request }, flags)).catch(
+        // Other commands fail if their operation is cancelled; for this one it is a success.
+        onlyFor(OperationCancelledError, ({ facts }) =>
+          writeStory([facts.what, facts.unchanged].filter((text) => text !== undefined).join('; ')),
+        ),
+      );
     });
-}
-
-/** Waits for a cancelled operation to end. Other commands fail if their operation is cancelled; for `slipway cancel` it is a success. */
-async function untilCancelled(followed: Promise<unknown>): Promise<void> {
-  try {
-    await followed;
-  } catch (error) {
-    if (!(error instanceof OperationCancelledError)) throw error;
-    writeStory([error.facts.what, error.facts.unchanged].filter((text) => text !== undefined).join('; '));
-  }
 }

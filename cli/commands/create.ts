@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
-import { createCluster } from '../change/apply-cluster.ts';
+import { createCluster, tellNextCommands } from '../change/apply-cluster.ts';
 import { addApplyFlags, type CreateFlags } from '../flags.ts';
 import { addGenerateFlags, generateFrom, type GenerateFlags } from '../arguments/generate-flags.ts';
 import { parseOrExplain } from '../change/manifest-input.ts';
-import { tellNextCommands } from '../change/next-commands.ts';
 
 export function register(command: Command): void {
   command.description('Creates things from flags.');
@@ -16,7 +15,6 @@ export function register(command: Command): void {
     .option('-y, --yes', 'do not ask')
     .action(async (name: string, flags: GenerateFlags & CreateFlags) => {
       const { cluster: desired } = parseOrExplain([{ text: await generateFrom(name, flags), source: 'generated' }]);
-      const created = await createCluster(desired, flags);
-      if (created !== undefined && created.result !== 'unchanged') tellNextCommands(desired, { underWay: flags.detach === true });
+      tellNextCommands(desired, await createCluster(desired, flags), flags);
     });
 }

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../actor.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { askToConfirm } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
 import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
@@ -30,7 +29,8 @@ export function register(command: Command): void {
       if (flags.yes !== true && !canAsk()) throw mustConfirm(name);
       await withTemporal(async (session) => {
         const state = await fetchCluster(session, name);
-        if (flags.yes !== true && !(await confirm(state))) return writeStory(`cluster ${name} stays as it is`);
+        const question = `Delete cluster ${name} with its ${state.machines.length} Machines? It cannot be undone.`;
+        if (flags.yes !== true && !(await askToConfirm(question))) return writeStory(`cluster ${name} stays as it is`);
         const answer = await sendCommand(session, { cluster: name, command: 'delete', request: currentCaller() });
         writeStory(answer.message);
         // Removes the cluster from the user's kubeconfig now, because the deletion cannot be undone any more, and with
@@ -47,8 +47,4 @@ function mustConfirm(name: string): UsageError {
     unchanged: 'nothing was deleted',
     next: [`slipway delete cluster ${name} --yes`],
   });
-}
-
-function confirm({ identity, machines }: ClusterState): Promise<boolean> {
-  return askToConfirm(`Delete cluster ${identity.name} with its ${machines.length} Machines? It cannot be undone.`);
 }

@@ -25,7 +25,7 @@ export function register(command: Command): void {
         .choices(['true', 'false'])
         .default('true'),
     )
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .action(async (args: readonly string[], { showConditions, grouping, output, cluster }: DescribeFlags) => {
       const { kind, name } = parseOneResource(args, ['cluster', 'machine']);
       if (kind === 'machine') return (await import('../describe/describe-machine.ts')).describeMachine({ name, cluster, output });

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { localHome, prepareHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { SERVER_GRACE_MS, stopRecorded, WORKER_GRACE_MS, type StopOutcome } from '../local/stop-process.ts';
-import { colorsFor, writeStory } from '../terminal.ts';
+import { writeStory } from '../terminal.ts';
 
 /** Milliseconds that the simulator gets to save its clusters. */
 const SIMULATOR_GRACE_MS = 10_000;
@@ -16,7 +16,7 @@ export function register(command: Command): void {
     .action(takeDown);
 }
 
-export async function takeDown(): Promise<void> {
+async function takeDown(): Promise<void> {
   const home = localHome();
   prepareHome(home);
   await withHomeLock(home, async () => {
@@ -29,8 +29,6 @@ export async function takeDown(): Promise<void> {
 }
 
 function tell(what: string, outcome: StopOutcome): void {
-  const colors = colorsFor(process.stderr);
-  const glyph = outcome === 'killed' ? colors.yellow('!') : colors.green('✓');
-  const text = outcome === 'killed' ? 'killed, because it did not stop in time' : outcome;
-  writeStory(`${glyph} ${what} ${text}`);
+  if (outcome === 'killed') writeWarning(`${what} killed, because it did not stop in time`);
+  else writeSuccess(`${what} ${outcome}`);
 }

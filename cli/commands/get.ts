@@ -50,11 +50,8 @@ export function register(command: Command): void {
         [first, ...rest],
         ['cluster', 'machine', 'operation', 'remediation', 'breakfix', 'kubeconfig'],
       );
-      refuseFlags(
-        flags,
-        kind === 'kubeconfig' ? listFlags : kubeconfigFlags,
-        kind === 'kubeconfig' ? 'does not apply to kubeconfig' : 'applies only to kubeconfig',
-      );
+      if (kind === 'kubeconfig') refuseFlags(flags, listFlags, 'does not apply to kubeconfig');
+      else refuseFlags(flags, kubeconfigFlags, 'applies only to kubeconfig');
       // An output format is refused before a certificate is issued, because a program that expects JSON could not read the kubeconfig.
       if (kind === 'kubeconfig' && flags.output !== 'table' && flags.output !== 'yaml') {
         throw new UsageError({

@@ -14,6 +14,7 @@ import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { cliVersion } from '../version.ts';
 import { viewHistory } from '../views/history-view.ts';
+import { formatTime } from '../render/age.ts';
 
 type HistoryFlags = {
   readonly uid?: string;
@@ -72,13 +73,9 @@ function tellOfOthers({ name, uid, clusters, earlier }: ClusterHistory, flags: H
   writeStory(`${others.length === 1 ? 'One other cluster' : `${others.length} other clusters`} had the name ${name}:`);
   for (const { uid: other, createdAt, deletedAt } of others) {
     const times = [
-      createdAt === undefined ? '' : `created ${time(createdAt)}`,
-      deletedAt === undefined ? '' : `deleted ${time(deletedAt)}`,
+      createdAt === undefined ? '' : `created ${formatTime(createdAt)}`,
+      deletedAt === undefined ? '' : `deleted ${formatTime(deletedAt)}`,
     ];
     writeStory(`  --uid ${other}   ${times.filter((part) => part !== '').join(', ')}`);
   }
-}
-
-function time(milliseconds: number): string {
-  return new Date(milliseconds).toISOString().replace(/\.\d+/, '');
 }

@@ -1,14 +1,11 @@
 import { Option, type Command } from 'commander';
-import { parseNameOf } from '../arguments/resources.ts';
-import { reasonFlag, addFollowFlags, collectArgument, type FollowFlags } from '../flags.ts';
-import type { AddFlags } from '../hosts/add-host.ts';
+import { reasonFlag, addFollowFlags, collectArgument, type FollowFlags, clusterArgument } from '../flags.ts';
+import type { AddFlags, ImportFlags } from '../hosts/add-hosts.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
-import type { ImportFlags } from '../hosts/import-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
 
 const host = ['<host>', 'name of the host, as slipway host list shows it'] as const;
-const cluster = ['<cluster>', 'cluster/NAME or NAME'] as const;
 const trust = ['--trust-on-first-use', 'accept the host key without comparing it; use this only in a network that you trust'] as const;
 
 /**
@@ -44,7 +41,7 @@ function registerAdd(command: Command): void {
     .addOption(new Option('--fingerprint <sha256>', 'of its host key, "SHA256:…"').conflicts('trustOnFirstUse'))
     .option(...trust)
     .option(...reasonFlag)
-    .action(async (address: string, flags: AddFlags) => (await import('../hosts/add-host.ts')).addHost(address, flags));
+    .action(async (address: string, flags: AddFlags) => (await import('../hosts/add-hosts.ts')).addHost(address, flags));
 }
 
 function registerImport(command: Command): void {
@@ -64,7 +61,7 @@ function registerImport(command: Command): void {
     .option('--pool <pool>', 'default for hosts that have none in the file')
     .option(...trust)
     .option(...reasonFlag)
-    .action(async (flags: ImportFlags) => (await import('../hosts/import-hosts.ts')).importHosts(flags));
+    .action(async (flags: ImportFlags) => (await import('../hosts/add-hosts.ts')).importHosts(flags));
 }
 
 function registerShowing(command: Command): void {
@@ -79,7 +76,7 @@ function registerShowing(command: Command): void {
     .summary('show the details of a host')
     .description('Shows the details of a host, with the findings of its last check.')
     .argument(...host)
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .action(async (name: string, { output }: { readonly output: OutputFormat }) =>
       (await import('../hosts/show-hosts.ts')).describeHost(name, output),
     );
@@ -96,7 +93,7 @@ function registerCheck(command: Command): void {
     .option('--all', 'all of the inventory')
     .option('--clean', 'clean unused hosts that have remains of a cluster')
     .option('-y, --yes', "do not ask, even before removing another cluster's files")
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .option(...reasonFlag)
     .action(async (names: readonly string[], flags: CheckFlags) => (await import('../hosts/check-hosts.ts')).checkHosts(names, flags));
 }
@@ -126,7 +123,7 @@ function registerUse(command: Command): void {
     .option('-y, --yes', 'do not ask')
     .option(...reasonFlag)
     .action(async (name: string, flags: FollowFlags & { readonly yes?: true; readonly reason?: string }) =>
-      (await import('../hosts/drain-host.ts')).drainHost(name, flags),
+      (await import('../hosts/change-host.ts')).drainHost(name, flags),
     );
   command
     .command('remove')
@@ -147,24 +144,22 @@ function registerPatch(command: Command): void {
       "Installs system updates on the hosts of a cluster's Machines, one at a time and workers first: drain, apt upgrade, reboot if the host\n" +
         'requires it, wait until the Node is Ready, uncordon. A host without updates is not drained. A host that fails stops the rest.',
     )
-    .argument(...cluster)
+    .argument(...clusterArgument)
     .option('--machine <name>', 'only the host of this Machine; may be repeated', collectArgument)
     .option('--dry-run', 'show the steps, and do nothing')
     .option('-y, --yes', 'do not ask')
     .option(...reasonFlag)
-    .action(async (argument: string, flags: PatchFlags) =>
-      (await import('../hosts/patch-hosts.ts')).patchHosts(parseNameOf('cluster', [argument]), flags),
-    );
+    .action(async (cluster: string, flags: PatchFlags) => (await import('../hosts/patch-hosts.ts')).patchHosts(cluster, flags));
   command
     .command('patch-schedule')
     .summary("patch a cluster's hosts on a schedule")
     .description('Shows, sets or removes the times at which Slipway starts a patch of all hosts of a cluster.')
-    .argument(...cluster)
+    .argument(...clusterArgument)
     .option('--cron <expression>', 'when: minute hour day month weekday, or @weekly and the like')
     .option('--time-zone <name>', 'time zone of the schedule, such as Europe/Berlin (default: UTC)')
     .addOption(new Option('--remove', 'remove the schedule; a running patch continues').conflicts(['cron', 'timeZone']))
     .option(...reasonFlag)
-    .action(async (argument: string, flags: PatchScheduleFlags) =>
-      (await import('../hosts/patch-hosts.ts')).changePatchSchedule(parseNameOf('cluster', [argument]), flags),
+    .action(async (cluster: string, flags: PatchScheduleFlags) =>
+      (await import('../hosts/patch-hosts.ts')).changePatchSchedule(cluster, flags),
     );
 }

@@ -1,16 +1,15 @@
 import { InvalidArgumentError, type Command } from 'commander';
+import type { HistoryFlags } from '../rollout/show-history.ts';
+import type { StatusFlags } from '../rollout/show-status.ts';
 import type { ChangeFlags } from '../change/change-after-plan.ts';
-import { reasonFlag, addFollowFlags, countArgument, durationArgument } from '../flags.ts';
-import { outputOption, type OutputFormat } from '../output.ts';
+import { reasonFlag, countArgument, durationArgument, ownerClusterFlag, addChangeFlags } from '../flags.ts';
+import { outputOption } from '../output.ts';
 import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
 
 const targetHelp = `${ownerHelp}; or cluster/NAME for all of a cluster`;
-const clusterFlag = ['--cluster <name>', 'the cluster, if several have a control plane or MachineDeployment of that name'] as const;
 
-type DataFormat = Extract<OutputFormat, 'table' | 'json' | 'yaml'>;
-type StatusFlags = { readonly watch: boolean; readonly timeout?: number; readonly cluster?: string; readonly output: DataFormat };
-type HistoryFlags = { readonly revision?: number; readonly cluster?: string; readonly output: DataFormat };
-type WordFlags = { readonly cluster?: string };
+/** Returns the advice for a wrong argument: the command with a MachineDeployment, and with another kind. */
+const usage = (verb: string, kind: string) => [`slipway rollout ${verb} machinedeployment/NAME`, `slipway rollout ${verb} ${kind}/NAME`];
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
 export function register(command: Command): void {
@@ -35,10 +34,10 @@ function registerStatus(command: Command): void {
     .option('-w, --watch', 'keep watching until the rollout is complete (the default)', true)
     .option('--no-watch', 'show the current status once')
     .option('--timeout <duration>', 'stop following after this long; the rollout continues ("90s", "10m")', durationArgument)
-    .option(...clusterFlag)
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .option(...ownerClusterFlag)
+    .addOption(outputOption())
     .action(async (argument: string, flags: StatusFlags) => {
-      const target = parseRolloutTarget(argument, ['slipway rollout status machinedeployment/NAME', 'slipway rollout status cluster/NAME']);
+      const target = parseRolloutTarget(argument, usage('status', 'cluster'));
       return (await import('../rollout/show-status.ts')).showRolloutStatus(target, flags);
     });
 }
@@ -50,14 +49,11 @@ function registerPauseAndResume(command: Command): void {
       .summary(summary)
       .description(description)
       .argument('<owner>', ownerHelp)
-      .option(...clusterFlag)
+      .option(...ownerClusterFlag)
       .option(...reasonFlag)
-      .action(async (argument: string, flags: WordFlags) => {
-        const owner = parseOwner(argument, [
-          `slipway rollout ${verb} machinedeployment/NAME`,
-          `slipway rollout ${verb} kubeadmcontrolplane/NAME`,
-        ]);
-        return (await import('../rollout/pause-rollout.ts')).sayPause(owner, { ...flags, paused: verb === 'pause' });
+      .action(async (argument: string, flags: { readonly cluster?: string }) => {
+        const owner = parseOwner(argument, usage(verb, 'kubeadmcontrolplane'));
+        return (await import('../rollout/steer-rollout.ts')).pauseRollout(owner, { ...flags, paused: verb === 'pause' });
       });
   };
   addVerb(
@@ -76,11 +72,8 @@ function registerRestart(command: Command): void {
     )
     .argument('<owner>', ownerHelp)
     .action(async (argument: string, flags: ChangeFlags) => {
-      const owner = parseOwner(argument, [
-        'slipway rollout restart machinedeployment/NAME',
-        'slipway rollout restart kubeadmcontrolplane/NAME',
-      ]);
-      return (await import('../rollout/restart-rollout.ts')).restartRollout(owner, flags);
+      const owner = parseOwner(argument, usage('restart', 'kubeadmcontrolplane'));
+      return (await import('../rollout/steer-rollout.ts')).restartRollout(owner, flags);
     });
 }
 
@@ -92,13 +85,10 @@ function registerHistory(command: Command): void {
     )
     .argument('<target>', targetHelp)
     .option('--revision <number>', 'show all changes of this revision', countArgument(1))
-    .option(...clusterFlag)
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .option(...ownerClusterFlag)
+    .addOption(outputOption())
     .action(async (argument: string, flags: HistoryFlags) => {
-      const target = parseRolloutTarget(argument, [
-        'slipway rollout history machinedeployment/NAME',
-        'slipway rollout history cluster/NAME',
-      ]);
+      const target = parseRolloutTarget(argument, usage('history', 'cluster'));
       return (await import('../rollout/show-history.ts')).showRevisions(target, flags);
     });
 }
@@ -117,21 +107,13 @@ function registerUndo(command: Command): void {
       revisionArgument,
     )
     .action(async (argument: string, flags: ChangeFlags & { readonly toRevision?: number }) => {
-      const target = parseRolloutTarget(argument, ['slipway rollout undo machinedeployment/NAME', 'slipway rollout undo cluster/NAME']);
-      return (await import('../rollout/undo-rollout.ts')).undoRollout(target, flags);
+      const target = parseRolloutTarget(argument, usage('undo', 'cluster'));
+      return (await import('../rollout/steer-rollout.ts')).undoRollout(target, flags);
     });
 }
 
-function addChangeFlags(command: Command): Command {
-  return addFollowFlags(command)
-    .option(...clusterFlag)
-    .option('--dry-run', 'show the steps, and do nothing')
-    .option('-y, --yes', 'do not ask before Machines are removed')
-    .option(...reasonFlag);
-}
-
-/** Parses --to-revision. As in kubectl, 0 means the previous revision and gives undefined. */
-function revisionArgument(text: string): number | undefined {
+/** Parses --to-revision. As in kubectl, 0 means the previous revision. */
+function revisionArgument(text: string): number {
   if (!/^\d{1,6}$/.test(text)) throw new InvalidArgumentError('use the number of a revision, as slipway rollout history shows them.');
-  return Number(text) === 0 ? undefined : Number(text);
+  return Number(text);
 }

@@ -1,37 +1,30 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import type { Owner } from '../../domain/state/owner.ts';
 import { currentCaller } from '../actor.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { reasonFlag, addFollowFlags } from '../flags.ts';
 import { ownerHelp, parseOwner } from '../arguments/owner-argument.ts';
 import { findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
+import { addChangeFlags } from '../flags.ts';
 
 type ScaleFlags = ChangeFlags & { readonly replicas: number };
 
 const usage = ['slipway scale machinedeployment/NAME --replicas N', 'slipway scale kubeadmcontrolplane/NAME --replicas N'];
 
 export function register(command: Command): void {
-  addFollowFlags(command)
+  addChangeFlags(command.requiredOption('--replicas <count>', 'the new number of Machines', replicasArgument))
     .description(
       'Sets the number of replicas of a KubeadmControlPlane or a MachineDeployment, and shows the progress.\n' +
         'A control plane has 1, 3, 5 or 7. Its members are added and removed one at a time, and only if etcd keeps its quorum.',
     )
     .argument('<owner>', ownerHelp)
-    .requiredOption('--replicas <count>', 'the new number of Machines', replicasArgument)
-    .option('--cluster <name>', 'the cluster, if several have a control plane or MachineDeployment of that name')
-    .option('--dry-run', 'show the steps, and do nothing')
-    .option('-y, --yes', 'do not ask before Machines are removed')
-    .option(...reasonFlag)
-    .action(async (argument: string, flags: ScaleFlags) => scale(parseOwner(argument, usage), flags));
-}
-
-async function scale(owner: Owner, flags: ScaleFlags): Promise<void> {
-  await withTemporal(async (session) => {
-    const cluster = await findOwnerCluster(session, owner, flags.cluster);
-    const request = { owner, replicas: flags.replicas, ...currentCaller() };
-    return changeAfterPlan(session, { cluster, command: 'scale', request, what: 'scaling down' }, flags);
-  });
+    .action(async (argument: string, flags: ScaleFlags) => {
+      const owner = parseOwner(argument, usage);
+      await withTemporal(async (session) => {
+        const cluster = await findOwnerCluster(session, owner, flags.cluster);
+        const request = { owner, replicas: flags.replicas, ...currentCaller() };
+        return changeAfterPlan(session, { cluster, command: 'scale', request, what: 'scaling down' }, flags);
+      });
+    });
 }
 
 /** Accepts any whole number of replicas, because the cluster workflow decides which ones etcd's quorum allows. */

@@ -5,13 +5,13 @@ import { observeStatus, type ComponentStatus, type LocalStatus } from '../local/
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
-import { renderTable, type Cell } from '../render/table.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
+import { renderColumns } from '../render/table.ts';
 
 export function register(command: Command): void {
   command
     .description('Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 where one does not.')
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .action(async (flags: { readonly output: OutputFormat }) => {
       const status = await observeStatus(localHome());
       if (flags.output === 'json' || flags.output === 'yaml') await writeValue(status, flags.output);
@@ -40,16 +40,13 @@ function nextStep({ components }: LocalStatus): string {
 }
 
 export function renderStatus(components: readonly ComponentStatus[], now: number, colors: Colors): string {
-  return renderTable({
-    header: ['COMPONENT', 'HEALTHY', 'STATE', 'PID', 'ADDRESS', 'VERSION', 'AGE'],
-    rows: components.map((component): readonly Cell[] => [
-      component.name,
-      component.healthy ? { text: 'yes', paint: colors.green } : { text: 'no', paint: colors.red },
-      component.state,
-      component.pid === undefined ? '-' : String(component.pid),
-      component.address ?? '-',
-      component.version ?? '-',
-      component.startedAt === undefined ? '-' : formatAge(now - Date.parse(component.startedAt)),
-    ]),
+  return renderColumns(components, {
+    COMPONENT: ({ name }) => name,
+    HEALTHY: ({ healthy }) => (healthy ? { text: 'yes', paint: colors.green } : { text: 'no', paint: colors.red }),
+    STATE: ({ state }) => state,
+    PID: ({ pid }) => pid,
+    ADDRESS: ({ address }) => address,
+    VERSION: ({ version }) => version,
+    AGE: ({ startedAt }) => startedAt && formatAge(now - Date.parse(startedAt)),
   });
 }

@@ -24,7 +24,7 @@ export function register(command: Command): void {
     )
     .option('--from <store>', `${storeAddressForms} (default: SLIPWAY_STORE)`)
     .option('--to <store>', 'takes the same kinds of address, and has the same default')
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .action(copy);
   command
     .command('key')

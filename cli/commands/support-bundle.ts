@@ -81,7 +81,7 @@ function tellMissing(bundle: Bundle, file: string): void {
   if (missing.length === 0) return;
   throw new PartialError({
     what: `${missing.length} ${missing.length === 1 ? 'thing is' : 'things are'} missing in the bundle`,
-    ...(file === '-' ? {} : { where: file }),
+    where: file === '-' ? undefined : file,
     unchanged: 'the archive contains everything else',
     evidence: missing
       .slice(0, 12)

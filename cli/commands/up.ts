@@ -31,14 +31,10 @@ export function register(command: Command): void {
     .option('--simulator', 'also start the simulator, for clusters with backend.inMemory; apply starts it when it is needed')
     .option('--simulator-speed <factor>', `how many times faster time passes in the simulator (default ${defaultSimulatorSpeed})`)
     .action(async (flags: UpFlags) => {
-      const ended = await bringUp(flags);
-      writeStory('');
-      writeStory(`Web UI:   ${ended.webUi ?? 'that of your Temporal server'}`);
+      const { webUi, installation } = await bringUp(flags);
+      writeStory(`\nWeb UI:   ${webUi ?? 'that of your Temporal server'}`);
       writeStory(
-        renderNext([
-          ended.installation.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME',
-          'slipway status',
-        ]),
+        renderNext([installation.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME', 'slipway status']),
       );
     });
 }

@@ -8,7 +8,7 @@ import { cliVersion } from '../version.ts';
 export function register(command: Command): void {
   command
     .description('Prints the versions of Slipway, of Node and of what set-up builds. `slipway status` shows those that run.')
-    .addOption(outputOption(['table', 'json', 'yaml']))
+    .addOption(outputOption())
     .action(async (flags: { readonly output: OutputFormat }) => {
       const value = {
         slipway: cliVersion(),

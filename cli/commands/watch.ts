@@ -15,14 +15,13 @@ export function register(command: Command): void {
     )
     .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME; or operation ID to choose one of several operations')
     .option('--timeout <duration>', 'stop following after this long ("90s", "10m")', durationArgument)
-    .action(async (args: readonly string[], flags: { readonly timeout?: number }) => {
+    .action(async (args: readonly string[], { timeout: timeoutMs }: { readonly timeout?: number }) => {
       const { kind, name } = parseNameOrResource(args, ['cluster', 'operation']);
       await withTemporal(async (session) => {
-        if (kind === 'operation')
-          return runFollowed(session, { cluster: clusterOfOperation(name), operationId: name, timeoutMs: flags.timeout });
+        if (kind === 'operation') return runFollowed(session, { cluster: clusterOfOperation(name), operationId: name, timeoutMs });
         const operation = currentOperation(await fetchCluster(session, name));
         if (operation === undefined) return writeStory(`cluster ${name} has had no operation yet`);
-        return runFollowed(session, { cluster: name, operationId: operation.id, timeoutMs: flags.timeout });
+        return runFollowed(session, { cluster: name, operationId: operation.id, timeoutMs });
       });
     });
 }

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { buildProgram } from '../program.ts';
-import type { Candidate, Completion } from './completion.ts';
-import { planCompletion } from './plan-completion.ts';
+import { type Candidate, type Completion, planCompletion } from './plan-completion.ts';
 
 /** Milliseconds to wait for object names during shell completion, because the shell does not react until the answer arrives. */
 const NAMES_TIMEOUT_MS = 800;
@@ -19,16 +18,10 @@ export async function answerCompletion(words: readonly string[]): Promise<void> 
 async function completeWords(words: readonly string[]): Promise<string> {
   const completion = planCompletion(await buildProgram(words.slice(0, -1)), words);
   const current = words.at(-1) ?? '';
-  const candidates = [...completion.candidates, ...(await nameCandidates(completion))];
-  return renderCompletion(
-    completion.files,
-    candidates.filter(({ value }) => value.startsWith(current === '=' ? '' : current)),
-  );
-}
-
-function renderCompletion(files: boolean, candidates: readonly Candidate[]): string {
-  const lines = candidates.map(({ value, description = '' }) => (description === '' ? value : `${value}\t${description}`));
-  return [files ? 'files' : 'words', ...lines].map((line) => `${line}\n`).join('');
+  const lines = [...completion.candidates, ...(await nameCandidates(completion))]
+    .filter(({ value }) => value.startsWith(current === '=' ? '' : current))
+    .map(({ value, description = '' }) => (description === '' ? value : `${value}\t${description}`));
+  return [completion.files ? 'files' : 'words', ...lines].map((line) => `${line}\n`).join('');
 }
 
 async function nameCandidates({ names }: Completion): Promise<readonly Candidate[]> {

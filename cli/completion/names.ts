@@ -2,7 +2,7 @@ import { summarizeCluster, type ClusterSummary } from '../../domain/status/summa
 import { askInventory } from '../hosts/ask-inventory.ts';
 import { fetchCluster, listClusterNames, listClusters } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
-import type { NameKind } from './completion.ts';
+import type { NameKind } from './plan-completion.ts';
 
 /** Returns the names of existing objects of a kind. */
 export async function fetchNames({ kind, cluster }: { readonly kind: NameKind; readonly cluster?: string }): Promise<readonly string[]> {

@@ -1,9 +1,27 @@
 import type { Argument, Command, Option } from 'commander';
 import { defined } from '../../api/defined.ts';
-import type { Completion, Candidate } from './completion.ts';
+import { kindNamed } from '../arguments/resources.ts';
+
+export type Candidate = { readonly value: string; readonly description?: string };
+
+export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' | 'host';
+
+/** What a shell can complete at the cursor. */
+export type Completion = {
+  /** Completion candidates that the CLI knows without Temporal, such as commands and flags. */
+  readonly candidates: readonly Candidate[];
+  /** Object names to complete, which must be fetched from Temporal. `prefix`: text before each name, for example "cluster/". */
+  readonly names?: { readonly kind: NameKind; readonly prefix: string; readonly cluster?: string };
+  readonly files: boolean;
+};
 
 const nothing: Completion = { candidates: [], files: false };
-const kinds = ['clusters', 'machines', 'operations', 'kubeconfig'] as const;
+
+const oneOf = (values: readonly string[]): Completion => ({ ...nothing, candidates: values.map((value) => ({ value })) });
+const namesOf = (kind: NameKind, prefix = '', cluster?: string): Completion => ({
+  ...nothing,
+  names: { kind, prefix, ...defined({ cluster }) },
+});
 
 /**
  * Decides what can be completed. `words` are the words after the program's name. The last one is at the cursor and may
@@ -17,21 +35,13 @@ export function planCompletion(program: Command, words: readonly string[]): Comp
   const { command, operands } = place;
   const argument = argumentAt(command, operands.length);
   const own = argument === undefined ? nothing : completeArgument(argument, place, current);
-  if (command.commands.length > 0) {
-    if (operands[0] === 'help' && operands.length === 1) {
-      return { ...nothing, candidates: [...subcommands(command), { value: 'exit-codes' }] };
-    }
-    if (operands.length > 0) return own;
-    return {
-      ...own,
-      candidates: [
-        ...subcommands(command),
-        ...own.candidates,
-        ...(command === program ? [{ value: 'help', description: "show a command's arguments and flags" }] : []),
-      ],
-    };
+  if (command.commands.length === 0) return own;
+  if (operands[0] === 'help' && operands.length === 1) {
+    return { ...nothing, candidates: [...subcommands(command), { value: 'exit-codes' }] };
   }
-  return own;
+  if (operands.length > 0) return own;
+  const help = command === program ? [{ value: 'help', description: "show a command's arguments and flags" }] : [];
+  return { ...own, candidates: [...subcommands(command), ...own.candidates, ...help] };
 }
 
 /** Joins flags and their values, because bash splits "--output=json" at the "=". */
@@ -69,7 +79,7 @@ function walk(program: Command, before: readonly string[]): Place {
       const [name = '', value] = word.split('=', 2);
       const found = findFlag([command, program], name);
       if (found?.long === '--cluster' && value !== undefined) cluster = value;
-      if (found !== undefined && value === undefined && takesValue(found)) flag = found;
+      if (found !== undefined && value === undefined && found.required) flag = found;
     } else {
       const sub = operands.length === 0 ? command.commands.find((each) => each.name() === word) : undefined;
       if (sub === undefined) operands.push(word);
@@ -94,13 +104,11 @@ function completeFlag(place: Place, current: string): Completion {
 }
 
 function completeValue(flag: Option, { cluster }: Place): Completion {
-  if (flag.argChoices !== undefined) return { ...nothing, candidates: flag.argChoices.map((value) => ({ value })) };
+  if (flag.argChoices !== undefined) return oneOf(flag.argChoices);
   if (/<file(\.\.\.)?>/.test(flag.flags)) return { ...nothing, files: true };
-  const within = cluster === undefined ? {} : { cluster };
-  if (flag.long === '--cluster') return { ...nothing, names: { kind: 'cluster', prefix: '' } };
-  if (flag.long === '--host') return { ...nothing, names: { kind: 'host', prefix: '' } };
-  if (flag.long === '--operation') return { ...nothing, names: { kind: 'operation', prefix: '', ...within } };
-  return nothing;
+  if (flag.long === '--cluster') return namesOf('cluster');
+  if (flag.long === '--host') return namesOf('host');
+  return flag.long === '--operation' ? namesOf('operation', '', cluster) : nothing;
 }
 
 function subcommands(command: Command): Completion['candidates'] {
@@ -114,41 +122,32 @@ function argumentAt(command: Command, position: number): Argument | undefined {
 }
 
 /** Returns the completions of an argument, which is recognised by its name in the command's definition. */
-function completeArgument(argument: Argument, place: Place, current: string): Completion {
-  const { operands, cluster } = place;
-  if (argument.argChoices !== undefined) return { ...nothing, candidates: argument.argChoices.map((value) => ({ value })) };
-  const within = cluster === undefined ? {} : { cluster };
-  const slash = current.indexOf('/');
-  const prefix = slash < 0 ? '' : current.slice(0, slash + 1);
-  switch (argument.name()) {
+function completeArgument(argument: Argument, { operands, cluster }: Place, current: string): Completion {
+  if (argument.argChoices !== undefined) return oneOf(argument.argChoices);
+  const prefix = current.slice(0, current.indexOf('/') + 1);
+  const [first = ''] = operands;
+  const name = argument.name();
+  switch (name) {
     case 'kind': {
+      if (prefix === '') return oneOf(['clusters', 'machines', 'operations', 'kubeconfig']);
       const kind = kindOf(prefix.slice(0, -1));
-      if (prefix !== '') return kind === undefined ? nothing : { ...nothing, names: { kind, prefix, ...within } };
-      return { ...nothing, candidates: kinds.map((value) => ({ value })) };
+      return kind === undefined ? nothing : namesOf(kind, prefix, cluster);
     }
     case 'names': {
-      const [first = ''] = operands;
       const kind = kindOf(first.split('/', 1)[0] ?? '');
-      return kind === undefined ? nothing : { ...nothing, names: { kind, prefix: first.includes('/') ? prefix : '', ...within } };
+      return kind === undefined ? nothing : namesOf(kind, first.includes('/') ? prefix : '', cluster);
     }
     case 'cluster':
-      if (operands.length > 0) {
-        return operands.length === 1 && kindOf(operands[0] ?? '') === 'cluster'
-          ? { ...nothing, names: { kind: 'cluster', prefix: '' } }
-          : nothing;
-      }
-      return prefix === '' ? { ...nothing, candidates: [{ value: 'cluster' }] } : { ...nothing, names: { kind: 'cluster', prefix } };
+      if (operands.length > 0) return operands.length === 1 && kindOf(first) === 'cluster' ? namesOf('cluster') : nothing;
+      return prefix === '' ? oneOf(['cluster']) : namesOf('cluster', prefix);
     case 'machine':
     case 'operation':
-      return operands.length > 0 && kindOf(operands[0] ?? '') !== argument.name()
-        ? nothing
-        : { ...nothing, names: { kind: argument.name() === 'machine' ? 'machine' : 'operation', prefix, ...within } };
+      return operands.length > 0 && kindOf(first) !== name ? nothing : namesOf(name, prefix, cluster);
     case 'host':
-      return { ...nothing, names: { kind: 'host', prefix: '' } };
+      return namesOf('host');
     case 'target':
-      return { ...nothing, names: { kind: 'target', prefix: '', ...within } };
     case 'owner':
-      return { ...nothing, names: { kind: 'owner', prefix: '', ...within } };
+      return namesOf(name, '', cluster);
     default:
       return nothing;
   }
@@ -156,18 +155,12 @@ function completeArgument(argument: Argument, place: Place, current: string): Co
 
 /** Converts a word such as "machines", "ma" or "machine" to the kind of names that follow it. */
 function kindOf(text: string): 'cluster' | 'machine' | 'operation' | undefined {
-  if (/^(cl|clusters?|kubeconfig)$/.test(text)) return 'cluster';
-  if (/^(ma|machines?)$/.test(text)) return 'machine';
-  return /^(op|operations?)$/.test(text) ? 'operation' : undefined;
+  return text === 'kubeconfig' ? 'cluster' : kindNamed(text, ['cluster', 'machine', 'operation']);
 }
 
 /** Returns the flag with a name such as "--output" or "-o" from the first command that has it. */
 function findFlag(commands: readonly Command[], name: string): Option | undefined {
   return commands.flatMap(({ options }) => options).find(({ long, short }) => long === name || short === name);
-}
-
-function takesValue(flag: Option): boolean {
-  return flag.required;
 }
 
 /** Returns the long names of flags with descriptions: the command's own, and the global ones. */

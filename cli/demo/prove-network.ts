@@ -45,7 +45,7 @@ export async function proveNetwork(kubectl: Kubectl, workload: string): Promise<
   throw new GeneralError({
     what: `asked ${serviceName}, only ${answered.size} of ${nodes.size} machines answered`,
     where: `Pod ${asker.pod} on ${asker.node}`,
-    ...(lastError instanceof GeneralError && lastError.facts.evidence !== undefined ? { evidence: lastError.facts.evidence } : {}),
+    evidence: lastError instanceof GeneralError ? lastError.facts.evidence : undefined,
   });
 }
 
@@ -60,24 +60,7 @@ async function askOnce(kubectl: Kubectl, pod: string): Promise<string> {
 
 async function listPods(kubectl: Kubectl): Promise<readonly { readonly pod: string; readonly node: string }[]> {
   const columns = 'custom-columns=POD:.metadata.name,NODE:.spec.nodeName';
-  const lines = await kubectl([
-    '-n',
-    namespace,
-    'get',
-    'pods',
-    '-l',
-    'app=probe',
-    '--field-selector=status.phase=Running',
-    '--no-headers',
-    '-o',
-    columns,
-  ]);
-  return lines
-    .trim()
-    .split('\n')
-    .map((line) => {
-      const [pod = '', node = ''] = line.trim().split(/\s+/);
-      return { pod, node };
-    })
-    .filter(({ node }) => node !== '');
+  const running = ['-l', 'app=probe', '--field-selector=status.phase=Running'];
+  const lines = await kubectl(['-n', namespace, 'get', 'pods', ...running, '--no-headers', '-o', columns]);
+  return Array.from(lines.matchAll(/^(\S+) +(\S+)/gm), ([, pod = '', node = '']) => ({ pod, node }));
 }

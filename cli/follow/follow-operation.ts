@@ -48,8 +48,9 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
     once: async () => {
       const progress = await look(last).catch(onlyFor(NotFoundError, () => undefined));
       if (progress === undefined) return { kind: 'closed', ...(await readEnd(last)) };
-      if (last !== undefined && last.state.identity.uid !== progress.state.identity.uid)
+      if (last !== undefined && last.state.identity.uid !== progress.state.identity.uid) {
         return { kind: 'closed', outcome: 'deleted', last };
+      }
       last = progress;
       view.show(progress);
       const operation = progress.state.operations.find(({ id }) => id === operationId);

@@ -1,5 +1,11 @@
-import { renderClusters, renderMachines, renderOperations, type ListingOptions } from '../render/listings.ts';
-import { renderBreakfix, renderRemediations } from '../render/remediations.ts';
+import {
+  renderClusters,
+  renderMachines,
+  renderOperations,
+  type ListingOptions,
+  renderBreakfix,
+  renderRemediations,
+} from '../render/listings.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { NotFoundError } from '../errors.ts';
 import { withTemporal } from '../temporal/session.ts';

@@ -1,10 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import { journalOf, type JournalEntry } from '../../domain/journal/journal.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { Operation } from '../../domain/state/operation.ts';
 import type { Step } from '../../domain/state/step.ts';
 import type { Progress } from '../follow/progress.ts';
-import type { HistoryItem, HistoryOutcome } from './history.ts';
+import type { HistoryItem } from './history.ts';
 
 /**
  * Converts the journal to a history for users. Combines the start and end of a command into one item, adds to each step
@@ -21,11 +20,12 @@ export function assembleHistory(known: {
   const state = live?.state;
   const entries = [...new Map([...journal, ...(state === undefined ? [] : journalOf(state))].map((entry) => [entry.id, entry])).values()];
   const actors = new Map(entries.filter(isCommand).map((entry) => [entry.operation, entry.actor]));
-  const commands = new Set(entries.filter(isCommand).map((entry) => entry.operation));
   const items = [
-    ...[...commands].map((id) => commandItem(id, entries, state)),
-    ...entries.filter(({ id }) => id.endsWith('/cancel') || isWord(id)).map((entry) => itemOf(entry, name)),
-    ...entries.filter(({ kind }) => kind === 'step').map((entry) => ({ ...itemOf(entry, name), ...actorOf(actors.get(entry.operation)) })),
+    ...[...actors.keys()].map((id) => commandItem(id, entries, state)),
+    ...entries.filter(({ id }) => id.endsWith('/cancel') || isDecision(id)).map((entry) => itemOf(entry, name)),
+    ...entries
+      .filter(({ kind }) => kind === 'step')
+      .map((entry) => ({ ...itemOf(entry, name), ...defined({ actor: actors.get(entry.operation) }) })),
     ...(state?.steps ?? [])
       .filter((step) => step.state === 'Running')
       .map((step) => runningItem(step, { name, live, actor: actors.get(step.operation) })),
@@ -34,14 +34,14 @@ export function assembleHistory(known: {
 }
 
 function isCommand(entry: JournalEntry): boolean {
-  return entry.kind === 'command' && !entry.id.endsWith('/cancel') && !isWord(entry.id);
+  return entry.kind === 'command' && !entry.id.endsWith('/cancel') && !isDecision(entry.id);
 }
 
 /**
  * Returns whether a journal entry records a user's decision, such as a pause, an approval or the resume of a Blocked operation. Its ID is
  * like "demo-apply-3/word-2" or "demo-apply-3/decision-1". Unlike a command, it has no second entry for its end.
  */
-function isWord(id: string): boolean {
+function isDecision(id: string): boolean {
   return /\/(word|decision)-\d+$/.test(id);
 }
 
@@ -56,29 +56,38 @@ function commandItem(operation: string, entries: readonly JournalEntry[], state:
   const item = { ...itemOf(entry, ''), id: operation };
   const open = state?.operations.find(({ id }) => id === operation);
   if (ended !== undefined || open === undefined) return item;
-  return { ...item, outcome: openOutcome(open), ...(open.evidence === undefined ? {} : { evidence: open.evidence.message }) };
-}
-
-function openOutcome({ phase }: Operation): HistoryOutcome {
-  return phase === 'Blocked' ? 'blocked' : 'running';
+  return { ...item, outcome: open.phase === 'Blocked' ? 'blocked' : 'running', ...defined({ evidence: open.evidence?.message }) };
 }
 
 function itemOf(entry: JournalEntry, cluster: string): HistoryItem {
-  const { id, kind, operation, action, actor, reason, changes, at, startedAt, endedAt, attempts, outcome, evidence, phases } = entry;
+  const {
+    id,
+    kind,
+    operation,
+    action,
+    actor,
+    reason,
+    changes,
+    at,
+    startedAt = at,
+    endedAt,
+    attempts,
+    outcome,
+    evidence,
+    phases = [],
+  } = entry;
+  const subject = subjectOf(entry.subject, cluster);
   return {
     id,
     kind,
     operation,
-    subject: subjectOf(entry.subject, cluster),
+    subject,
     action,
-    ...actorOf(actor),
     reason,
-    ...defined({ changes }),
-    startedAt: startedAt ?? at,
-    ...defined({ endedAt, attempts }),
+    startedAt,
     outcome,
-    ...defined({ evidence }),
-    phases: phases ?? [],
+    phases,
+    ...defined({ actor, changes, endedAt, attempts, evidence }),
   };
 }
 
@@ -94,7 +103,7 @@ function runningItem(
     operation: step.operation,
     subject: step.machine ?? subjectOf(step.id, known.name),
     action: step.kind,
-    ...actorOf(known.actor),
+    ...defined({ actor: known.actor }),
     reason: step.reasons.join('; '),
     startedAt: step.startedAt,
     attempts,
@@ -111,10 +120,6 @@ function subjectOf(subject: string, cluster: string): string {
   const prefix = `cluster/${cluster}/`;
   if (subject === `${prefix}delete`) return `cluster/${cluster}`;
   return subject.startsWith(prefix) ? subject.slice(prefix.length) : subject;
-}
-
-function actorOf(actor: string | undefined): Pick<HistoryItem, 'actor'> {
-  return actor === undefined ? {} : { actor };
 }
 
 /**

@@ -32,14 +32,8 @@ export type TimelineOperation = Span & {
 
 /** Returns a history grouped by operation, oldest first. */
 export function layOutTimeline(history: ClusterHistory): readonly TimelineOperation[] {
-  const ids = [...new Set(history.items.map(({ operation }) => operation))];
-  return ids.map((id) =>
-    layOutOperation(
-      id,
-      history.items.filter(({ operation }) => operation === id),
-      history.at,
-    ),
-  );
+  const operations = Map.groupBy(history.items, ({ operation }) => operation);
+  return Array.from(operations, ([id, items]) => layOutOperation(id, items, history.at));
 }
 
 /** Shortest idle period after an operation's last step that the chart shows. It must also exceed a tenth of the steps' duration. */
@@ -101,11 +95,10 @@ function stack(segments: readonly Segment[]): readonly (readonly Segment[])[] {
 
 /** Returns the rows of the timeline chart: first those of the cluster, then of the control plane, then of workers, each sorted by start. */
 function rowsOf(bars: readonly StepBar[]): readonly Row[] {
-  const subjects = [...new Set(bars.map(({ step }) => step.subject))];
-  const rows = subjects.map((label): Row => {
-    const own = bars.filter(({ step }) => step.subject === label);
-    return { label, bars: own, lanes: Math.max(...own.map(({ lanes }) => lanes.length)) };
-  });
+  const rows = Array.from(
+    Map.groupBy(bars, ({ step }) => step.subject),
+    ([label, own]): Row => ({ label, bars: own, lanes: Math.max(...own.map(({ lanes }) => lanes.length)) }),
+  );
   return rows.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 

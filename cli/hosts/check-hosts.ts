@@ -3,18 +3,18 @@ import { isQuarantined } from '../../domain/hosts/host-state.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { writeValue } from '../output.ts';
+import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
-import { renderFindings } from '../render/findings.ts';
+import { renderFindings } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
 import { counted } from '../render/text.ts';
+import { parseHost } from '../arguments/resources.ts';
 import { askInventory } from './ask-inventory.ts';
-import { parseHost } from './host-argument.ts';
 
-export type CheckFlags = { readonly all?: true; readonly clean?: true; readonly yes?: true; readonly output: 'table' | 'json' | 'yaml' };
+export type CheckFlags = OutputFlags & { readonly all?: true; readonly clean?: true; readonly yes?: true };
 
 /** Checks hosts and prints the results. The exit code is 1 if a host cannot become a Machine. */
 export async function checkHosts(args: readonly string[], flags: CheckFlags): Promise<void> {
@@ -31,16 +31,8 @@ export async function checkHosts(args: readonly string[], flags: CheckFlags): Pr
   if (flags.output !== 'table') return writeValue({ kind: 'HostList', items: entries.map(viewHost) }, flags.output);
   if (entries.length === 0) return writeStory('the inventory has no host');
   writeData(renderChecks(entries, colorsFor(process.stdout), Date.now()));
-  if (flags.clean !== true && entries.some(isUnclean)) {
-    writeStory(
-      renderNext([
-        `slipway host check ${entries
-          .filter(isUnclean)
-          .map(({ host }) => host.name)
-          .join(' ')} --clean`,
-      ]),
-    );
-  }
+  const unclean = entries.filter(isUnclean).map(({ host }) => host.name);
+  if (flags.clean !== true && unclean.length > 0) writeStory(renderNext([`slipway host check ${unclean.join(' ')} --clean`]));
 }
 
 /** Returns whether an unused host still has traces of a cluster. */
@@ -76,12 +68,9 @@ export function renderChecks(entries: readonly HostEntry[], colors: Colors, now:
     .map(({ host, claim }) => {
       const { name, findings = [], quarantined } = host;
       const failures = findings.filter(({ severity }) => severity === 'failure').length;
-      const counts = [
-        ...(failures === 0 ? [] : [`${counted(failures, 'failure')}`]),
-        ...(findings.length === failures
-          ? []
-          : [`${findings.length - failures} ${findings.length - failures === 1 ? 'warning' : 'warnings'}`]),
-      ];
+      const counts = Object.entries({ failure: failures, warning: findings.length - failures }).flatMap(([noun, count]) =>
+        count === 0 ? [] : [counted(count, noun)],
+      );
       const use = claim === undefined ? '' : ` (in use by cluster ${claim.cluster.name})`;
       const kept = quarantined === undefined ? '' : `; in quarantine for ${formatAge(now - quarantined.at)}: ${quarantined.reason}`;
       const mark = isQuarantined(host) ? colors.red('✗') : colors.green('✓');

@@ -11,6 +11,7 @@ import { renderNext } from '../render/next.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { renderFields } from '../render/table.ts';
 
 export type PatchFlags = ChangeFlags & { readonly machine?: readonly string[] };
 
@@ -41,5 +42,5 @@ export async function changePatchSchedule(cluster: string, flags: PatchScheduleF
   }
   const { nextAt, actor } = patchSchedule;
   const next = `${describeTimeLeft(nextAt, Date.now())} (${describeDateTime(nextAt)})`;
-  writeData(`Schedule:  ${describeTime(patchSchedule)}\nNext:      ${next}\nSet by:    ${actor}`);
+  writeData(renderFields({ Schedule: describeTime(patchSchedule), Next: next, 'Set by': actor }));
 }

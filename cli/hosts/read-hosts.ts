@@ -6,8 +6,7 @@ import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-h
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
 import type { DescribedHost } from '../../domain/hosts/match-host.ts';
 import { InvalidManifestError } from '../errors.ts';
-import { explainProblems } from '../change/manifest-input.ts';
-import { renderProblems } from '../render/problems.ts';
+import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { counted } from '../render/text.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
@@ -33,8 +32,7 @@ export async function readHosts(file: ManifestText, defaults: HostDefaults): Pro
 async function readPools({ text, source }: ManifestText, { keyFile }: HostDefaults): Promise<ReadHosts> {
   const result = parseHostPools(text, { source });
   if (!result.ok) throw explainProblems([{ source }], result.problems);
-  const colors = colorsFor(process.stderr);
-  if (result.warnings.length > 0) writeStory(`${colors.yellow('Warnings')}\n${renderProblems(result.warnings, colors)}`);
+  tellWarnings(result.warnings);
   const common =
     keyFile === undefined || result.hosts.every(({ privateKey }) => privateKey !== undefined) ? undefined : await readPrivateKey(keyFile);
   const problems: PlacedProblem[] = [];

@@ -1,10 +1,16 @@
 import type { HostRefusal } from '../../domain/hosts/match-host.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import { sealText } from '../../api/secrets/sealed-text.ts';
+import type { Host } from '../../domain/hosts/host.ts';
+import { isQuarantined } from '../../domain/hosts/host-state.ts';
 import type { TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeProblem } from '../terminal.ts';
+import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
+import { fetchSealingKey } from '../local/worker.ts';
+import { renderFindings, describeHostAddress } from '../render/hosts.ts';
+import { renderNext } from '../render/next.ts';
+import { counted } from '../render/text.ts';
 import { askInventory } from './ask-inventory.ts';
 import type { HostWithKey } from './read-hosts.ts';
-import { sealForInventory } from './seal-key.ts';
-import { tellAdded } from './tell-added.ts';
 
 /** Number of hosts that are added in one request. Results are printed after each request. */
 const sideBySide = 25;
@@ -36,13 +42,54 @@ export async function sendHosts(
       const { kind, what, next } = answer.refused;
       refusals.push(answer.refused);
       // The advice for unknown host keys is the same for all hosts, so the caller prints it once.
-      writeProblem(
-        [
-          `${colors.red('✗')} ${some[index]?.place}: ${what}`,
-          ...(kind === 'unknown' ? [] : next).map((each) => `    ${colors.dim(each)}`),
-        ].join('\n'),
-      );
+      writeProblem(`${colors.red('✗')} ${some[index]?.place}: ${what}`);
+      if (kind !== 'unknown') for (const advice of next) writeProblem(`    ${colors.dim(advice)}`);
     }
   }
   return { refusals, areFit };
+}
+
+/** Stores pools that have a provisioner. Returns the names of those that are new or changed. */
+export async function savePools(
+  session: TemporalSession,
+  pools: readonly ProvisionedPool[],
+  { dryRun }: { readonly dryRun: boolean },
+): Promise<readonly string[]> {
+  if (pools.length === 0) return [];
+  const texts = pools.map((pool) => JSON.stringify(pool));
+  return askInventory(session, 'savePools', { pools: await sealForInventory(session, texts, 'host-pool'), dryRun });
+}
+
+/** Encrypts private keys or pools so that only this installation's worker can read them. */
+export async function sealForInventory(
+  session: TemporalSession,
+  texts: readonly string[],
+  purpose: 'host-key' | 'host-pool' = 'host-key',
+): Promise<readonly string[]> {
+  const sealingKey = await fetchSealingKey(session);
+  return texts.map((text) => sealText(sealingKey, text, purpose));
+}
+
+/**
+ * Prints a line about a host that was added or changed. With `whole`, also prints all findings of the host's check.
+ * @returns whether the host can become a Machine
+ */
+export function tellAdded(
+  { host, updated }: { readonly host: Host; readonly updated: boolean },
+  { whole }: { readonly whole: boolean },
+): boolean {
+  const colors = colorsFor(process.stderr);
+  const { name, findings = [] } = host;
+  const done = `host ${name} (${describeHostAddress(host)}) is ${updated ? 'changed' : 'added'}`;
+  if (!isQuarantined(host)) {
+    writeSuccess(
+      `${done}${whole || findings.length === 0 ? '' : `; ${counted(findings.length, 'warning')}: slipway host describe ${name}`}`,
+    );
+    if (whole && findings.length > 0) writeStory(renderFindings(findings, colors));
+    return true;
+  }
+  writeProblem(`${colors.yellow('!')} ${done}, and in quarantine: no Machine gets it before its check passes`);
+  writeProblem(renderFindings(whole ? findings : findings.filter(({ severity }) => severity === 'failure'), colors));
+  if (whole) writeStory(renderNext([`slipway host check ${name}   (once that is fixed)`]));
+  return false;
 }

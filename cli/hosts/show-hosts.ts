@@ -5,8 +5,8 @@ import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
 import { viewPool } from '../views/pool-view.ts';
+import { parseHost } from '../arguments/resources.ts';
 import { askInventory } from './ask-inventory.ts';
-import { parseHost } from './host-argument.ts';
 
 export async function listHosts(output: OutputFormat): Promise<void> {
   const [entries, states] = await withTemporal((session) =>

@@ -32,8 +32,7 @@ const emptyKubeconfig = 'apiVersion: v1\nkind: Config\npreferences: {}\nclusters
  * @throws GeneralError if it is not valid; the message does not quote the file, which contains keys
  */
 export function readKubeconfig(path: string): KubeconfigDocument {
-  const text = readText(path);
-  return parseKubeconfig(path, text);
+  return parseKubeconfig(path, readText(path));
 }
 
 export function parseKubeconfig(path: string, text: string): KubeconfigDocument {
@@ -100,33 +99,23 @@ export function putEntry(
   const field = sections[section];
   const before = findEntry(kubeconfig, section, name);
   const existing = before?.get(field, true);
-  if (before !== undefined && isMap(existing) && !replace) {
-    for (const [key, value] of Object.entries(content)) existing.set(key, makeNode(value));
-    return;
-  }
-  if (before !== undefined) {
-    before.set(field, makeNode(content));
-    return;
-  }
   const list = kubeconfig.document.get(section, true);
-  const entry = makeNode({ [field]: content, name });
-  if (isSeq(list) && list.items.length > 0) {
-    list.add(entry);
-    return;
+  if (isMap(existing) && !replace) {
+    for (const [key, value] of Object.entries(content)) existing.set(key, makeNode(value));
+  } else if (before !== undefined) {
+    before.set(field, makeNode(content));
+  } else if (isSeq(list) && list.items.length > 0) {
+    list.add(makeNode({ [field]: content, name }));
+  } else {
+    kubeconfig.document.set(section, makeNode([{ [field]: content, name }]));
   }
-  const created = new YAMLSeq();
-  created.add(entry);
-  kubeconfig.document.set(section, created);
 }
 
-export function removeEntries({ document }: KubeconfigDocument, section: Section, remove: (entry: YAMLMap) => boolean): number {
+export function removeEntries({ document }: KubeconfigDocument, section: Section, remove: (entry: YAMLMap) => boolean): void {
   const list = document.get(section, true);
-  if (!isSeq(list)) return 0;
-  const kept = list.items.filter((item) => !isMap(item) || !remove(item));
-  const removed = list.items.length - kept.length;
-  list.items = kept;
-  if (removed > 0 && kept.length === 0) list.flow = true;
-  return removed;
+  if (!isSeq(list) || list.items.length === 0) return;
+  list.items = list.items.filter((item) => !isMap(item) || !remove(item));
+  if (list.items.length === 0) list.flow = true;
 }
 
 export function currentContext({ document }: KubeconfigDocument): string {

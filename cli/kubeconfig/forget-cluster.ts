@@ -3,8 +3,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { CliError } from '../errors.ts';
 import { writeStory } from '../terminal.ts';
 import { kubeconfigFiles } from './files.ts';
-import { entryName } from './names.ts';
-import { removeClusterEntries } from './remove.ts';
+import { entryName, removeClusterEntries } from './remove.ts';
 
 /** Removes the entries that `get kubeconfig --merge` added to the user's files. If that fails, only prints a message. */
 export async function forgetCluster({ identity, allocation }: ClusterState): Promise<void> {

@@ -1,16 +1,4 @@
-import {
-  chmodSync,
-  chownSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chownSync, existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { UsageError, messageOf } from '../errors.ts';
 
 /**
@@ -22,7 +10,7 @@ export function writePrivateFile(path: string, content: string | Uint8Array): vo
   const target = existsSync(path) ? realpathSync(path) : path;
   const temporary = `${target}.${process.pid}.tmp`;
   try {
-    writeDurably(temporary, content);
+    writeFileSync(temporary, content, { flag: 'wx', mode: 0o600, flush: true });
     const before = statSync(target, { throwIfNoEntry: false });
     if (before !== undefined && process.getuid?.() === 0) chownSync(temporary, before.uid, before.gid);
     renameSync(temporary, target);
@@ -33,16 +21,5 @@ export function writePrivateFile(path: string, content: string | Uint8Array): vo
       unchanged: 'the file is unchanged',
       cause,
     });
-  }
-}
-
-function writeDurably(path: string, content: string | Uint8Array): void {
-  const file = openSync(path, 'wx', 0o600);
-  try {
-    chmodSync(path, 0o600);
-    writeFileSync(file, content);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
   }
 }

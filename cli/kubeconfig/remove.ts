@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { YAMLMap } from 'yaml';
+import { isMap, isSeq, type YAMLMap } from 'yaml';
 import {
   currentContext,
   entryText,
@@ -11,7 +11,6 @@ import {
   setCurrentContext,
   type KubeconfigDocument,
 } from './document.ts';
-import { clusterExtension, entryName } from './names.ts';
 import { withLockedFiles } from './lock-files.ts';
 import { writeChanged } from './merge.ts';
 
@@ -65,13 +64,17 @@ function clusterEntry(document: KubeconfigDocument, { name }: GoneCluster): YAML
 }
 
 /**
- * Returns whether an entry belongs to the deleted cluster. Compares the UID, or the server's address if the entry has
+ * Returns whether an entry belongs to the deleted cluster. Compares the UID in its extension "slipway", or the server's address if the entry has
  * no UID.
  */
 function isOf(document: KubeconfigDocument, gone: GoneCluster): boolean {
   const entry = clusterEntry(document, gone);
   if (entry === undefined) return false;
-  const uid = clusterExtension(entry.toJS(document.document));
+  const extensions = entry.getIn(['cluster', 'extensions']);
+  const own = isSeq(extensions)
+    ? extensions.items.filter((item) => isMap(item)).find((item) => nameOfEntry(item) === 'slipway')
+    : undefined;
+  const uid = own && entryText(own, ['extension', 'uid']);
   return uid === undefined ? entryText(entry, ['cluster', 'server']) === gone.server : uid === gone.uid;
 }
 
@@ -81,4 +84,12 @@ function userOf(context: YAMLMap): string | undefined {
 
 function isOurs(user: string | undefined, cluster: string): boolean {
   return user === cluster || user?.endsWith(`@${cluster}`) === true;
+}
+
+/**
+ * Returns the name of an administrator's cluster, user and context in kubeconfigs. Those of other users are named
+ * "USER@slipway-NAME".
+ */
+export function entryName(cluster: string): string {
+  return `slipway-${cluster}`;
 }

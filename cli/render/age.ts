@@ -4,41 +4,18 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 const YEAR = 365 * DAY;
 
-type Unit = { readonly size: number; readonly letter: string };
+const UNITS = { s: SECOND, m: MINUTE, h: HOUR, d: DAY, y: YEAR };
 
-const steps: readonly { readonly below: number; readonly units: readonly Unit[] }[] = [
-  { below: 2 * MINUTE, units: [{ size: SECOND, letter: 's' }] },
-  {
-    below: 10 * MINUTE,
-    units: [
-      { size: MINUTE, letter: 'm' },
-      { size: SECOND, letter: 's' },
-    ],
-  },
-  { below: 3 * HOUR, units: [{ size: MINUTE, letter: 'm' }] },
-  {
-    below: 8 * HOUR,
-    units: [
-      { size: HOUR, letter: 'h' },
-      { size: MINUTE, letter: 'm' },
-    ],
-  },
-  { below: 2 * DAY, units: [{ size: HOUR, letter: 'h' }] },
-  {
-    below: 8 * DAY,
-    units: [
-      { size: DAY, letter: 'd' },
-      { size: HOUR, letter: 'h' },
-    ],
-  },
-  { below: 2 * YEAR, units: [{ size: DAY, letter: 'd' }] },
-  {
-    below: Number.POSITIVE_INFINITY,
-    units: [
-      { size: YEAR, letter: 'y' },
-      { size: DAY, letter: 'd' },
-    ],
-  },
+/** The units in which an age is shown, by its size. */
+const steps: readonly { readonly below: number; readonly units: readonly (keyof typeof UNITS)[] }[] = [
+  { below: 2 * MINUTE, units: ['s'] },
+  { below: 10 * MINUTE, units: ['m', 's'] },
+  { below: 3 * HOUR, units: ['m'] },
+  { below: 8 * HOUR, units: ['h', 'm'] },
+  { below: 2 * DAY, units: ['h'] },
+  { below: 8 * DAY, units: ['d', 'h'] },
+  { below: 2 * YEAR, units: ['d'] },
+  { below: Infinity, units: ['y', 'd'] },
 ];
 
 /**
@@ -50,15 +27,12 @@ export function formatAge(milliseconds: number): string {
   const age = Math.max(0, milliseconds);
   const units = steps.find((step) => age < step.below)?.units ?? [];
   let rest = age;
-  const parts = units.map(({ size, letter }) => {
-    const count = Math.floor(rest / size);
-    rest -= count * size;
-    return { count, text: `${count}${letter}` };
+  const parts = units.map((unit, index) => {
+    const count = Math.floor(rest / UNITS[unit]);
+    rest %= UNITS[unit];
+    return index === 0 || count > 0 ? `${count}${unit}` : '';
   });
-  return parts
-    .filter(({ count }, index) => index === 0 || count > 0)
-    .map(({ text }) => text)
-    .join('');
+  return parts.join('');
 }
 
 /** Formats a measured duration: "0.4s", "12.3s", "2m05s", "1h02m". */
@@ -70,6 +44,11 @@ export function formatDuration(milliseconds: number): string {
   if (seconds < 3600) return `${Math.floor(seconds / 60)}m${String(seconds % 60).padStart(2, '0')}s`;
   const minutes = Math.floor(seconds / 60);
   return `${Math.floor(minutes / 60)}h${String(minutes % 60).padStart(2, '0')}m`;
+}
+
+/** Formats epoch milliseconds to the second: "2026-11-20T12:00:00Z". */
+export function formatTime(at: number): string {
+  return new Date(at).toISOString().replace(/\.\d+/, '');
 }
 
 const durationUnits: Readonly<Record<string, number>> = { s: SECOND, m: MINUTE, h: HOUR };

@@ -1,10 +1,10 @@
-import { defined } from '../../api/defined.ts';
 import { writeAmount } from '../../domain/autoscaler/explain/explain.ts';
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { AutoscalerView, NodeStatus, WaitingPods } from '../../domain/autoscaler/explain/view.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { formatAge } from './age.ts';
-import { renderTable } from './table.ts';
+import { renderTable, renderColumns } from './table.ts';
+import { firstLine } from './text.ts';
 
 export function renderAutoscaler(view: AutoscalerView): string {
   const { groups, waiting, nodes, held, differences, warnings, at } = view;
@@ -13,18 +13,16 @@ export function renderAutoscaler(view: AutoscalerView): string {
   return [
     unread,
     ...(held === undefined ? [] : [`Nothing is scaled: ${held}\n`]),
-    renderTable({
-      header: ['GROUP', 'MIN', 'MAX', 'TARGET', 'READY', 'NOTE'],
-      rows: groups.map(({ name, min, max, target, ready, backedOff }) => [
-        name,
-        String(min),
-        String(max),
-        String(target),
-        String(ready),
+    renderColumns(groups, {
+      GROUP: ({ name }) => name,
+      MIN: ({ min }) => min,
+      MAX: ({ max }) => max,
+      TARGET: ({ target }) => target,
+      READY: ({ ready }) => ready,
+      NOTE: ({ backedOff }) =>
         backedOff === undefined
           ? ''
           : `failed ${formatAge(at - backedOff.failedAt)} ago, tried again ${describeTimeLeft(backedOff.until, at)}: ${firstLine(backedOff.message)}`,
-      ]),
     }),
     ...differences.map(
       ({ group, resource, announced, found }) =>
@@ -32,12 +30,17 @@ export function renderAutoscaler(view: AutoscalerView): string {
     ),
     renderChanges(view),
     ...(waiting.length === 0 ? [] : [`\nPods without a Node\n${waiting.map(renderWaiting).join('')}`]),
-    ...(nodes.length === 0
-      ? []
-      : [
-          `\n${renderTable({ header: ['NODE', 'GROUP', 'UNNEEDED', 'WHY IT STAYS'], rows: nodes.map((node) => [node.name, node.group ?? '-', node.unneededSince === undefined ? '-' : formatAge(at - node.unneededSince), withAge(node, at)]) })}`,
-        ]),
+    ...(nodes.length === 0 ? [] : [`\n${renderNodes(nodes, at)}`]),
   ].join('');
+}
+
+function renderNodes(nodes: readonly NodeStatus[], now: number): string {
+  return renderColumns(nodes, {
+    NODE: ({ name }) => name,
+    GROUP: ({ group }) => group,
+    UNNEEDED: ({ unneededSince }) => (unneededSince === undefined ? '-' : formatAge(now - unneededSince)),
+    'WHY IT STAYS': (node) => withAge(node, now),
+  });
 }
 
 /** Formats the scaling that the autoscaler would do, and the expanders' scores for each candidate node group. */
@@ -66,12 +69,13 @@ export function renderWaiting({ pod, pods, reason, groups }: WaitingPods): strin
 }
 
 /** Formats why the autoscaler keeps a Node, with the age of that finding, because it examines the Node again only after some minutes. */
-function withAge({ reason, lookedAt }: Pick<NodeStatus, 'reason' | 'lookedAt'>, now: number): string {
+function withAge({ reason, lookedAt }: NodeStatus, now: number): string {
   return lookedAt === undefined ? reason : `${reason} (found ${formatAge(now - lookedAt)} ago)`;
 }
 
-export function renderNode({ name, group, reason, lookedAt, unneededSince }: NodeStatus, now: number): string {
-  return `${name}${group === undefined ? '' : ` of ${group}`}: ${withAge({ reason, ...defined({ lookedAt }) }, now)}\n${unneededSince === undefined ? '' : `it has been unneeded for ${formatAge(now - unneededSince)}\n`}`;
+export function renderNode(node: NodeStatus, now: number): string {
+  const { name, group, unneededSince } = node;
+  return `${name}${group === undefined ? '' : ` of ${group}`}: ${withAge(node, now)}\n${unneededSince === undefined ? '' : `it has been unneeded for ${formatAge(now - unneededSince)}\n`}`;
 }
 
 export type ToldEntry = LedgerEntry & { /** Result of each change that the autoscaler requested. */ readonly outcomes: readonly string[] };
@@ -92,8 +96,4 @@ export function renderLedger(entries: readonly ToldEntry[], now: number): string
         : [[changes.length === 0 ? id : '', changes.length === 0 ? formatAge(now - at) : '', '-', 'called off', calledOff]]),
     ]),
   });
-}
-
-function firstLine(text: string): string {
-  return text.split('\n', 1)[0] ?? '';
 }

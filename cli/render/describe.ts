@@ -6,9 +6,6 @@ import { asTyped } from './next.ts';
 import { segment, type Line, type Segment, type Style } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 
-/** Which conditions to show: "none", "all", or those of one object such as "Machine/demo-cp-x2f9k". */
-export type ConditionFilter = string;
-
 /**
  * Conditions that exist only while something is in progress, paused or wrong. They are shown even if the user has not
  * requested conditions.
@@ -38,7 +35,8 @@ export function renderDescription(described: {
   readonly conditions: ClusterConditions;
   /** Whether the cluster could be recovered from its backups; undefined if this was not checked. */
   readonly backups?: Condition;
-  readonly show: ConditionFilter;
+  /** Which conditions to show: "none", "all", or those of one object such as "Machine/demo-cp-x2f9k". */
+  readonly show: string;
   readonly grouping: boolean;
   readonly now: number;
 }): readonly Line[] {
@@ -70,8 +68,8 @@ export function renderDescription(described: {
       conditions: owner.conditions,
       children: [
         ...preflightNodes(owner),
-        ...groupAlike(owner.machines, (machine) => grouping && show !== 'all' && show !== `Machine/${machine.machine.name}`).map((alike) =>
-          isSingle(alike) ? machineNode(alike[0]) : groupNode(alike, now),
+        ...groupAlike(owner.machines, (machine) => grouping && show !== 'all' && show !== `Machine/${machine}`).flatMap((alike) =>
+          alike.length === 1 ? alike.map(machineNode) : groupNode(alike, now),
         ),
       ],
     });
@@ -80,28 +78,16 @@ export function renderDescription(described: {
   return renderTree([toNode(`Cluster/${name}`, { ready: '', conditions: conditions.conditions, children: [...owners, ...kept] })], header);
 }
 
-type Alike = readonly [MachineConditions, ...MachineConditions[]];
-
-function isSingle(alike: Alike): alike is readonly [MachineConditions] {
-  return alike.length === 1;
-}
-
 /** Groups Machines whose summary conditions are equal. A group takes the place of its first Machine in the tree. */
-function groupAlike(machines: readonly MachineConditions[], mayGroup: (machine: MachineConditions) => boolean): readonly Alike[] {
-  const groups = new Map<string, [MachineConditions, ...MachineConditions[]]>();
-  for (const machine of machines) {
-    const [summary] = machine.conditions;
-    const key =
-      mayGroup(machine) && summary !== undefined ? JSON.stringify([summary.status, summary.reason, summary.message]) : machine.machine.name;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [machine]);
-    else group.push(machine);
-  }
+function groupAlike(machines: readonly MachineConditions[], mayGroup: (name: string) => boolean): readonly MachineConditions[][] {
+  const groups = Map.groupBy(machines, ({ machine: { name }, conditions: [summary] }) =>
+    mayGroup(name) && summary !== undefined ? JSON.stringify([summary.status, summary.reason, summary.message]) : name,
+  );
   return [...groups.values()];
 }
 
 /** Returns one line for a group of Machines, such as "3 Machines...". It has the time of the newest condition and names the first two. */
-function groupNode(alike: Alike, now: number): TreeNode {
+function groupNode(alike: readonly MachineConditions[], now: number): TreeNode {
   const names = alike.map(({ machine }) => machine.name).sort();
   const ready = alike.filter(({ conditions }) => conditions[0]?.status === 'True').length;
   const [summary] = alike.map(({ conditions }) => conditions[0]).toSorted((a, b) => (b?.since ?? 0) - (a?.since ?? 0));

@@ -11,14 +11,10 @@ export type CountedRow = { readonly row: TreeNode; readonly equalBy?: string; re
 
 /** Replaces more than ten identical table rows by one row with their count, in the place of the first. */
 export function countEqualRows(rows: readonly CountedRow[]): readonly TreeNode[] {
-  const counts = new Map<string, number>();
-  for (const { equalBy } of rows) if (equalBy !== undefined) counts.set(equalBy, (counts.get(equalBy) ?? 0) + 1);
-  const told = new Set<string>();
-  return rows.flatMap(({ row, equalBy, ofMany }) => {
-    const count = equalBy === undefined ? 1 : (counts.get(equalBy) ?? 1);
-    if (equalBy === undefined || count <= many) return [row];
-    if (told.has(equalBy)) return [];
-    told.add(equalBy);
-    return [ofMany(count)];
+  const groups = Map.groupBy(rows, ({ equalBy }) => equalBy);
+  return rows.flatMap((entry) => {
+    const equal = entry.equalBy === undefined ? [] : (groups.get(entry.equalBy) ?? []);
+    if (equal.length <= many) return [entry.row];
+    return equal[0] === entry ? [entry.ofMany(equal.length)] : [];
   });
 }

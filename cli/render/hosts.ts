@@ -2,52 +2,32 @@ import type { PackageRepository } from '../../api/host-pool.ts';
 import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
 import { stateOfHost } from '../../domain/hosts/host-state.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
+import type { HostFinding } from '../../domain/hosts/host-finding.ts';
 import type { Colors } from '../terminal.ts';
+import type { PoolView } from '../views/pool-view.ts';
 import { formatAge } from './age.ts';
-import { renderFindings } from './findings.ts';
 import type { ListingOptions } from './listings.ts';
 import { printableLine } from './printable.ts';
-import { renderTable } from './table.ts';
-import type { PoolView } from '../views/pool-view.ts';
+import { renderTable, renderColumns, renderFields } from './table.ts';
 
 export function renderHosts(entries: readonly HostEntry[], { wide, now }: ListingOptions): string {
-  return renderTable({
-    header: [
-      'NAME',
-      'POOL',
-      'ADDRESS',
-      'STATE',
-      'MACHINE',
-      'CPUS',
-      'MEMORY',
-      'FAILURE DOMAIN',
-      ...(wide ? ['CLUSTER', 'USER', 'SYSTEM', 'DISK', 'LABELS', 'CHECKED', 'REASON'] : []),
-    ],
-    rows: entries.map((entry) => {
-      const { host, claim } = entry;
-      const { facts } = host;
-      const { state, reason } = stateOfHost(entry);
-      return [
-        host.name,
-        host.pool,
-        describeHostAddress(host),
-        state,
-        describeUse(entry),
-        facts === undefined ? '-' : String(facts.cpus),
-        facts === undefined ? '-' : formatMebibytes(facts.memoryMiB),
-        host.failureDomain ?? '-',
-        ...(wide
-          ? [
-              claim?.cluster.name ?? host.ordered?.cluster ?? '-',
-              host.user,
-              facts === undefined ? '-' : `${facts.system} ${facts.architecture}`,
-              facts === undefined ? '-' : formatMebibytes(facts.diskMiB),
-              formatLabels(host.labels) || '-',
-              facts === undefined ? 'never' : formatAge(now - facts.at),
-              reason === undefined ? '-' : printableLine(reason),
-            ]
-          : []),
-      ];
+  return renderColumns(entries, {
+    NAME: ({ host }) => host.name,
+    POOL: ({ host }) => host.pool,
+    ADDRESS: ({ host }) => describeHostAddress(host),
+    STATE: (entry) => stateOfHost(entry).state,
+    MACHINE: describeUse,
+    CPUS: ({ host }) => host.facts?.cpus,
+    MEMORY: ({ host: { facts } }) => facts && formatMebibytes(facts.memoryMiB),
+    'FAILURE DOMAIN': ({ host }) => host.failureDomain,
+    ...(wide && {
+      CLUSTER: ({ host, claim }) => claim?.cluster.name ?? host.ordered?.cluster,
+      USER: ({ host }) => host.user,
+      SYSTEM: ({ host: { facts } }) => facts && `${facts.system} ${facts.architecture}`,
+      DISK: ({ host: { facts } }) => facts && formatMebibytes(facts.diskMiB),
+      LABELS: ({ host }) => formatLabels(host.labels) || '-',
+      CHECKED: ({ host: { facts } }) => (facts === undefined ? 'never' : formatAge(now - facts.at)),
+      REASON: (entry) => printableLine(stateOfHost(entry).reason ?? '-'),
     }),
   });
 }
@@ -83,34 +63,27 @@ export function renderHost(entry: HostEntry, colors: Colors, now: number): strin
   const { facts, findings = [], cordoned, quarantined, outage, packageRepository, ordered } = host;
   const use = claim?.machine === undefined ? 'endpoint' : `Machine ${claim.machine}`;
   const note = ({ at, actor, reason }: HostNote): string => `${formatAge(now - at)} ago by ${actor}: ${printableLine(reason, 400)}`;
-  const rows: readonly (readonly [string, string | undefined])[] = [
-    ['Name', host.name],
-    ['Pool', host.pool],
-    ['State', stateOfHost(entry).state],
-    ['Use', claim === undefined ? undefined : `${use} of cluster ${claim.cluster.name} for ${formatAge(now - claim.at)}`],
-    ['Made', ordered && `${formatAge(now - ordered.since)} ago for cluster ${ordered.cluster}, as ${printableLine(ordered.machineId)}`],
-    ['Down', claim === undefined || outage === undefined ? undefined : note(outage)],
-    ['Cordoned', cordoned === undefined ? undefined : note(cordoned)],
-    ['Quarantined', quarantined === undefined ? undefined : note(quarantined)],
-    ['SSH', `${host.user} at ${describeHostAddress(host)}`],
-    ['Host key', host.hostKey],
-    ['Failure domain', host.failureDomain],
-    ['Packages', packageRepository === undefined ? undefined : `from ${formatRepository(packageRepository)}`],
-    ['Labels', formatLabels(host.labels) || '<none>'],
-    ['System', facts === undefined ? undefined : `${facts.system}, ${facts.architecture}`],
-    [
-      'Size',
-      facts === undefined
-        ? undefined
-        : `${facts.cpus} CPUs, ${formatMebibytes(facts.memoryMiB)} memory, ${formatMebibytes(facts.diskMiB)} disk free`,
-    ],
-    ['Node address', facts?.nodeAddress],
-    ['Machine ID', facts?.machineId],
-    ['Checked', facts === undefined ? 'never' : `${formatAge(now - facts.at)} ago${findings.length === 0 ? ', nothing found' : ''}`],
-  ];
-  const width = Math.max(...rows.map(([label]) => label.length)) + 3;
-  const lines = rows.flatMap(([label, value]) => (value === undefined ? [] : [`${`${label}:`.padEnd(width)}${value}`]));
-  return [...lines, ...(findings.length === 0 ? [] : ['Findings:', renderFindings(findings, colors).trimEnd()])].join('\n');
+  const fields = renderFields({
+    Name: host.name,
+    Pool: host.pool,
+    State: stateOfHost(entry).state,
+    Use: claim && `${use} of cluster ${claim.cluster.name} for ${formatAge(now - claim.at)}`,
+    Made: ordered && `${formatAge(now - ordered.since)} ago for cluster ${ordered.cluster}, as ${printableLine(ordered.machineId)}`,
+    Down: claim && outage && note(outage),
+    Cordoned: cordoned && note(cordoned),
+    Quarantined: quarantined && note(quarantined),
+    SSH: `${host.user} at ${describeHostAddress(host)}`,
+    'Host key': host.hostKey,
+    'Failure domain': host.failureDomain,
+    Packages: packageRepository && `from ${formatRepository(packageRepository)}`,
+    Labels: formatLabels(host.labels) || '<none>',
+    System: facts && `${facts.system}, ${facts.architecture}`,
+    Size: facts && `${facts.cpus} CPUs, ${formatMebibytes(facts.memoryMiB)} memory, ${formatMebibytes(facts.diskMiB)} disk free`,
+    'Node address': facts?.nodeAddress,
+    'Machine ID': facts?.machineId,
+    Checked: facts === undefined ? 'never' : `${formatAge(now - facts.at)} ago${findings.length === 0 ? ', nothing found' : ''}`,
+  });
+  return findings.length === 0 ? fields : `${fields}\nFindings:\n${renderFindings(findings, colors).trimEnd()}`;
 }
 
 /** Returns the address of a host, with the port unless it is 22. */
@@ -131,4 +104,16 @@ function formatLabels(labels: Readonly<Record<string, string>>): string {
   return Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
+}
+
+/** Returns the findings of a host check with advice, failures first; "" if there are none. */
+export function renderFindings(findings: readonly HostFinding[], colors: Colors): string {
+  const sorted = findings.toSorted((a, b) => Number(b.severity === 'failure') - Number(a.severity === 'failure'));
+  const width = Math.max(0, ...findings.map(({ check }) => check.length));
+  return sorted
+    .map(({ check, severity, message, next }) => {
+      const mark = severity === 'failure' ? colors.red('✗') : colors.yellow('!');
+      return `  ${mark} ${check.padEnd(width)}  ${message}\n    ${' '.repeat(width)}  ${colors.dim(next)}\n`;
+    })
+    .join('');
 }

@@ -1,72 +1,89 @@
 import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
 import type { ClusterView, MachineView, OperationView, ReplicaView } from '../../domain/status/cluster-view.ts';
+import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { formatAge, formatDuration } from './age.ts';
-import { renderTable } from './table.ts';
 import { firstLine } from './text.ts';
+import { renderColumns } from './table.ts';
 
 export type ListingOptions = { readonly wide: boolean; readonly now: number };
 
 export function renderClusters(clusters: readonly ClusterView[], { wide, now }: ListingOptions): string {
-  return renderTable({
-    header: ['NAME', 'PHASE', 'VERSION', 'CONTROL PLANE', 'WORKERS', 'AGE', ...(wide ? ['OPERATION', 'ENDPOINT', 'UID', 'HOST'] : [])],
-    rows: clusters.map((cluster) => [
-      cluster.name,
-      phaseOf(cluster),
-      cluster.controlPlane.version,
-      ratio([cluster.controlPlane]),
-      ratio(cluster.machineDeployments),
-      age(cluster.createdAt, now),
-      ...(wide
-        ? [
-            (cluster.operations.length > 0 ? cluster.operations : [cluster.operation])
-              .flatMap((each) => (each === null ? '-' : `${each.id} ${each.phase}`))
-              .join(', '),
-            cluster.endpoint === null ? '-' : `https://${cluster.endpoint.host}:${cluster.endpoint.port}`,
-            cluster.uid,
-            cluster.host,
-          ]
-        : []),
-    ]),
+  return renderColumns(clusters, {
+    NAME: ({ name }) => name,
+    PHASE: phaseOf,
+    VERSION: ({ controlPlane }) => controlPlane.version,
+    'CONTROL PLANE': ({ controlPlane }) => ratio([controlPlane]),
+    WORKERS: ({ machineDeployments }) => ratio(machineDeployments),
+    AGE: ({ createdAt }) => age(createdAt, now),
+    ...(wide && {
+      OPERATION: ({ operations, operation }) =>
+        (operations.length > 0 ? operations : [operation]).map((each) => (each === null ? '-' : `${each.id} ${each.phase}`)).join(', '),
+      ENDPOINT: ({ endpoint }) => endpoint && `https://${endpoint.host}:${endpoint.port}`,
+      UID: ({ uid }) => uid,
+      HOST: ({ host }) => host,
+    }),
   });
 }
 
 export function renderMachines(machines: readonly MachineView[], { wide, now }: ListingOptions): string {
-  return renderTable({
-    header: ['NAME', 'CLUSTER', 'OWNER', 'ROLE', 'PHASE', 'UP-TO-DATE', 'VERSION', 'AGE', ...(wide ? ['ADDRESS', 'SSH', 'UID'] : [])],
-    rows: machines.map((machine) => [
-      machine.name,
-      machine.cluster,
-      machine.owner,
-      machine.role,
-      machine.lost === undefined ? machine.phase : `${machine.phase} (MachineLost)`,
-      machine.upToDate === null ? '-' : machine.upToDate ? 'True' : 'False',
-      machine.version,
-      age(machine.createdAt, now),
-      ...(wide ? [machine.address, describeAddress(sshAddress(machine)), machine.uid] : []),
-    ]),
+  return renderColumns(machines, {
+    NAME: ({ name }) => name,
+    CLUSTER: ({ cluster }) => cluster,
+    OWNER: ({ owner }) => owner,
+    ROLE: ({ role }) => role,
+    PHASE: ({ phase, lost }) => (lost === undefined ? phase : `${phase} (MachineLost)`),
+    'UP-TO-DATE': ({ upToDate }) => (upToDate === null ? '-' : upToDate ? 'True' : 'False'),
+    VERSION: ({ version }) => version,
+    AGE: ({ createdAt }) => age(createdAt, now),
+    ...(wide && { ADDRESS: ({ address }) => address, SSH: (machine) => describeAddress(sshAddress(machine)), UID: ({ uid }) => uid }),
   });
 }
 
 export function renderOperations(operations: readonly OperationView[], { wide, now }: ListingOptions): string {
-  return renderTable({
-    header: ['ID', 'CLUSTER', 'VERB', 'PHASE', 'AGE', 'TOOK', 'ACTOR', ...(wide ? ['ON FAILURE', 'SCOPE', 'REASON', 'EVIDENCE'] : [])],
-    rows: operations.map((operation) => [
-      operation.id,
-      operation.cluster,
-      operation.verb,
-      operation.phase,
-      age(operation.startedAt, now),
-      operation.endedAt === null ? '-' : formatDuration(Date.parse(operation.endedAt) - Date.parse(operation.startedAt)),
-      operation.actor,
-      ...(wide
-        ? [
-            operation.onFailure,
-            operation.verb === 'patch' ? 'hosts' : (operation.scope?.join(', ') ?? `cluster/${operation.cluster}`),
-            operation.reason ?? '-',
-            operation.evidence === null ? '-' : `${operation.evidence.at}: ${firstLine(operation.evidence.message)}`,
-          ]
-        : []),
-    ]),
+  return renderColumns(operations, {
+    ID: ({ id }) => id,
+    CLUSTER: ({ cluster }) => cluster,
+    VERB: ({ verb }) => verb,
+    PHASE: ({ phase }) => phase,
+    AGE: ({ startedAt }) => age(startedAt, now),
+    TOOK: ({ startedAt, endedAt }) => endedAt && formatDuration(Date.parse(endedAt) - Date.parse(startedAt)),
+    ACTOR: ({ actor }) => actor,
+    ...(wide && {
+      'ON FAILURE': ({ onFailure }) => onFailure,
+      SCOPE: ({ verb, scope, cluster }) => (verb === 'patch' ? 'hosts' : (scope?.join(', ') ?? `cluster/${cluster}`)),
+      REASON: ({ reason }) => reason,
+      EVIDENCE: ({ evidence }) => evidence && `${evidence.at}: ${firstLine(evidence.message)}`,
+    }),
+  });
+}
+
+/** Returns a table of remediations, with the actions that were tried and the result. */
+export function renderRemediations(remediations: readonly RemediationView[], { wide, now }: ListingOptions): string {
+  return renderColumns(remediations, {
+    MACHINE: ({ name }) => name,
+    CLUSTER: ({ cluster }) => cluster,
+    SIGNAL: ({ signal }) => signal,
+    TRIED: ({ tried }) => tried.map(({ rung }) => rung).join(', '),
+    PHASE: ({ phase }) => phase,
+    SINCE: ({ since }) => age(since, now),
+    TOOK: ({ since, endedAt }) => endedAt && formatDuration(Date.parse(endedAt) - Date.parse(since)),
+    ...(wide && {
+      OPERATION: ({ uid }) => uid,
+      OWNER: ({ owner }) => owner,
+      MESSAGE: ({ message }) => message,
+      'WAITS FOR': ({ waitsFor }) => waitsFor.join('; ') || '-',
+    }),
+  });
+}
+
+export function renderBreakfix(tickets: readonly BreakfixView[], { wide, now }: ListingOptions): string {
+  return renderColumns(tickets, {
+    MACHINE: ({ name }) => name,
+    CLUSTER: ({ cluster }) => cluster,
+    OWNER: ({ owner }) => owner,
+    SINCE: ({ since }) => age(since, now),
+    REASON: ({ reason }) => reason,
+    ...(wide && { ACTOR: ({ actor }) => actor, UID: ({ uid }) => uid }),
   });
 }
 

@@ -9,14 +9,10 @@ export function describeNotices(notices: readonly ToldNotice[], now: number): re
 }
 
 function describeDelivery({ delivery, problem = '' }: ToldNotice): string {
-  switch (delivery) {
-    case 'underWay':
-      return 'sending to the webhook';
-    case 'delivered':
-      return 'sent to the webhook';
-    case 'off':
-      return 'not sent: the worker has no SLIPWAY_WEBHOOK_URL';
-    case 'failed':
-      return `could not be sent: ${printableLine(problem)}`;
-  }
+  return {
+    underWay: 'sending to the webhook',
+    delivered: 'sent to the webhook',
+    off: 'not sent: the worker has no SLIPWAY_WEBHOOK_URL',
+    failed: `could not be sent: ${printableLine(problem)}`,
+  }[delivery];
 }

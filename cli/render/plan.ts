@@ -26,29 +26,18 @@ export function renderPlan(plan: ClusterPlan, colors: Colors, { wide = false }: 
     (plan.gates ?? []).map((gate) => [segment(`  ○ ${gate}`, 'yellow')]),
     plan.waiting.map(({ subject, reasons }) => [segment(`  ○ ${subject} waits: ${reasons.join('; ')}`, 'yellow')]),
   ];
-  return blocks
-    .filter((lines) => lines.length > 0)
-    .map((lines) => paintLines(lines, colors))
-    .join('\n');
+  return paintLines(blocks.flat(), colors);
 }
 
 function headline({ cluster, action, reasons, steps, waiting, drift = [] }: ClusterPlan): Line {
   const name = segment(`Cluster/${cluster}`, 'bold');
-  const count = `${counted(steps.length, 'step')}`;
+  const count = counted(steps.length, 'step');
   switch (action) {
     case 'create':
       return [name, segment(` would be created in ${count}:`)];
     case 'change':
-      return [
-        name,
-        segment(
-          steps.length === 0 && waiting.length > 0
-            ? ' would change, and wait:'
-            : steps.length === 0
-              ? ' would change only in its stored specification:'
-              : ` would change in ${count}:`,
-        ),
-      ];
+      if (steps.length > 0) return [name, segment(` would change in ${count}:`)];
+      return [name, segment(waiting.length > 0 ? ' would change, and wait:' : ' would change only in its stored specification:')];
     case 'resume':
       return [name, segment(` would continue (${reasons.join('; ')}) in ${count}:`)];
     case 'attach':

@@ -7,19 +7,12 @@ import type { Colors } from '../terminal.ts';
  *                    expected: 1, 3, 5 or 7
  */
 export function renderProblems(problems: readonly ManifestProblem[], colors: Colors): string {
-  const sorted = sortProblems(problems);
-  const places = sorted.map(placeOf);
-  const width = Math.max(0, ...places.map((place) => place.length));
-  return sorted
-    .map((problem, index) => {
-      const place = (places[index] ?? '').padEnd(width);
-      return [
-        `  ${colors.cyan(place)}  ${colors.bold(ownerOf(problem))}  ${statementOf(problem)}`,
-        `  ${' '.repeat(width)}  ${colors.dim('expected:')} ${problem.expected}`,
-      ].join('\n');
-    })
-    .map((block) => `${block}\n`)
-    .join('');
+  const width = Math.max(0, ...problems.map((problem) => placeOf(problem).length));
+  const lines = sortProblems(problems).flatMap((problem) => [
+    `  ${colors.cyan(placeOf(problem).padEnd(width))}  ${colors.bold(ownerOf(problem))}  ${statementOf(problem)}\n`,
+    `  ${' '.repeat(width)}  ${colors.dim('expected:')} ${problem.expected}\n`,
+  ]);
+  return lines.join('');
 }
 
 function placeOf(problem: ManifestProblem): string {

@@ -1,4 +1,30 @@
-import type { Step } from '../../domain/state/step.ts';
+import type { Step, StepKind, PhaseRecord } from '../../domain/state/step.ts';
+
+/** What each kind of step is called while it runs, and in a history, where its subject has a column of its own. */
+const names: Readonly<Record<StepKind, { readonly progress: string; readonly history: string }>> = {
+  EnsureInfrastructure: { progress: 'infrastructure', history: 'create' },
+  ProvisionMachine: { progress: 'provision', history: 'provision' },
+  InitControlPlane: { progress: 'init', history: 'init' },
+  PrepareControlPlane: { progress: 'prepare', history: 'prepare' },
+  JoinControlPlane: { progress: 'join', history: 'join' },
+  JoinWorker: { progress: 'join', history: 'join' },
+  RemoveMachine: { progress: 'remove', history: 'remove' },
+  UncordonNode: { progress: 'uncordon', history: 'uncordon' },
+  RestartMachine: { progress: 'restart', history: 'restart' },
+  PatchMachine: { progress: 'patch', history: 'patch' },
+  RemoveEtcdMember: { progress: 'remove etcd member', history: 'remove etcd member' },
+  InstallAddons: { progress: 'add-ons', history: 'install' },
+  StopControlPlane: { progress: 'stop the old control plane', history: 'stop' },
+  RestoreControlPlane: { progress: 'restore', history: 'restore' },
+  TakeBackup: { progress: 'backup', history: 'back up' },
+  UploadConfig: { progress: 'upload configuration', history: 'upload' },
+  UpgradeMachine: { progress: 'upgrade', history: 'upgrade' },
+  UpgradeAddons: { progress: 'upgrade add-ons', history: 'upgrade' },
+  UpdateNodes: { progress: 'update Nodes', history: 'update' },
+  RotateSecretsKey: { progress: 'key of Secrets', history: 'rotate' },
+  ConfigureDetector: { progress: 'node-problem-detector', history: 'configure' },
+  DeleteCluster: { progress: 'delete', history: 'delete' },
+};
 
 /** Returns the name of a step in trees, lines and timings, for example "demo-cp-x2f9k kubeadm init" or "add-ons". */
 export function stepLabel(step: Pick<Step, 'kind' | 'machine'>): string {
@@ -7,49 +33,20 @@ export function stepLabel(step: Pick<Step, 'kind' | 'machine'>): string {
 
 /** Returns a step's display name without the name of its Machine. */
 export function stepVerb({ kind }: Pick<Step, 'kind'>): string {
-  switch (kind) {
-    case 'EnsureInfrastructure':
-      return 'infrastructure';
-    case 'ProvisionMachine':
-      return 'provision';
-    case 'InitControlPlane':
-      return 'init';
-    case 'PrepareControlPlane':
-      return 'prepare';
-    case 'JoinControlPlane':
-    case 'JoinWorker':
-      return 'join';
-    case 'RemoveMachine':
-      return 'remove';
-    case 'UncordonNode':
-      return 'uncordon';
-    case 'RestartMachine':
-      return 'restart';
-    case 'PatchMachine':
-      return 'patch';
-    case 'RemoveEtcdMember':
-      return 'remove etcd member';
-    case 'InstallAddons':
-      return 'add-ons';
-    case 'StopControlPlane':
-      return 'stop the old control plane';
-    case 'RestoreControlPlane':
-      return 'restore';
-    case 'TakeBackup':
-      return 'backup';
-    case 'UploadConfig':
-      return 'upload configuration';
-    case 'UpgradeMachine':
-      return 'upgrade';
-    case 'UpgradeAddons':
-      return 'upgrade add-ons';
-    case 'UpdateNodes':
-      return 'update Nodes';
-    case 'RotateSecretsKey':
-      return 'key of Secrets';
-    case 'ConfigureDetector':
-      return 'node-problem-detector';
-    case 'DeleteCluster':
-      return 'delete';
-  }
+  // A worker of a newer version may run a kind of step that is missing here.
+  return Object.hasOwn(names, kind) ? names[kind].progress : historyVerb(kind);
+}
+
+/**
+ * Returns what a step did, in one or two words. For a kind that this version does not know, splits its name into words,
+ * because journals contain steps of other versions.
+ */
+export function historyVerb(kind: string): string {
+  const known: Partial<Record<string, { readonly history: string }>> = names;
+  return known[kind]?.history ?? kind.replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
+}
+
+/** Returns a line for each phase of a step that gave up waiting, for example for Pods to be evicted, and continued. */
+export function describeGaveUp(phases: readonly PhaseRecord[]): readonly string[] {
+  return phases.flatMap(({ name, gaveUp }) => (gaveUp === undefined ? [] : [`${name} gave up waiting for ${gaveUp.join('; ')}`]));
 }

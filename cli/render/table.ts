@@ -13,6 +13,27 @@ export function renderTable(table: { readonly header: readonly string[]; readonl
   return lines.map((line) => `${renderLine(line, widths)}\n`).join('');
 }
 
+/** Maps each header to the function that returns its cell for an item. Undefined and null are shown as "-". */
+type Columns<Item> = Readonly<Record<string, (item: Item) => Cell | number | null | undefined>>;
+
+/** Returns a table with one row for each item. */
+export function renderColumns<Item>(items: readonly Item[], columns: Columns<Item>): string {
+  const rows = items.map((item) =>
+    Object.values(columns)
+      .map((column) => column(item) ?? '-')
+      .map((cell) => (typeof cell === 'number' ? String(cell) : cell)),
+  );
+  return renderTable({ header: Object.keys(columns), rows });
+}
+
+/** Returns "Label:  value" lines as `kubectl describe` does. A list gets a line for each value, and undefined gets none. */
+export function renderFields(fields: Readonly<Record<string, string | readonly string[] | undefined>>): string {
+  const width = Math.max(...Object.keys(fields).map((label) => label.length)) + 3;
+  return Object.entries(fields)
+    .flatMap(([label, values = []]) => [values].flat().map((value, index) => (index === 0 ? `${label}:` : '').padEnd(width) + value))
+    .join('\n');
+}
+
 function renderLine(line: readonly Cell[], widths: readonly number[]): string {
   const last = line.findLastIndex((cell) => textOf(cell) !== '');
   return line

@@ -2,8 +2,8 @@ import type { HistoryItem } from '../history/history.ts';
 import type { TimelineOperation } from '../history/timeline.ts';
 import { formatDuration } from './age.ts';
 import { html, type Html } from './html.ts';
-import { stepVerb } from './step-verb.ts';
 import { firstLine } from './text.ts';
+import { historyVerb } from './step-label.ts';
 
 export const outcomeMarks: Readonly<Record<HistoryItem['outcome'], string>> = {
   accepted: '·',
@@ -15,7 +15,7 @@ export const outcomeMarks: Readonly<Record<HistoryItem['outcome'], string>> = {
 };
 
 export function stepTitle(step: HistoryItem): string {
-  return `${step.subject} ${stepVerb(step.action)}`;
+  return `${step.subject} ${historyVerb(step.action)}`;
 }
 
 /** Describes a step in one sentence, for users who cannot see the chart. */

@@ -5,8 +5,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Returns the cluster that a rollout command acts on, and the KubeadmControlPlane or MachineDeployment if the command names one.
- * @throws NotFoundError
- * UsageError
+ * @throws NotFoundError; UsageError if several clusters have an owner of that name
  */
 export async function findTarget(
   session: TemporalSession,

@@ -5,7 +5,7 @@ import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
 import { OperationBlockedError, OperationCancelledError } from '../errors.ts';
 import type { Silence } from '../follow/silence.ts';
-import { selectShown, type ShownRollout } from '../views/shown-rollout.ts';
+import { selectShown, type ShownRollout } from '../views/rollout-view.ts';
 import { type Polling, poll } from '../follow/poll.ts';
 
 const POLL_MS = 1_000;

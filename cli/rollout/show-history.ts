@@ -1,15 +1,15 @@
 import { describeOwner } from '../../domain/state/owner.ts';
+import type { RevisionSummary } from '../../domain/commands/revision-history.ts';
 import { NotFoundError } from '../errors.ts';
-import { writeValue } from '../output.ts';
+import { writeValue, type OutputFlags } from '../output.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { renderRevision, renderRevisions } from '../render/revisions.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { fetchRevisions } from './fetch-revisions.ts';
 import { findTarget } from './find-target.ts';
-import type { RevisionSummary } from '../../domain/commands/revision-history.ts';
 
-type HistoryFlags = { readonly revision?: number; readonly cluster?: string; readonly output: 'table' | 'json' | 'yaml' };
+export type HistoryFlags = OutputFlags & { readonly revision?: number; readonly cluster?: string };
 
 /**
  * Prints the revisions of a cluster, control plane or MachineDeployment.

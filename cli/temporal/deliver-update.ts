@@ -70,7 +70,7 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
  */
 export async function deliverToCluster(
   session: TemporalSession,
-  request: Pick<Attempt, 'next' | 'notFound'> & { readonly cluster: string; readonly send: (updateId: string) => Promise<CommandAccepted> },
+  request: Pick<Attempt, 'notFound'> & { readonly cluster: string; readonly send: (updateId: string) => Promise<CommandAccepted> },
 ): Promise<CommandAccepted> {
   const { cluster, send, ...facts } = request;
   const handle = session.client.getHandle(clusterWorkflowId(cluster));

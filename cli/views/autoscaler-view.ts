@@ -1,6 +1,5 @@
 import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
-
-const time = (at: number): string => new Date(at).toISOString();
+import { isoTime } from './description-view.ts';
 
 /** Returns the autoscaler's status for JSON and YAML output: times in ISO 8601, missing values as null. */
 export function viewAutoscaler(
@@ -10,21 +9,23 @@ export function viewAutoscaler(
   return {
     kind: 'AutoscalerStatus',
     cluster,
-    at: time(at),
+    at: isoTime(at),
     held: held ?? null,
     warnings,
     groups: groups.map(({ backedOff, ...group }) => ({
       ...group,
       backedOff:
-        backedOff === undefined ? null : { until: time(backedOff.until), failedAt: time(backedOff.failedAt), message: backedOff.message },
+        backedOff === undefined
+          ? null
+          : { until: isoTime(backedOff.until), failedAt: isoTime(backedOff.failedAt), message: backedOff.message },
     })),
     waiting,
     nodes: nodes.map(({ name, group, reason, lookedAt, unneededSince }) => ({
       name,
       group: group ?? null,
       reason,
-      lookedAt: time(lookedAt ?? at),
-      unneededSince: unneededSince === undefined ? null : time(unneededSince),
+      lookedAt: isoTime(lookedAt ?? at),
+      unneededSince: isoTime(unneededSince),
     })),
     changes,
     options,

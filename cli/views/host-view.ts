@@ -1,24 +1,11 @@
+import { isoTime } from '../../domain/status/cluster-view.ts';
 import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
 import { stateOfHost } from '../../domain/hosts/host-state.ts';
 
 /** Returns a host for JSON and YAML output: times in ISO 8601, missing values as null. */
 export function viewHost(entry: HostEntry) {
   const { host, claim } = entry;
-  const {
-    name,
-    pool,
-    address,
-    port,
-    user,
-    hostKey,
-    labels,
-    facts,
-    findings = [],
-    failureDomain,
-    cordoned,
-    quarantined,
-    packageRepository,
-  } = host;
+  const { name, pool, address, port, user, hostKey, labels, facts } = host;
   const { state, reason } = stateOfHost(entry);
   return {
     kind: 'Host',
@@ -29,25 +16,21 @@ export function viewHost(entry: HostEntry) {
     user,
     hostKey,
     labels,
-    failureDomain: failureDomain ?? null,
-    packageRepository: packageRepository ?? null,
+    failureDomain: host.failureDomain ?? null,
+    packageRepository: host.packageRepository ?? null,
     state,
     reason: reason ?? null,
     cluster: claim?.cluster.name ?? null,
     /** Name of the Machine on the host; null if the host is free or runs the cluster's load balancer. */
     machine: claim?.machine ?? null,
-    facts: facts === undefined ? null : { ...facts, at: time(facts.at) },
-    findings,
-    ...(host.ordered && { ordered: { cluster: host.ordered.cluster, id: host.ordered.machineId, since: time(host.ordered.since) } }),
-    cordoned: viewNote(cordoned),
-    quarantined: viewNote(quarantined),
+    facts: facts === undefined ? null : { ...facts, at: isoTime(facts.at) },
+    findings: host.findings ?? [],
+    ...(host.ordered && { ordered: { cluster: host.ordered.cluster, id: host.ordered.machineId, since: isoTime(host.ordered.since) } }),
+    cordoned: viewNote(host.cordoned),
+    quarantined: viewNote(host.quarantined),
   };
 }
 
 function viewNote(note: HostNote | undefined): object | null {
-  return note === undefined ? null : { at: time(note.at), actor: note.actor, reason: note.reason };
-}
-
-function time(at: number): string {
-  return new Date(at).toISOString();
+  return note === undefined ? null : { at: isoTime(note.at), actor: note.actor, reason: note.reason };
 }

@@ -1,4 +1,27 @@
-import type { ShownRollout } from './shown-rollout.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { Observed, ObservedNode } from '../../domain/state/observation.ts';
+import { kindOf, type Owner } from '../../domain/state/owner.ts';
+import { rolloutStatus, type OwnerRollout } from '../../domain/rollout/rollout-status.ts';
+
+/** Rollout status of a control plane, a MachineDeployment or a whole cluster. */
+export type ShownRollout = {
+  readonly cluster: string;
+  readonly owners: readonly OwnerRollout[];
+  readonly complete: boolean;
+  readonly waitsFor: readonly string[];
+};
+
+/**
+ * Returns the rollout status of the whole cluster, or of one control plane or MachineDeployment. The status of one also includes problems
+ * that stop the whole cluster.
+ */
+export function selectShown(state: ClusterState, nodes: Observed<readonly ObservedNode[]>, owner: Owner | undefined): ShownRollout {
+  const status = rolloutStatus(state, nodes);
+  const owners =
+    owner === undefined ? status.owners : status.owners.filter(({ kind, name }) => kind === kindOf(owner.role) && name === owner.name);
+  const complete = owner === undefined ? status.complete : owners.every((each) => each.complete);
+  return { cluster: state.identity.name, owners, complete, waitsFor: complete ? [] : status.waitsFor };
+}
 
 /** Returns the value for `rollout status -o json`. Users rely on the keys, so they must not change. null means unknown. */
 export function viewRollout(subject: string, { cluster, owners, complete, waitsFor }: ShownRollout): object {

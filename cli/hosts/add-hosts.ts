@@ -1,0 +1,95 @@
+import type { ListedHost, WrittenHost } from '../../domain/hosts/import/listed-host.ts';
+import { readHost } from '../../domain/hosts/import/read-host.ts';
+import { ConflictError, HostUnfitError, UsageError, PartialError } from '../errors.ts';
+import { exitCodeOf } from '../exit-codes.ts';
+import { withTemporal } from '../temporal/session.ts';
+import { writeStory } from '../terminal.ts';
+import { nameFiles, readManifests } from '../change/manifest-input.ts';
+import { askInventory } from './ask-inventory.ts';
+import { readPrivateKey } from './private-key.ts';
+import { sealForInventory, tellAdded, sendHosts, savePools } from './send-hosts.ts';
+import { readHosts, type HostDefaults } from './read-hosts.ts';
+
+export type AddFlags = {
+  readonly user: string;
+  readonly port?: string;
+  readonly keyFile: string;
+  readonly name?: string;
+  readonly pool?: string;
+  readonly label?: readonly string[];
+  readonly failureDomain?: string;
+  readonly fingerprint?: string;
+  readonly trustOnFirstUse?: true;
+};
+
+/**
+ * Adds a host to the inventory.
+ * @throws UsageError before anything is sent; ConflictError or HostUnfitError if the host is refused
+ */
+export async function addHost(address: string, flags: AddFlags): Promise<void> {
+  const { keyFile: _path, ...described } = readFlags(address, flags);
+  const read = await readPrivateKey(flags.keyFile);
+  if ('problem' in read) throw new UsageError({ what: read.problem, unchanged: 'nothing was sent', next: [read.next] });
+  if (read.warning !== undefined) writeStory(read.warning);
+  const answers = await withTemporal(async (session) => {
+    const [key = ''] = await sealForInventory(session, [read.key]);
+    return askInventory(session, 'addHosts', {
+      hosts: [{ ...described, user: flags.user, key, trustOnFirstUse: flags.trustOnFirstUse === true }],
+    });
+  });
+  for (const answer of answers) {
+    if ('refused' in answer) {
+      const { kind, what, next } = answer.refused;
+      throw new (kind === 'conflict' ? ConflictError : HostUnfitError)({ what, unchanged: 'the inventory is unchanged', next });
+    }
+    if (!tellAdded(answer, { whole: true })) process.exitCode = exitCodeOf('differs');
+  }
+}
+
+/**
+ * Converts the flags of `slipway host add` to a host, by the same rules as for a line of a host list.
+ * @throws UsageError
+ */
+function readFlags(address: string, { user, port, keyFile, name, pool, label, failureDomain, fingerprint }: AddFlags): ListedHost {
+  const texts = { address, user, port, keyFile, name, pool, labels: label?.join(';'), failureDomain, hostKey: fingerprint };
+  const written: WrittenHost = Object.fromEntries(
+    Object.entries(texts).flatMap(([field, text]) => (text === undefined ? [] : [[field, { text, line: 1 }]])),
+  );
+  const { host, problems } = readHost(written, 1);
+  const [first] = problems;
+  if (first !== undefined) throw new UsageError({ what: first.message, unchanged: 'nothing was sent', next: [first.expected] });
+  return host;
+}
+
+export type ImportFlags = HostDefaults & { readonly filename: readonly string[]; readonly trustOnFirstUse?: true };
+
+/**
+ * Adds the hosts of host list files and SSHHostPools to the inventory.
+ * @throws InvalidManifestError before anything is sent; PartialError if hosts are refused
+ */
+export async function importHosts(flags: ImportFlags): Promise<void> {
+  const files = await readManifests({ paths: flags.filename, what: 'the list of hosts' });
+  const read = await Promise.all(files.map(async (file) => readHosts(file, flags)));
+  const [hosts, pools] = [read.flatMap((each) => each.hosts), read.flatMap((each) => each.pools)];
+  const { refusals, areFit } = await withTemporal(async (session) => {
+    const changed = await savePools(session, pools, { dryRun: false });
+    for (const { name } of pools) writeStory(`the provisioner of pool ${name} is ${changed.includes(name) ? 'stored' : 'unchanged'}`);
+    return sendHosts(session, hosts, { trustOnFirstUse: flags.trustOnFirstUse === true });
+  });
+  if (!areFit) process.exitCode = exitCodeOf('differs');
+  if (refusals.length === 0) return;
+  throw new PartialError({
+    what: `${refusals.length} of ${hosts.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not added`,
+    where: nameFiles(files),
+    unchanged: refusals.length === hosts.length ? 'the inventory is unchanged' : 'the others are in the inventory',
+    next: [
+      ...(refusals.some(({ kind }) => kind === 'unknown')
+        ? [
+            'compare the host keys on the hosts (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), and put them into the file',
+            'in a network that you trust: the same command with --trust-on-first-use',
+          ]
+        : []),
+      'fix the problems listed above, then run the command again: hosts that were already added stay',
+    ],
+  });
+}

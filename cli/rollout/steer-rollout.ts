@@ -1,0 +1,62 @@
+import { describeOwner, type Owner } from '../../domain/state/owner.ts';
+import { currentCaller } from '../actor.ts';
+import { ConflictError, NotFoundError } from '../errors.ts';
+import { sendCommand } from '../change/send-command.ts';
+import { findOwnerCluster, fetchCluster } from '../temporal/clusters.ts';
+import { withTemporal } from '../temporal/session.ts';
+import { writeStory } from '../terminal.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
+import type { RolloutTarget } from '../arguments/owner-argument.ts';
+import { fetchRevisions } from './fetch-revisions.ts';
+import { findTarget } from './find-target.ts';
+
+/**
+ * Pauses or resumes the rollout of a control plane or MachineDeployment.
+ * @throws ConflictError if a rollout to resume is not paused
+ */
+export async function pauseRollout(owner: Owner, flags: { readonly paused: boolean; readonly cluster?: string }): Promise<void> {
+  const { paused } = flags;
+  await withTemporal(async (session) => {
+    const cluster = await findOwnerCluster(session, owner, flags.cluster);
+    const request = { owner, paused, ...currentCaller() };
+    const { result, message } = await sendCommand(session, { cluster, command: 'pauseRollout', request });
+    if (paused || result !== 'unchanged') return writeStory(message);
+    throw new ConflictError({ what: message, unchanged: 'nothing was changed', next: [`slipway rollout status ${describeOwner(owner)}`] });
+  });
+}
+
+export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<void> {
+  await withTemporal(async (session) => {
+    const cluster = await findOwnerCluster(session, owner, flags.cluster);
+    // The restart is not tied to the hash of the plan that the user saw, because that hash covers the restart's time, which differs.
+    return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...currentCaller() }, what: 'a restart' }, flags);
+  });
+}
+
+/**
+ * Returns a cluster, control plane or MachineDeployment to an earlier revision.
+ * @throws NotFoundError if there is no such revision
+ */
+export async function undoRollout(target: RolloutTarget, flags: ChangeFlags & { readonly toRevision?: number }): Promise<void> {
+  await withTemporal(async (session) => {
+    const { cluster, ...scope } = await findTarget(session, target, flags.cluster);
+    const { identity, revision, desired } = await fetchCluster(session, cluster);
+    const { toRevision = 0 } = flags;
+    const wanted = toRevision === 0 ? {} : { toRevision };
+    const answer = await fetchRevisions(session, {
+      name: cluster,
+      uid: identity.uid,
+      ...scope,
+      undo: { current: { revision, desired }, ...wanted },
+    });
+    if (answer.undo === undefined) {
+      throw new NotFoundError({
+        what: `cluster ${cluster} has no revision to go back to`,
+        next: [`slipway rollout history cluster/${cluster}`],
+      });
+    }
+    writeStory(`back to revision ${answer.undo.revision}:`);
+    const request = { ...scope, target: answer.undo, ...currentCaller() };
+    return changeAfterPlan(session, { cluster, command: 'undo', request, what: 'going back', holdsToPlan: true }, flags);
+  });
+}
