@@ -4,11 +4,12 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import type { TemporalSession } from '../../../cli/temporal/session.ts';
-import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';
+import { lendHost } from '../hosts/support/lent-host.ts';
 import { openInventory, type OpenInventory } from '../hosts/support/open-inventory.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { inventorySession } from './support/inventory-session.ts';
 import { slipwayIn, type Ended } from '../../unit/cli/support/run-slipway.ts';
+import { poolManifest, type Written } from './support/host-pool.ts';
 
 const temporal = vi.hoisted((): { session?: TemporalSession } => ({}));
 vi.mock(import('../../../cli/temporal/session.ts'), async (load) => ({
@@ -32,29 +33,9 @@ beforeEach(async () => {
 
 const names = async (): Promise<readonly string[]> => (await open.inventory.list()).map(({ host }) => host.name);
 
-type Written = { readonly host: LentHost; readonly name: string; readonly more?: object };
-
 const apply = (hosts: readonly Written[], ...flags: readonly string[]): Promise<Ended> => applyPool(hosts, {}, ...flags);
 
 async function applyPool(hosts: readonly Written[], ofPool: object, ...flags: readonly string[]): Promise<Ended> {
-  const pool = {
-    apiVersion: 'slipway.dev/v1alpha1',
-    kind: 'SSHHostPool',
-    metadata: { name: 'racks' },
-    spec: {
-      user: 'admin',
-      sshKeySecretRef: { name: 'key' },
-      ...ofPool,
-      hosts: hosts.map(({ host, name, more }) => ({ name, address: '127.0.0.1', port: host.port, ...more })),
-    },
-  };
-  const secret = {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'key' },
-    type: 'kubernetes.io/ssh-auth',
-    stringData: { 'ssh-privatekey': hosts[0]?.host.clientKey.privateKey },
-  };
   const cluster = generateManifest({
     name: 'demo',
     kubernetesVersion: 'v1.34.4',
@@ -63,7 +44,7 @@ async function applyPool(hosts: readonly Written[], ofPool: object, ...flags: re
     infrastructure: 'ssh',
   });
   const path = join(folder, 'all.yaml');
-  await writeFile(path, [JSON.stringify(pool), JSON.stringify(secret), cluster].join('\n---\n'));
+  await writeFile(path, `${poolManifest(hosts, ofPool)}---\n${cluster}`);
   return slipwayIn(join(folder, 'home'))(['apply', '-f', path, ...flags]);
 }
 

@@ -1,21 +1,19 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { parsePayloadKeys } from '../../../api/encrypted-payloads.ts';
 import { createCodecServer } from '../../../cli/codec/codec-server.ts';
 import { slipwayIn } from '../../unit/cli/support/run-slipway.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { listen } from '../../listen.ts';
 
 const webUi = 'https://temporal.example.com';
 const plain = (value: unknown) => ({ metadata: { encoding: btoa('json/plain') }, data: btoa(JSON.stringify(value)) });
 
 async function start() {
   const keys = parsePayloadKeys(randomBytes(32).toString('base64'));
-  const server = createCodecServer({ keys, origins: [webUi] }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  const server = createCodecServer({ keys, origins: [webUi] });
+  const port = await listen(server);
   onTestFinished(() => void server.close());
-  const address = server.address();
-  const port = typeof address === 'object' ? address?.port : 0;
   return (path: string, body?: string, { method = 'POST', origin = webUi } = {}) =>
     fetch(`http://127.0.0.1:${port}${path}`, { method, body: body ?? null, headers: { origin, 'x-namespace': 'default' } });
 }

@@ -1,7 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import ssh2 from 'ssh2';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
 import type { TemporalSession } from '../../../cli/temporal/session.ts';
@@ -11,6 +10,8 @@ import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { runningState } from '../../unit/cli/support/sample-cluster.ts';
 import { inventorySession, type InventorySession } from './support/inventory-session.ts';
 import { slipwayIn, type Ended } from '../../unit/cli/support/run-slipway.ts';
+import { poolManifest } from './support/host-pool.ts';
+import ssh2 from 'ssh2';
 
 const temporal = vi.hoisted((): { session?: TemporalSession } => ({}));
 vi.mock(import('../../../cli/temporal/session.ts'), async (load) => ({
@@ -40,21 +41,11 @@ async function keyOf(host: LentHost, name = 'key'): Promise<string> {
   return path;
 }
 
-async function add(host: LentHost, name: string, ...flags: readonly string[]): Promise<Ended> {
-  return slipway(
-    'add',
-    '127.0.0.1',
-    '--port',
-    String(host.port),
-    '--user',
-    'admin',
-    '--key-file',
-    await keyOf(host),
-    '--name',
-    name,
-    ...flags,
-  );
-}
+const addWithKey = ({ port }: LentHost, keyFile: string, ...flags: readonly string[]): Promise<Ended> =>
+  slipway('add', '127.0.0.1', '--port', String(port), '--user', 'admin', '--key-file', keyFile, ...flags);
+
+const add = async (host: LentHost, name: string, ...flags: readonly string[]): Promise<Ended> =>
+  addWithKey(host, await keyOf(host), '--name', name, ...flags);
 
 describe('slipway host add', () => {
   test("first asks for the host's SSH fingerprint, and adds the host when it is given", async () => {
@@ -137,17 +128,7 @@ describe('a private key file', () => {
     const path = join(folder, 'key');
     await writeFile(path, `\uFEFF${host.clientKey.privateKey.replaceAll('\n', '\r\n')}`);
     await chmod(path, 0o644);
-    const { code, stderr } = await slipway(
-      'add',
-      '127.0.0.1',
-      '--port',
-      String(host.port),
-      '--user',
-      'admin',
-      '--key-file',
-      path,
-      '--trust-on-first-use',
-    );
+    const { code, stderr } = await addWithKey(host, path, '--trust-on-first-use');
     expect(stderr).toContain(`Permissions 0644 for '${path}' are too open.`);
     expect(code).toBe(0);
   });
@@ -186,27 +167,12 @@ describe('slipway host import', () => {
 
   test('adds the hosts of SSHHostPools with the keys in their Secrets', async () => {
     const [one, two] = await Promise.all([lendHost(), lendHost()]);
-    const pool = {
-      apiVersion: 'slipway.dev/v1alpha1',
-      kind: 'SSHHostPool',
-      metadata: { name: 'racks' },
-      spec: {
-        user: 'admin',
-        sshKeySecretRef: { name: 'key' },
-        hosts: [
-          { name: 'one', address: '127.0.0.1', port: one.port, hostKey: one.hostKey.publicKey.trim() },
-          { name: 'two', address: '127.0.0.1', port: two.port },
-        ],
-      },
-    };
-    const secret = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: 'key' },
-      type: 'kubernetes.io/ssh-auth',
-      stringData: { 'ssh-privatekey': one.clientKey.privateKey },
-    };
-    const { code, stderr } = await importing(`${JSON.stringify(pool)}\n---\n${JSON.stringify(secret)}\n`);
+    const { code, stderr } = await importing(
+      poolManifest([
+        { host: one, name: 'one', more: { hostKey: one.hostKey.publicKey.trim() } },
+        { host: two, name: 'two' },
+      ]),
+    );
     expect(stderr).toContain(`✓ host one (127.0.0.1:${one.port}) is added\n`);
     expect(stderr).toMatch(/✗ .*hosts\.csv, host two: 127\.0\.0\.1:\d+ is not known yet/);
     expect(code).toBe(50);

@@ -1,8 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -17,12 +16,13 @@ import { lastLogLines } from '../../../cli/local/read-files.ts';
 import { startProcess, type StartedProcess } from '../../../cli/local/start-process.ts';
 import { stopRecorded } from '../../../cli/local/stop-process.ts';
 import { listen } from '../../listen.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 let home: LocalHome;
 const started: Pick<StartedProcess, 'pid' | 'identity'>[] = [];
 
 beforeEach(() => {
-  home = localHome({ SLIPWAY_HOME: mkdtempSync(join(tmpdir(), 'slipway-home-')) });
+  home = localHome({ SLIPWAY_HOME: scratchOfTest() });
   prepareHome(home);
 });
 
@@ -30,30 +30,15 @@ afterEach(() => {
   for (const { pid, identity } of started.splice(0)) {
     if (processIdentity(pid) === identity) process.kill(pid, 'SIGKILL');
   }
-  rmSync(home.root, { recursive: true, force: true });
 });
 
-async function run(script: string): Promise<ProcessRecord> {
-  const log = join(home.logs, 'worker.log');
-  const child = await startProcess({ command: process.execPath, args: ['-e', script], env: process.env, cwd: home.root, log });
-  started.push(child);
-  return {
-    name: 'worker',
-    pid: child.pid,
-    identity: child.identity,
-    startedAt: Date.now(),
-    log,
-    address: '127.0.0.1:7233',
-    version: '0.0.1',
-  };
-}
+const logFile = (): string => join(home.logs, 'worker.log');
+const node = (script: string) => ({ command: process.execPath, args: ['-e', script], cwd: home.root, log: logFile() });
 
-async function until(condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + 10_000;
-  while (!condition()) {
-    if (Date.now() > deadline) throw new Error('waited ten seconds in vain');
-    await delay(20);
-  }
+async function run(script: string): Promise<ProcessRecord> {
+  const { pid, identity } = await startProcess({ ...node(script), env: process.env });
+  started.push({ pid, identity });
+  return { name: 'worker', pid, identity, startedAt: Date.now(), log: logFile(), address: '127.0.0.1:7233', version: '0.0.1' };
 }
 
 describe("Slipway's home folder", () => {
@@ -74,7 +59,7 @@ describe('a background process that the CLI has recorded', () => {
       'process.on("SIGTERM", () => { console.log("bye"); process.exit(0); }); console.log("up"); setInterval(() => {}, 1000)',
     );
     writeRecord(home, record);
-    await until(() => lastLogLines(record.log, 1) === 'up');
+    await expect.poll(() => lastLogLines(record.log, 1), { timeout: 10_000 }).toBe('up');
     expect(runningRecord(home, 'worker')).toEqual(record);
     expect(statSync(join(home.run, 'worker.json')).mode & 0o777).toBe(0o600);
     expect(statSync(record.log).mode & 0o777).toBe(0o600);
@@ -86,7 +71,7 @@ describe('a background process that the CLI has recorded', () => {
   it('is killed if it has not ended in time', async () => {
     const record = await run('process.on("SIGTERM", () => {}); console.log("up"); setInterval(() => {}, 1000)');
     writeRecord(home, record);
-    await until(() => lastLogLines(record.log, 1) === 'up');
+    await expect.poll(() => lastLogLines(record.log, 1), { timeout: 10_000 }).toBe('up');
     await expect(stopRecorded({ home, name: 'worker', graceMs: 200 })).resolves.toBe('killed');
     expect(isRunning(record)).toBe(false);
   });
@@ -107,19 +92,12 @@ describe('a background process that the CLI has recorded', () => {
 
 describe('starting a background process', () => {
   it('reports a process that ends early', async () => {
-    const child = await startProcess({
-      command: process.execPath,
-      args: ['-e', 'process.exit(3)'],
-      env: process.env,
-      cwd: home.root,
-      log: join(home.logs, 'x'),
-    });
+    const child = await startProcess({ ...node('process.exit(3)'), env: process.env });
     await expect(child.exited).resolves.toBe('exit status 3');
   });
 
   it('does not keep its parent process running, even if that fails before the process answers', () => {
-    const log = join(home.logs, 'x');
-    const request = { command: process.execPath, args: ['-e', 'setTimeout(() => undefined, 60_000)'], cwd: home.root, log };
+    const request = node('setTimeout(() => undefined, 60_000)');
     const program = new URL('../../../cli/local/start-process.ts', import.meta.url).href;
     const starter = `const { startProcess } = await import('${program}');
       const { pid, identity } = await startProcess({ env: process.env, ...${JSON.stringify(request)} });
@@ -161,7 +139,7 @@ describe("ports of Temporal's server", () => {
   it.runIf(process.platform === 'linux')(
     'the error for a port in use names the process, and says how to end a process left by a removed installation',
     async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'slipway-left-'));
+      const folder = scratchOfTest();
       const listener = "require('node:net').createServer().listen(0, '127.0.0.1', function () { console.log(this.address().port); });";
       const child = spawn(process.execPath, ['-e', listener], { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
       try {
@@ -175,7 +153,6 @@ describe("ports of Temporal's server", () => {
         expect(await refusal()).toContain(`kill ${child.pid}   (its working folder no longer exists), then slipway up`);
       } finally {
         child.kill();
-        rmSync(folder, { recursive: true, force: true });
       }
     },
   );

@@ -1,12 +1,13 @@
-import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { InvalidManifestError, UsageError } from '../../../cli/errors.ts';
 import { nameFiles, parseOrExplain, readManifests } from '../../../cli/change/manifest-input.ts';
 import { scratchOfFile } from '../../scratch.ts';
+import { capture } from '../../unit/cli/support/capture.ts';
+import { listen } from '../../listen.ts';
 
 const folder = scratchOfFile();
 
@@ -19,16 +20,11 @@ async function write(name: string, content: string | Buffer): Promise<string> {
 
 /** Runs `attempt`, and returns what it wrote to standard error and the error that it threw. */
 async function explained(attempt: () => unknown): Promise<{ readonly said: string; readonly error: unknown }> {
-  const written: string[] = [];
-  const spy = vi.spyOn(process.stderr, 'write').mockImplementation((text) => written.push(String(text)) > 0);
-  try {
-    await attempt();
-    return { said: written.join(''), error: undefined };
-  } catch (error) {
-    return { said: written.join(''), error };
-  } finally {
-    spy.mockRestore();
-  }
+  const stderr = capture(process.stderr);
+  const error = await Promise.resolve()
+    .then(attempt)
+    .catch((reason: unknown) => reason);
+  return { said: stderr.text(), error };
 }
 
 const TEXT = 'kind: Cluster\nmetadata: {name: grün}\n';
@@ -130,11 +126,9 @@ test('-f reads a manifest from a URL with redirect and login, and keeps its pass
     if (url.startsWith('/moved')) response.writeHead(302, { location: '/a.yaml' }).end();
     else if (url === '/a.yaml' && headers.authorization === `Basic ${btoa('me:p@ss')}`) response.end(TEXT);
     else response.writeHead(404).end();
-  }).listen(0, '127.0.0.1');
+  });
   onTestFinished(() => void server.close());
-  await once(server, 'listening');
-  const address = server.address();
-  const host = `127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
+  const host = `127.0.0.1:${await listen(server)}`;
   const read = async (path: string) => readManifests({ paths: [`http://me:p%40ss@${host}/${path}?token=a,b`] });
   expect(await read('moved')).toEqual([{ text: TEXT, source: `http://${host}/moved` }]);
   await expect(read('none')).rejects.toThrow(`the manifest http://${host}/none cannot be read: the server answered 404 Not Found`);

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { scratchOfFile } from '../../scratch.ts';
 
 /** Tests CLI behaviour that needs a separate process. The other tests run the CLI inside the test's process. */
@@ -14,12 +14,6 @@ const environment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => {
   const { TEMPORAL_ADDRESS: _, NO_COLOR: __, FORCE_COLOR: ___, ...inherited } = process.env;
   return { ...inherited, SLIPWAY_HOME: home, ...more };
 };
-
-it('the command line ends with the right exit code, and writes errors to standard error', () => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [bin, 'get', 'pods'], { env: environment(), encoding: 'utf8' });
-  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-  expect(stderr).toContain('does not take the kind "pods"');
-});
 
 it('other users cannot read the files that the CLI writes', () => {
   spawnSync(process.execPath, [bin, 'down'], { env: environment() });
@@ -35,13 +29,13 @@ it('the CLI ends without an error when the reader of its output closes the pipe'
   expect(stderr).toBe('');
 });
 
-describe('colour of the output', () => {
-  it.each([
-    [{ FORCE_COLOR: '1' }, true],
-    [{ NO_COLOR: '1', FORCE_COLOR: '1' }, false],
-  ])('with the variables %j and no terminal, the output has colours: %s', (more, coloured) => {
-    const { stderr } = spawnSync(process.execPath, [bin, 'get', 'pods'], { env: environment(more), encoding: 'utf8' });
-    expect(stderr.includes('\u001B[31m')).toBe(coloured);
-    expect(stderr).not.toContain('Warning');
-  });
+it.each([
+  [{ FORCE_COLOR: '1' }, true],
+  [{ NO_COLOR: '1', FORCE_COLOR: '1' }, false],
+])('with the variables %j, the CLI writes an error to standard error, in colour: %s, and ends with its exit code', (more, coloured) => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [bin, 'get', 'pods'], { env: environment(more), encoding: 'utf8' });
+  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
+  expect(stderr).toContain('does not take the kind "pods"');
+  expect(stderr.includes('\u001B[31m')).toBe(coloured);
+  expect(stderr).not.toContain('Warning');
 });

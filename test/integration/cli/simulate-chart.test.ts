@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { readPods } from '../../../cli/autoscaler/simulate.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { capture } from '../../unit/cli/support/capture.ts';
 
 const service = `
 apiVersion: v1
@@ -26,16 +27,14 @@ spec:
 async function read(...documents: readonly string[]) {
   const file = join(await temporaryDirectory(), 'chart.yaml');
   await writeFile(file, documents.join('---'));
-  const told: unknown[] = [];
-  const spy = vi.spyOn(process.stderr, 'write').mockImplementation((text) => told.push(text) > 0);
-  const pods = await readPods([file]).finally(() => spy.mockRestore());
-  return { pods, told };
+  const stderr = capture(process.stderr);
+  return { pods: await readPods([file]), told: stderr.text() };
 }
 
 test('an autoscaler simulation reads the output of Helm, and names the objects that create no Pods', async () => {
   const { pods, told } = await read(service, deployment);
   expect(pods).toMatchObject([{ name: 'shop', count: 5, podClass: { requests: { cpu: 1000 } } }]);
-  expect(told).toEqual(['Service/shop is passed over: it makes no Pods\n']);
+  expect(told).toBe('Service/shop is passed over: it makes no Pods\n');
 });
 
 test('an autoscaler simulation refuses a file without any object that creates Pods', async () => {

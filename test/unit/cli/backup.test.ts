@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { keepArgument } from '../../../cli/backup/keep-argument.ts';
-import { completeSchedule, readChange } from '../../../cli/backup/schedule.ts';
+import { completeSchedule, readChange, type ScheduleFlags } from '../../../cli/backup/schedule.ts';
 import { renderBackups } from '../../../cli/backup/show-backups.ts';
 import { formatBytes } from '../../../cli/render/bytes.ts';
+import type { ListedBackup } from '../../../domain/backup/backup-view.ts';
 
 const schedule = {
   name: 'command',
@@ -13,37 +14,39 @@ const schedule = {
 };
 
 describe('slipway backup schedule', () => {
-  test.for<readonly [string, Parameters<typeof readChange>[0], object]>([
-    ['only shows the schedule without a flag', { output: 'table' }, { kind: 'show' }],
-    ['sets the given settings', { output: 'table', cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
+  test.for<readonly [string, Partial<ScheduleFlags>, object]>([
+    ['only shows the schedule without a flag', {}, { kind: 'show' }],
+    ['sets the given settings', { cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
     [
       'sets which backups to keep',
-      { output: 'table', keep: { last: 1, hourly: 0, daily: 0 } },
+      { keep: { last: 1, hourly: 0, daily: 0 } },
       { kind: 'set', given: { keep: { last: 1, hourly: 0, daily: 0 } } },
     ],
     [
       'sets a time zone together with the schedule',
-      { output: 'table', cron: 'CRON_TZ=Europe/Berlin @daily' },
+      { cron: 'CRON_TZ=Europe/Berlin @daily' },
       { kind: 'set', given: { cron: '0 0 * * *', timeZone: 'Europe/Berlin' } },
     ],
-    ['sets only a time zone', { output: 'table', timeZone: 'Europe/Berlin' }, { kind: 'set', given: { timeZone: 'Europe/Berlin' } }],
-    ['pauses', { output: 'table', pause: true }, { kind: 'pause', paused: true }],
-    ['resumes', { output: 'table', resume: true }, { kind: 'pause', paused: false }],
-    ['triggers', { output: 'table', trigger: true }, { kind: 'trigger' }],
-    ['removes', { output: 'table', remove: true }, { kind: 'remove' }],
+    ['sets only a time zone', { timeZone: 'Europe/Berlin' }, { kind: 'set', given: { timeZone: 'Europe/Berlin' } }],
+    ['pauses', { pause: true }, { kind: 'pause', paused: true }],
+    ['resumes', { resume: true }, { kind: 'pause', paused: false }],
+    ['triggers', { trigger: true }, { kind: 'trigger' }],
+    ['removes', { remove: true }, { kind: 'remove' }],
   ])('%s', ([, flags, change]) => {
-    expect(readChange(flags)).toEqual(change);
+    expect(readChange({ ...flags, output: 'table' })).toEqual(change);
   });
 
-  test.for<readonly [string, Parameters<typeof readChange>[0], string]>([
-    ['giving two actions at once', { output: 'table', pause: true, trigger: true }, 'give only one of'],
-    ['a new schedule together with --pause', { output: 'table', cron: '* * * * *', pause: true }, 'give only one of'],
-    ['a cron expression with seconds', { output: 'table', cron: '* * * * * *' }, 'has 6 fields'],
-    ['an unknown time zone', { output: 'table', timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
-    ['two time zones', { output: 'table', cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],
-    ['a maximum age of one second', { output: 'table', maxAge: 1000 }, '--max-age must be at least a minute'],
+  test.for<readonly [string, Partial<ScheduleFlags>, string]>([
+    ['giving two actions at once', { pause: true, trigger: true }, 'give only one of'],
+    ['a new schedule together with --pause', { cron: '* * * * *', pause: true }, 'give only one of'],
+    ['a cron expression with seconds', { cron: '* * * * * *' }, 'has 6 fields'],
+    ['an unknown time zone', { timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
+    ['two time zones', { cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],
+    ['a maximum age of one second', { maxAge: 1000 }, '--max-age must be at least a minute'],
   ])('%s is refused', ([, flags, message]) => {
-    expect(() => readChange(flags)).toThrow(expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(message) }));
+    expect(() => readChange({ ...flags, output: 'table' })).toThrow(
+      expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(message) }),
+    );
   });
 
   test('flags that are not given keep the current setting, and a new schedule has the defaults', () => {
@@ -69,23 +72,14 @@ describe('slipway backup schedule', () => {
   test('--keep accepts any of last, hourly and daily', () => {
     expect(keepArgument('daily=30, last=2')).toEqual({ last: 2, hourly: 24, daily: 30 });
     expect(keepArgument('3')).toEqual({ last: 3, hourly: 0, daily: 0 });
-    for (const wrong of [
-      '',
-      '0',
-      '-3',
-      '1001',
-      '3.5',
-      'last=0',
-      'last=-1',
-      'weekly=3',
-      'last',
-      'hourly=9999',
-      'last=2;daily=1',
-      'last=1e3',
-    ]) {
-      expect(() => keepArgument(wrong)).toThrow(/use for example|is a number from/);
-    }
   });
+
+  test.each(['', '0', '-3', '1001', '3.5', 'last=0', 'last=-1', 'weekly=3', 'last', 'hourly=9999', 'last=2;daily=1', 'last=1e3'])(
+    '--keep refuses %j',
+    (wrong) => {
+      expect(() => keepArgument(wrong)).toThrow(/use for example|is a number from/);
+    },
+  );
 });
 
 test('lists backups with the facts needed to choose one', () => {
@@ -103,17 +97,13 @@ test('lists backups with the facts needed to choose one', () => {
     keyId: '0123456789abcdef',
     bytes: 1_300_000,
   } as const;
-  expect(renderBackups({ location: '/b', backups: [backup], unreadable: [] }, false, now)).toBe(
+  const table = (listed: ListedBackup, wide = false): string =>
+    renderBackups({ location: '/b', backups: [listed], unreadable: [] }, wide, now);
+  expect(table(backup)).toBe(
     'ID                       AGE   ORIGIN      KUBERNETES   REVISION   SIZE     STATE\n20261121-144055-x7k2p9   90s   scheduled   v1.34.4      1234       1.3 MB   complete\n',
   );
-  expect(
-    renderBackups(
-      { location: '/b', backups: [{ ...backup, damaged: { at: now, reason: 'chunk 3 was altered' } }], unreadable: [] },
-      false,
-      now,
-    ),
-  ).toContain('1.3 MB   damaged');
-  expect(renderBackups({ location: '/b', backups: [backup], unreadable: [] }, true, now)).toContain('demo-cp-1   0123456789abcdef   uid');
+  expect(table({ ...backup, damaged: { at: now, reason: 'chunk 3 was altered' } })).toContain('1.3 MB   damaged');
+  expect(table(backup, true)).toContain('demo-cp-1   0123456789abcdef   uid');
 });
 
 test.for<readonly [number, string]>([

@@ -60,6 +60,8 @@ describe('usage errors', () => {
       ['generate', 'cluster', 'demo', '--control-plane-endpoint', 'https://api.example.com'],
       'use for example 192.0.2.10 or api.example.com:6443',
     ],
+    [['approve', 'cluster', 'demo', '--gate', 'control-plane', '--reason', ' '], '--reason is empty'],
+    [['backup', 'list', 'machine/demo'], 'does not take the kind "machine"'],
     [['up', '--port', 'abc'], '"abc" is not a port'],
     [['cancel', 'demo'], '"demo" is not an operation ID'],
     [['logs', 'demo-cp-x', '--unit', '../etc/passwd'], 'is not the name of a systemd unit'],
@@ -210,5 +212,52 @@ describe('without a Temporal server', () => {
     expect(stderr).toContain('worker not running');
     expect(code).toBe(0);
     expect(readdirSync(join(home, 'run'))).toEqual([]);
+  });
+});
+
+describe('the flags -v and -q, before and after the command', () => {
+  it.each([[['-v', 'get', 'clusters']], [['get', 'clusters', '--verbose']]])('%j prints the causes of an error', async (args) => {
+    const { code, stderr } = await slipway(args, nobody);
+    expect(stderr).toMatch(/^Error: Temporal at 127\.0\.0\.1:1 does not answer\n/);
+    expect(stderr).toMatch(/ {4}TemporalUnreachableError: .*\n +at .*session/);
+    expect(stderr).toContain('    caused by: ');
+    expect(code).toBe(20);
+  });
+
+  it('leaves out the causes without --verbose', async () => {
+    const { stderr } = await slipway(['get', 'clusters'], nobody);
+    expect(stderr).not.toMatch(/TemporalUnreachableError|caused by/);
+  });
+
+  it.each([[['-q', 'down']], [['down', '--quiet']]])('%j prints no progress', async (args) => {
+    expect(await slipway(args)).toEqual({ code: 0, stdout: '', stderr: '' });
+  });
+
+  it.each([
+    [['-q', 'get', 'clusters'], 20, 'does not answer'],
+    [['-q', 'apply', '-f', '-'], 10, 'stdin:'],
+    [['-q', 'get', 'pods'], 2, 'does not take the kind'],
+  ])('%j still prints the error', async (args, code, message) => {
+    const ended = await slipway(args, { ...nobody, stdin: 'kind: Cluster\n' });
+    expect(ended).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
+  });
+
+  it('are not read as flags after --', async () => {
+    const { stderr } = await slipway(['ssh', 'machine', '--', 'ls', '-q'], nobody);
+    expect(stderr).toContain('does not answer');
+  });
+});
+
+describe('colour of the output', () => {
+  const red = '\u001B[31m';
+  it.each([
+    [{ NO_COLOR: '', FORCE_COLOR: '' }, false],
+    [{ NO_COLOR: '', FORCE_COLOR: '1' }, true],
+    [{ NO_COLOR: '1', FORCE_COLOR: '1' }, false],
+    [{ NO_COLOR: '', FORCE_COLOR: '0' }, false],
+  ])('with the variables %j and no terminal, the output has colours: %s', async (env, coloured) => {
+    const { stderr } = await slipway(['get', 'pods'], { env });
+    expect(stderr.includes(red)).toBe(coloured);
+    expect(stderr).not.toContain('Warning');
   });
 });

@@ -107,12 +107,9 @@ describe('a paused cluster', () => {
   const message = 'paused by ada@laptop: the shop opens at nine. To resume: slipway resume cluster demo';
 
   it('shows the pause while no operation is running', () => {
-    expect(
-      paintLines(
-        renderDescription({ name: 'demo', conditions: clusterConditions(paused, good), show: 'none', grouping: true, now: at(3600) }),
-        plain,
-      ),
-    ).toMatch(new RegExp(`Paused +True +Paused +30m +${message.replace('slipway', 'npx slipway')}$`, 'm'));
+    expect(describeText(paused, good, 'none')).toMatch(
+      new RegExp(`Paused +True +Paused +30m +${message.replace('slipway', 'npx slipway')}$`, 'm'),
+    );
     expect(renderClusters([viewCluster(paused)], { wide: false, now: at(3600) })).toContain('Provisioned (Paused)');
   });
 

@@ -38,41 +38,6 @@ describe('slipway history as structured output', () => {
   });
 });
 
-test('a decision about a Blocked operation is an entry of its own, with its reason', () => {
-  const decision: JournalEntry = {
-    ...accepted,
-    id: 'demo-create-1/decision-1',
-    at: at(5),
-    startedAt: at(5),
-    actor: 'bob@laptop',
-    action: 'resume --skip',
-    reason: 'that Pod may die',
-  };
-  const items = assembleHistory({ name: 'demo', journal: [accepted, decision, ended] });
-  expect(items.map(({ action, actor, reason }) => [action, actor, reason])).toEqual([
-    ['create', 'ada@laptop', 'why not'],
-    ['resume --skip', 'bob@laptop', 'that Pod may die'],
-  ]);
-});
-
-test('a pause of a rollout is an entry of its own', () => {
-  const word: JournalEntry = {
-    ...accepted,
-    id: 'demo-create-1/word-1',
-    at: at(5),
-    startedAt: at(5),
-    actor: 'bob@laptop',
-    subject: 'machinedeployment/demo-md-0',
-    action: 'rollout pause',
-    reason: 'it is Friday',
-  };
-  const items = assembleHistory({ name: 'demo', journal: [accepted, word, ended] });
-  expect(items.map(({ id, action, actor, outcome }) => [id, action, actor, outcome])).toEqual([
-    ['demo-create-1', 'create', 'ada@laptop', 'done'],
-    ['demo-create-1/word-1', 'rollout pause', 'bob@laptop', 'accepted'],
-  ]);
-});
-
 const accepted: JournalEntry = {
   id: 'demo-create-1/accepted',
   at: at(0),
@@ -157,16 +122,28 @@ describe("assembling a cluster's history from its journal", () => {
     expect(items.map(({ subject, action }) => `${subject} ${action}`)).toEqual(['cluster/demo delete', 'cluster/demo DeleteCluster']);
   });
 
+  /** Returns a later entry about the operation, by another user. */
+  const byBob = (id: string, facts: Partial<JournalEntry>): JournalEntry => ({
+    ...accepted,
+    id: `demo-create-1/${id}`,
+    at: at(5),
+    startedAt: at(5),
+    actor: 'bob@desk',
+    ...facts,
+  });
+
+  test.each([
+    ['a decision about a Blocked operation', byBob('decision-1', { action: 'resume --skip', reason: 'that Pod may die' })],
+    ['a pause of a rollout', byBob('word-1', { subject: 'machinedeployment/demo-md-0', action: 'rollout pause', reason: 'it is Friday' })],
+  ])('%s is an entry of its own, with its reason', (_, entry) => {
+    expect(assembleHistory({ name: 'demo', journal: [accepted, entry, ended] })).toMatchObject([
+      { id: 'demo-create-1', action: 'create', actor: 'ada@laptop', reason: 'why not', outcome: 'done' },
+      { id: entry.id, action: entry.action, actor: 'bob@desk', reason: entry.reason, outcome: 'accepted' },
+    ]);
+  });
+
   test('shows who cancelled an operation as well as who began it', () => {
-    const cancel: JournalEntry = {
-      ...accepted,
-      id: 'demo-create-1/cancel',
-      at: at(4),
-      startedAt: at(4),
-      actor: 'bob@desk',
-      action: 'cancel',
-      reason: 'no',
-    };
+    const cancel = byBob('cancel', { action: 'cancel', reason: 'no' });
     const items = assembleHistory({ name: 'demo', journal: [accepted, step, cancel, { ...ended, outcome: 'cancelled' }] });
     expect(items.map(({ action, actor, outcome }) => `${action} ${actor ?? '-'} ${outcome}`)).toEqual([
       'create ada@laptop cancelled',

@@ -9,8 +9,7 @@ import { describeRollout, renderRollout } from '../../../cli/render/rollout.ts';
 import { paintLines } from '../../../cli/render/text.ts';
 import { followStatus, type StatusRequest } from '../../../cli/rollout/follow-status.ts';
 import { viewCluster, viewMachine } from '../../../domain/status/cluster-view.ts';
-import { viewRollout } from '../../../cli/views/rollout-view.ts';
-import { selectShown, type ShownRollout } from '../../../cli/views/shown-rollout.ts';
+import { viewRollout, selectShown, type ShownRollout } from '../../../cli/views/rollout-view.ts';
 import { clusterConditions } from '../../../domain/status/cluster-conditions.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { unknownObservation } from '../../../domain/state/observation.ts';
@@ -19,6 +18,7 @@ import { revisionHistory } from '../../../domain/commands/revision-history.ts';
 import { healthyFacts } from '../../healthy-facts.ts';
 import { accepted, machine, now } from '../domain/support/clusters.ts';
 import { madeFrom, poolOwner, rollTo, wholeCluster, withVersion } from '../domain/rollout/support/rolling.ts';
+import { buildProgram } from '../../../cli/program.ts';
 
 const plain = pc.createColors(false);
 const golden = (name: string): string => `../../golden/cli/${name}`;
@@ -135,6 +135,13 @@ describe('rollout history', () => {
   });
 });
 
+test('--to-revision 0 stays a number, so that an undo can take it as the previous revision', async () => {
+  const rollout = (await buildProgram(['rollout'])).commands.find((command) => command.name() === 'rollout');
+  const undo = rollout?.commands.find((command) => command.name() === 'undo');
+  undo?.parseOptions(['--to-revision', '0']);
+  expect(undo?.opts()).toEqual({ toRevision: 0 });
+});
+
 describe('names of rollout targets', () => {
   it.each([
     ['md/a', { role: 'worker', name: 'a' }],
@@ -148,7 +155,7 @@ describe('names of rollout targets', () => {
 
   it('accepts a whole cluster only in commands that support it', () => {
     expect(parseRolloutTarget('cluster/demo', [])).toEqual({ cluster: 'demo' });
-    for (const wrong of ['demo', 'deployment/a', 'md/', 'md/a/b', 'cluster/', 'cluster/A', 'cluster/a/b']) {
+    for (const wrong of ['demo', 'deployment/a', 'constructor/a', 'md/', 'md/a/b', 'cluster/', 'cluster/A', 'cluster/a/b']) {
       expect(() => parseRolloutTarget(wrong, [])).toThrow(UsageError);
     }
     expect(() => parseOwner('cluster/demo', ['slipway rollout pause md/NAME'])).toThrow(UsageError);

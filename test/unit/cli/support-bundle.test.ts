@@ -1,9 +1,7 @@
-import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { describe, expect, test } from 'vitest';
@@ -15,6 +13,7 @@ import { packArchive } from '../../../cli/support/write-archive.ts';
 import type { SupportAnswer, SupportPart } from '../../../domain/status/support.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { start } from './support/sample-cluster.ts';
+import { slipwayIn } from './support/run-slipway.ts';
 
 type Unpacked = Readonly<Record<string, { readonly mode: number | undefined; readonly content: string }>>;
 
@@ -44,17 +43,8 @@ describe('collecting a support bundle through the worker', () => {
       options,
     );
     expect(facts).toEqual({ uid: 'uid-1' });
-    expect(asked.toSorted()).toEqual([
-      'etcd',
-      'histories 0',
-      'histories 2',
-      'histories 4',
-      'kubernetes',
-      'machine m-1',
-      'machine m-2',
-      'state',
-      'store',
-    ]);
+    const histories = ['histories 0', 'histories 2', 'histories 4'];
+    expect(asked.toSorted()).toEqual(['etcd', ...histories, 'kubernetes', 'machine m-1', 'machine m-2', 'state', 'store']);
     expect(bundle.files()).toHaveLength(9);
     expect(bundle.missing()).toEqual([]);
   });
@@ -70,14 +60,8 @@ describe('collecting a support bundle through the worker', () => {
       options,
     );
     expect(bundle.missing()).toEqual([{ path: 'machines/m-1/', reason: 'the worker is busy' }]);
-    expect(bundle.files().map(({ path }) => path)).toEqual([
-      'etcd.txt',
-      'histories.txt',
-      'kubernetes.txt',
-      'machine.txt',
-      'state.txt',
-      'store.txt',
-    ]);
+    const kinds = ['etcd', 'histories', 'kubernetes', 'machine', 'state', 'store'];
+    expect(bundle.files().map(({ path }) => path)).toEqual(kinds.map((kind) => `${kind}.txt`));
   });
 
   test('sends only one request if no Temporal worker is running', async () => {
@@ -146,16 +130,8 @@ describe('the archive of a support bundle', () => {
   });
 
   test('unpacks into one folder that only its owner can read', async () => {
-    const files = await unpack(
-      await packArchive(
-        'demo',
-        [
-          { path: 'a/b.txt', content: 'höhe' },
-          { path: 'c.json', content: '' },
-        ],
-        new Date(start),
-      ),
-    );
+    const packed = Object.entries({ 'a/b.txt': 'höhe', 'c.json': '' }).map(([path, content]) => ({ path, content }));
+    const files = await unpack(await packArchive('demo', packed, new Date(start)));
     expect(files).toEqual({ 'demo/a/b.txt': { mode: 0o600, content: 'höhe' }, 'demo/c.json': { mode: 0o600, content: '' } });
   });
 });
@@ -170,22 +146,15 @@ describe('slipway support-bundle', () => {
     const record = { name: 'worker', pid: 99_999_999, identity: 'gone', startedAt: 1, log, address: '127.0.0.1:1', version: '0.0.1' };
     writeFileSync(join(home, 'run', 'worker.json'), JSON.stringify(record));
     const file = join(scratch, 'demo.tar.gz');
-    const bin = fileURLToPath(new URL('../../../cli/bin.mjs', import.meta.url));
-    const env = { ...process.env, SLIPWAY_HOME: home, NO_COLOR: '1', TEMPORAL_ADDRESS: '127.0.0.1:1' };
-    const child = spawn(process.execPath, [bin, 'support-bundle', 'cluster', 'demo', '-f', file], {
-      env,
-      stdio: ['ignore', 'ignore', 'pipe'],
+    const { code, stderr } = await slipwayIn(home)(['support-bundle', 'cluster', 'demo', '-f', file], {
+      env: { TEMPORAL_ADDRESS: '127.0.0.1:1' },
     });
-    const told = text(child.stderr);
-    const code = await new Promise((resolve) => child.once('close', resolve));
-    expect({ code, told: await told }).toEqual({
-      code: 50,
-      told: expect.stringContaining('everything of the cluster: Temporal at 127.0.0.1:1 does not answer'),
-    });
+    expect(stderr).toContain('everything of the cluster: Temporal at 127.0.0.1:1 does not answer');
+    expect(code).toBe(50);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const files = await unpack(readFileSync(file));
     const names = Object.keys(files).map((name) => name.slice(name.indexOf('/') + 1));
     expect(names).toEqual(['MANIFEST.txt', 'logs/worker.log', 'status.json', 'versions.json']);
     expect(Object.values(files)[1]?.content).toBe('worker ready\npassword: [removed: credential]\n');
-  }, 60_000);
+  });
 });

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { localHome, prepareHome, type LocalHome } from '../../../cli/local/home.ts';
 import { processIdentity } from '../../../cli/local/process-identity.ts';
 import { writeRecord, type ProcessRecord } from '../../../cli/local/process-record.ts';
 import { resolveTarget } from '../../../cli/temporal/target.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 let home: LocalHome;
 const env = (): NodeJS.ProcessEnv => ({ SLIPWAY_HOME: home.root });
@@ -25,13 +25,10 @@ beforeEach(() => {
   // Removes the Temporal configuration of the machine that runs the test.
   for (const name of ['TEMPORAL_ADDRESS', 'TEMPORAL_NAMESPACE', 'TEMPORAL_PROFILE']) vi.stubEnv(name, undefined);
   vi.stubEnv('TEMPORAL_CONFIG_FILE', '/nowhere/temporal.toml');
-  home = localHome({ SLIPWAY_HOME: mkdtempSync(join(tmpdir(), 'slipway-home-')) });
+  home = localHome({ SLIPWAY_HOME: scratchOfTest() });
   prepareHome(home);
 });
-afterEach(() => {
-  vi.unstubAllEnvs();
-  rmSync(home.root, { recursive: true, force: true });
-});
+afterEach(() => void vi.unstubAllEnvs());
 
 function configure(text: string): void {
   const file = join(home.root, 'temporal.toml');

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Completion } from '../../../../cli/completion/completion.ts';
-import { planCompletion } from '../../../../cli/completion/plan-completion.ts';
+import { type Completion, planCompletion } from '../../../../cli/completion/plan-completion.ts';
 import { buildProgram } from '../../../../cli/program.ts';
 import { verbs } from '../../../../cli/verbs.ts';
 
@@ -21,63 +20,29 @@ describe('shell completion from the command tree', () => {
     ]);
   });
 
+  const kinds = ['clusters', 'machines', 'operations', 'kubeconfig'];
+  const formats = ['table', 'wide', 'json', 'yaml', 'name'];
   it.each([
-    [
-      ['get', ''],
-      ['clusters', 'machines', 'operations', 'kubeconfig'],
-    ],
-    [
-      ['rollout', ''],
-      ['status', 'pause', 'resume', 'restart', 'history', 'undo'],
-    ],
-    [
-      ['adopt', ''],
-      ['kubeadm', 'cluster'],
-    ],
-    [
-      ['approve', 'cluster', 'demo', '--gate', ''],
-      ['control-plane', 'after-canary'],
-    ],
-    [['generate', ''], expect.arrayContaining(['cluster', 'remediation-policy'])],
-    [
-      ['completion', ''],
-      ['bash', 'zsh', 'fish'],
-    ],
-    [['completion', 'bash', ''], []],
-    [
-      ['get', 'clusters', '-o', ''],
-      ['table', 'wide', 'json', 'yaml', 'name'],
-    ],
-    [
-      ['get', 'clusters', '--output', 'j'],
-      ['table', 'wide', 'json', 'yaml', 'name'],
-    ],
-    [
-      ['get', 'clusters', '--output=j'],
-      ['--output=table', '--output=wide', '--output=json', '--output=yaml', '--output=name'],
-    ],
-    [
-      ['get', 'clusters', '--output', '='],
-      ['table', 'wide', 'json', 'yaml', 'name'],
-    ],
-    [
-      ['get', 'clusters', '--output', '=', 'js'],
-      ['table', 'wide', 'json', 'yaml', 'name'],
-    ],
-    [
-      ['get', '--cluster', 'demo', ''],
-      ['clusters', 'machines', 'operations', 'kubeconfig'],
-    ],
-    [['-v', 'describe', ''], ['cluster']],
-    [
-      ['describe', 'cluster', '--grouping', ''],
-      ['true', 'false'],
-    ],
-    [['get', 'clusters', '--timeout', ''], []],
-    [['frobnicate', ''], []],
-    [['get', 'clusters', '--', '-'], []],
-  ])('completes the words %j', async (words, expected) => {
-    expect(await values(...words)).toEqual(expected);
+    ['get ', kinds],
+    ['rollout ', ['status', 'pause', 'resume', 'restart', 'history', 'undo']],
+    ['adopt ', ['kubeadm', 'cluster']],
+    ['approve cluster demo --gate ', ['control-plane', 'after-canary']],
+    ['generate ', expect.arrayContaining(['cluster', 'remediation-policy'])],
+    ['completion ', ['bash', 'zsh', 'fish']],
+    ['completion bash ', []],
+    ['get clusters -o ', formats],
+    ['get clusters --output j', formats],
+    ['get clusters --output=j', formats.map((format) => `--output=${format}`)],
+    ['get clusters --output =', formats],
+    ['get clusters --output = js', formats],
+    ['get --cluster demo ', kinds],
+    ['-v describe ', ['cluster']],
+    ['describe cluster --grouping ', ['true', 'false']],
+    ['get clusters --timeout ', []],
+    ['frobnicate ', []],
+    ['get clusters -- -', []],
+  ])('completes %j', async (typed, expected) => {
+    expect(await values(...typed.split(' '))).toEqual(expected);
   });
 
   it('suggests the flags of a command and the global flags', async () => {

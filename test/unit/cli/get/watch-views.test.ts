@@ -1,22 +1,20 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { NotFoundError, NoWorkerError, TimeoutError } from '../../../../cli/errors.ts';
 import type { View } from '../../../../cli/get/find-views.ts';
-import { describeViewChanges } from '../../../../cli/get/view-changes.ts';
-import { createWatchScreen } from '../../../../cli/get/watch-screens.ts';
+import { describeViewChanges, createWatchScreen } from '../../../../cli/get/watch-screens.ts';
 import { followViews, type Watching } from '../../../../cli/get/watch-views.ts';
 import { viewCluster, viewMachine } from '../../../../domain/status/cluster-view.ts';
 import type { OutputFormat } from '../../../../cli/output.ts';
 import { at, creatingState, runningState } from '../support/sample-cluster.ts';
+import { capture } from '../support/capture.ts';
 
 const machines = (state = creatingState()): readonly View[] => state.machines.map((machine) => viewMachine(state, machine));
 const ended = new NotFoundError({ what: 'gone' });
 const away = new NoWorkerError({ what: 'no Slipway worker answers' });
 
-afterEach(() => vi.restoreAllMocks());
-
 describe('changes that get --watch reports', () => {
   const before = machines();
-  const [first, second, third] = before;
+  const third = before[2];
 
   it('returns everything at first, and nothing if nothing has changed', () => {
     expect(describeViewChanges([], before)).toEqual(before);
@@ -26,12 +24,7 @@ describe('changes that get --watch reports', () => {
   it('returns changed and new objects, and removed ones with the phase Deleted', () => {
     const after = machines(runningState());
     expect(describeViewChanges(before, after.slice(0, 2))).toEqual([after[0], after[1], { ...third, phase: 'Deleted' }]);
-    expect(
-      describeViewChanges(
-        [first, second].flatMap((view) => view ?? []),
-        before,
-      ),
-    ).toEqual([third]);
+    expect(describeViewChanges(before.slice(0, 2), before)).toEqual([third]);
   });
 
   it('distinguishes a cluster from a new one with the same name', () => {
@@ -77,11 +70,11 @@ describe('the loop of get --watch', () => {
   });
 
   it('waits for a worker or server that does not answer, and says so once', async () => {
-    const story = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const story = capture(process.stderr);
     expect(await follow([machines(), away, away, machines()])).toHaveLength(2);
-    expect(story.mock.calls).toEqual([
-      ['no worker has answered for 0s, and none is running; start one with "slipway up"; clusters are not affected\n'],
-    ]);
+    expect(story.text()).toBe(
+      'no worker has answered for 0s, and none is running; start one with "slipway up"; clusters are not affected\n',
+    );
   });
 
   it('passes other errors on, and fails if there was no worker at the beginning', async () => {
@@ -95,19 +88,15 @@ describe('the loop of get --watch', () => {
 });
 
 async function printed(output: OutputFormat, headers = true): Promise<string> {
-  let text = '';
-  vi.spyOn(process.stdout, 'write').mockImplementation((chunk) => {
-    text += String(chunk);
-    return true;
-  });
+  const stdout = capture(process.stdout);
   const screen = createWatchScreen({ kind: 'machine', cluster: undefined, format: { output, headers } });
   await screen.show(machines(), at(12));
   await screen.show(machines(), at(13));
   await screen.show(machines(runningState()), at(40));
   await screen.show(machines(runningState()).slice(0, 2), at(50));
   screen.end();
-  vi.restoreAllMocks();
-  return text;
+  stdout.restore();
+  return stdout.text();
 }
 
 describe('watching without a terminal', () => {

@@ -74,11 +74,7 @@ describe('merging into an existing kubeconfig', () => {
     const before = grownKubeconfig.replace('current-context: work\n', '').split('\n');
     const after = read(path).split('\n');
     expect(before.filter((line) => !after.includes(line))).toEqual([]);
-    expect(
-      load(path)
-        .getContexts()
-        .map(({ name }) => name),
-    ).toEqual(['work', 'slipway-demo']);
+    expect(load(path).getContexts()).toMatchObject([{ name: 'work' }, { name: 'slipway-demo' }]);
   });
 
   it('keeps current-context if requested', async () => {
@@ -101,14 +97,7 @@ describe('merging into an existing kubeconfig', () => {
     const path = scratch.path('config');
     await merge([path]);
     await merge([path], { issued: issuedKubeconfig('ada', { user: 'ada' }) });
-    expect(
-      load(path)
-        .getContexts()
-        .map(({ name, user }) => [name, user]),
-    ).toEqual([
-      ['slipway-demo', 'slipway-demo'],
-      ['ada@slipway-demo', 'ada@slipway-demo'],
-    ]);
+    expect(load(path).getContexts()).toMatchObject(['slipway-demo', 'ada@slipway-demo'].map((name) => ({ name, user: name })));
     expect(load(path).getClusters()).toHaveLength(1);
   });
 
@@ -185,12 +174,8 @@ describe('locking a kubeconfig during a merge', () => {
       message: expect.stringContaining(`${lock} exists, and is 0s old`),
       facts: { next: expect.arrayContaining([expect.stringContaining(`rm -f '${lock}'`)]) },
     });
-    expect([read(path), read(other), existsSync(lock), existsSync(`${path}.lock`)]).toEqual([
-      grownKubeconfig,
-      grownKubeconfig,
-      true,
-      false,
-    ]);
+    expect([read(path), read(other)]).toEqual([grownKubeconfig, grownKubeconfig]);
+    expect([existsSync(lock), existsSync(`${path}.lock`)]).toEqual([true, false]);
   });
 
   it('several merges at the same time lose no entry', async () => {

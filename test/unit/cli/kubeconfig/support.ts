@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeEach } from 'vitest';
+import { beforeEach } from 'vitest';
 import { renderKubeconfig } from '../../../../activities/pki/kubeconfig.ts';
+import { scratchOfTest } from '../../../scratch.ts';
 
 /** The kubeconfig that a worker issues for cluster demo. `mark` makes one different from the next. */
 export function issuedKubeconfig(
@@ -57,12 +57,7 @@ users:
 /** Creates a temporary directory for each test. */
 export function useScratch(): { path(name: string): string; write(name: string, text: string, mode?: number): string } {
   let directory = '';
-  const made: string[] = [];
-  beforeEach(() => {
-    directory = mkdtempSync(join(tmpdir(), 'slipway-kubeconfig-'));
-    made.push(directory);
-  });
-  afterAll(() => made.forEach((path) => rmSync(path, { recursive: true, force: true })));
+  beforeEach(() => void (directory = scratchOfTest()));
   const path = (name: string): string => join(directory, name);
   return {
     path,

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { vi } from 'vitest';
 import { runCommand } from '../../../../cli/run-command.ts';
 import { setVerbosity } from '../../../../cli/terminal.ts';
+import { capture } from './capture.ts';
 
 export type Ended = { readonly code: number; readonly stdout: string; readonly stderr: string };
 export type RunFacts = { readonly stdin?: string; readonly env?: Readonly<Record<string, string>> };
@@ -13,15 +14,8 @@ export type RunFacts = { readonly stdin?: string; readonly env?: Readonly<Record
  */
 export function slipwayIn(home: string): (args: readonly string[], facts?: RunFacts) => Promise<Ended> {
   return async (args, { stdin = '', env = {} } = {}) => {
-    for (const [name, value] of Object.entries({
-      TEMPORAL_ADDRESS: undefined,
-      FORCE_COLOR: undefined,
-      NO_COLOR: '1',
-      SLIPWAY_HOME: home,
-      ...env,
-    })) {
-      vi.stubEnv(name, value);
-    }
+    const variables = { TEMPORAL_ADDRESS: undefined, FORCE_COLOR: undefined, NO_COLOR: '1', SLIPWAY_HOME: home, ...env };
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
     const [stdout, stderr] = [capture(process.stdout), capture(process.stderr)];
     const ownStdin = Object.getOwnPropertyDescriptor(process, 'stdin') ?? {};
     Object.defineProperty(process, 'stdin', { configurable: true, value: Readable.from([Buffer.from(stdin)]) });
@@ -29,7 +23,7 @@ export function slipwayIn(home: string): (args: readonly string[], facts?: RunFa
     try {
       process.exitCode = undefined;
       await runCommand(args);
-      return { code: exitCode(), stdout: stdout.text(), stderr: stderr.text() };
+      return { code: Number(process.exitCode ?? 0), stdout: stdout.text(), stderr: stderr.text() };
     } finally {
       process.exitCode = before;
       for (const { restore } of [stdout, stderr]) restore();
@@ -38,17 +32,4 @@ export function slipwayIn(home: string): (args: readonly string[], facts?: RunFa
       setVerbosity('normal');
     }
   };
-}
-
-function exitCode(): number {
-  return Number(process.exitCode ?? 0);
-}
-
-function capture(stream: NodeJS.WriteStream): { readonly text: () => string; readonly restore: () => void } {
-  let written = '';
-  const spy = vi.spyOn(stream, 'write').mockImplementation((chunk) => {
-    written += String(chunk);
-    return true;
-  });
-  return { text: () => written, restore: () => spy.mockRestore() };
 }

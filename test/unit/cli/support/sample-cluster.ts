@@ -14,7 +14,16 @@ export function at(seconds: number): number {
   return start + seconds * 1000;
 }
 
+/** Parsed sample manifests by their number of workers. Parsing one for each state would take most of the tests' time. */
+const parsed = new Map<number, DesiredCluster>();
+
 export function sampleDesired(workers = 2): DesiredCluster {
+  const desired = parsed.get(workers) ?? parseSample(workers);
+  parsed.set(workers, desired);
+  return structuredClone(desired);
+}
+
+function parseSample(workers: number): DesiredCluster {
   const text = generateManifest({ name: 'demo', kubernetesVersion: 'v1.37.3', controlPlaneMachineCount: 1, workerMachineCount: workers });
   const result = parseManifest(text);
   if (!result.ok) throw new Error('the generated manifest does not parse');
