@@ -16,7 +16,7 @@ export async function confirmOrRefuse(request: {
     throw new UsageError({
       what: `${request.what}, and there is no terminal to confirm it`,
       unchanged: 'nothing was changed',
-      next: ['the same command with --yes'],
+      next: ['run the same command with --yes'],
     });
   }
   return askToConfirm(request.question);

@@ -8,7 +8,7 @@ import { parseNameOf } from './arguments/resources.ts';
 import { UsageError } from './errors.ts';
 
 /** The flag --reason, which every command has that changes something or issues a credential. `currentCaller` returns its value. */
-export const reasonFlag = ['--reason <text>', 'why, for the history'] as const;
+export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
 
 export const ownerClusterFlag = [
   '--cluster <name>',
@@ -47,10 +47,10 @@ export function addApplyFlags(command: Command): Command {
     .addOption(
       new Option(
         '--on-failure <what>',
-        'when retries are used up: block and wait for a person, undo everything, or retain it (default: block on a terminal, undo without one)',
+        'when all retries have failed: block waits for your decision, undo rolls back, retain keeps what was created (default: block on a terminal, undo without one)',
       ).choices(['block', 'undo', 'retain']),
     )
-    .option('--host <name>', 'provider host for a new cluster (default: the one with the fewest clusters that can carry it)')
+    .option('--host <name>', 'provider host for a new cluster (default: the suitable host with the fewest clusters)')
     .option(...reasonFlag);
 }
 

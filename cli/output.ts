@@ -9,7 +9,7 @@ export type OutputFlags = { readonly output: 'table' | 'json' | 'yaml' };
 
 /** Returns the option `-o` with the formats that a command supports. */
 export function outputOption(formats: readonly OutputFormat[] = ['table', 'json', 'yaml']): Option {
-  return new Option('-o, --output <format>', 'how to print').choices(formats).default('table');
+  return new Option('-o, --output <format>', 'output format').choices(formats).default('table');
 }
 
 /** Prints a command's result as JSON or YAML. Users rely on the keys, so they must not change. */

@@ -12,7 +12,7 @@ export const verbs: readonly Verb[] = [
   { verb: 'setup', summary: 'install or build what this host lacks: Docker, images, tools', load: () => import('./commands/setup.ts') },
   { verb: 'up', summary: "start Temporal's dev server and a worker here", load: () => import('./commands/up.ts') },
   { verb: 'down', summary: 'stop what `up` started', load: () => import('./commands/down.ts') },
-  { verb: 'status', summary: 'show what runs and whether it answers', load: () => import('./commands/status.ts') },
+  { verb: 'status', summary: 'show whether Temporal, the worker and Docker are running', load: () => import('./commands/status.ts') },
   { verb: 'plan', summary: 'show what an apply would do, step by step', load: () => import('./commands/plan.ts') },
   {
     verb: 'apply',
@@ -20,7 +20,11 @@ export const verbs: readonly Verb[] = [
     load: () => import('./commands/apply.ts'),
   },
   { verb: 'create', summary: 'create a cluster from flags: generate and apply in one', load: () => import('./commands/create.ts') },
-  { verb: 'generate', summary: "print a cluster's manifest or a remediation policy", load: () => import('./commands/generate.ts') },
+  {
+    verb: 'generate',
+    summary: 'print the manifest of a cluster, a tenant or a remediation policy',
+    load: () => import('./commands/generate.ts'),
+  },
   { verb: 'get', summary: 'list clusters, machines, operations; print a kubeconfig', load: () => import('./commands/get.ts') },
   { verb: 'describe', summary: 'show a cluster as a tree with its conditions', load: () => import('./commands/describe.ts') },
   { verb: 'watch', summary: 'follow what a cluster is doing', load: () => import('./commands/watch.ts') },
@@ -43,12 +47,12 @@ export const verbs: readonly Verb[] = [
   },
   {
     verb: 'breakfix',
-    summary: 'resolve, return or retire a machine that waits for a person',
+    summary: 'resolve, return or retire a machine that was kept for inspection',
     load: () => import('./commands/breakfix.ts'),
   },
   {
     verb: 'rollout',
-    summary: 'show and steer how Machines are replaced: status, pause, resume, restart, history, undo',
+    summary: 'show and control rollouts: status, pause, resume, restart, history, undo',
     load: () => import('./commands/rollout.ts'),
   },
   { verb: 'approve', summary: 'approve a rollout that waits at a gate', load: () => import('./commands/approve.ts') },
@@ -58,7 +62,7 @@ export const verbs: readonly Verb[] = [
     summary: 'resume a paused cluster, or retry, skip or abort a Blocked operation',
     load: () => import('./commands/resume.ts'),
   },
-  { verb: 'history', summary: 'show what has been done with a cluster, also a deleted one', load: () => import('./commands/history.ts') },
+  { verb: 'history', summary: 'show the history of a cluster, even of a deleted one', load: () => import('./commands/history.ts') },
   { verb: 'cancel', summary: 'stop an operation', load: () => import('./commands/cancel.ts') },
   { verb: 'delete', summary: 'delete a cluster and all that belongs to it', load: () => import('./commands/delete.ts') },
   {

@@ -62,8 +62,8 @@ export async function adoptKubeadm(flags: AdoptKubeadmFlags): Promise<void> {
 function writeManifest({ manifest, cluster }: KubeadmReport, file: string): void {
   if (manifest === null) {
     throw new ConflictError({
-      what: `no manifest describes cluster ${cluster} as it is`,
-      next: ['slipway adopt kubeadm, without --manifest, says why'],
+      what: `Slipway cannot describe cluster ${cluster} in a manifest`,
+      next: ['run the same command without --manifest to see why'],
     });
   }
   if (file === '-') return writeData(manifest);
@@ -72,7 +72,7 @@ function writeManifest({ manifest, cluster }: KubeadmReport, file: string): void
 }
 
 function tellOfTakeOver({ cluster }: KubeadmReport, machines: number): void {
-  writeSuccess(`cluster ${cluster} is under management: ${machines} Machines, as they were`);
+  writeSuccess(`cluster ${cluster} is now managed by Slipway; its ${machines} Machines are unchanged`);
   writeStory(renderNext([`slipway describe cluster ${cluster}`, `slipway backup create ${cluster}`]));
 }
 

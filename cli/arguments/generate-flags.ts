@@ -25,7 +25,7 @@ export function addGenerateFlags(command: Command): Command {
     .option('--worker-machine-count <count>', 'number of worker Machines', countArgument(0), 0)
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .addOption(
-      new Option('-i, --infrastructure <provider>', 'where the machines come from: docker makes them, ssh takes hosts that you own')
+      new Option('-i, --infrastructure <provider>', 'where the machines come from: docker creates containers, ssh uses your own hosts')
         .choices(['docker', 'ssh'])
         .default('docker'),
     )

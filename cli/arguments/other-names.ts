@@ -25,7 +25,7 @@ export const otherNames: ReadonlyMap<string, string> = new Map([
 /** Returns the hint printed after an invalid command line. If its first word is another tool's command, names Slipway's equivalent. */
 export function helpAfter(word: string | undefined): string {
   const command = otherNames.get(word ?? '');
-  return `${command === undefined ? '' : `Here that is: ${command}\n`}(slipway help shows the commands)`;
+  return `${command === undefined ? '' : `In Slipway, use: ${command}\n`}(run "slipway help" for a list of commands)`;
 }
 
 /** Commands whose first argument is a cluster, KubeadmControlPlane or MachineDeployment, followed by other arguments. */

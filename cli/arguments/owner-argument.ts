@@ -18,7 +18,7 @@ export function parseOwner(argument: string, usage: readonly string[]): Owner {
   const [kind = '', name = '', ...rest] = argument.split('/');
   const role = roles.get(kind.toLowerCase());
   if (role !== undefined && name !== '' && rest.length === 0) return { role, name };
-  throw new UsageError({ what: `unknown resource "${argument}"`, unchanged: 'nothing was sent', next: usage });
+  throw new UsageError({ what: `"${argument}" is not a KIND/NAME that this command accepts`, unchanged: 'nothing was sent', next: usage });
 }
 
 /** The KubeadmControlPlane, MachineDeployment or whole cluster that a rollout command acts on. */

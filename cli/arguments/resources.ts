@@ -36,7 +36,7 @@ export function parseResources(args: readonly string[], allowed: readonly Resour
   const pairs = args.map((arg) => {
     const [kind = '', name, ...more] = arg.split('/');
     if (name === undefined || more.length > 0) {
-      throw new UsageError({ what: `"${arg}": once one argument is KIND/NAME, all of them must be` });
+      throw new UsageError({ what: `"${arg}" is not KIND/NAME; if one argument has that form, all of them must be KIND/NAME` });
     }
     return { kind: resolveKind(kind, allowed), name: requireName(name) };
   });
@@ -92,7 +92,7 @@ function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKi
 /** Refuses a name that is not valid for a Kubernetes object, because names become part of workflow IDs. */
 export function requireName(name: string): string {
   if (/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(name)) return name;
-  throw new UsageError({ what: `"${name}" is not a valid name: lower-case letters, digits, "-" and "." only` });
+  throw new UsageError({ what: `"${name}" is not a valid name: use only lower-case letters, digits, "-" and "."` });
 }
 
 /**

@@ -22,7 +22,7 @@ const checkCount: Check<string> = (text) =>
 const checkOwnNamespace: Check<string> = (name) =>
   checkNamespace(name) ??
   (name === 'default' || name.startsWith('kube-')
-    ? { message: `Namespace ${name} belongs to the cluster`, expected: 'use another name' }
+    ? { message: `Namespace ${name} is reserved by Kubernetes`, expected: 'use another name' }
     : undefined);
 
 /** Returns the manifest of a tenant. @throws UsageError for a flag that is not valid */

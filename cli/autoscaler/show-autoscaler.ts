@@ -51,7 +51,7 @@ export async function explainSubject(cluster: string, subject: string): Promise<
     const found = waiting.find(({ pod: example, names }) => example.startsWith(`${namespace}/`) && names.includes(pod));
     if (found === undefined) {
       throw new NotFoundError({
-        what: `no Pod ${name} of cluster ${cluster} waits for a Node`,
+        what: `cluster ${cluster} has no Pod ${name} that is waiting for a Node`,
         next: [`kubectl --namespace ${namespace} get pod ${pod}`, `slipway autoscaler status cluster/${cluster}`],
       });
     }

@@ -54,9 +54,11 @@ export async function readPods(paths: readonly string[]): Promise<readonly Extra
   const passedOver = new Map(documents.map((document) => [document, whyNoPods(document.value)]));
   const making = documents.filter((document) => passedOver.get(document) === undefined);
   for (const [{ value, source, number }, why] of passedOver) {
-    if (why !== undefined) writeStory(`${nameObject(value) ?? `${source}, document ${number}`} is passed over: ${why}`);
+    if (why !== undefined) writeStory(`${nameObject(value) ?? `${source}, document ${number}`} is skipped: ${why}`);
   }
-  if (making.length === 0) throw new UsageError({ what: `no Pods in ${nameFiles(files)}`, unchanged: 'nothing was asked' });
+  if (making.length === 0) {
+    throw new UsageError({ what: `nothing in ${nameFiles(files)} creates Pods`, unchanged: 'nothing was simulated' });
+  }
   return making.map((document) => {
     const { number, source } = document;
     const result = parseAsKubectl(document, (value) => workloadSchema.safeParse(value));
@@ -64,8 +66,8 @@ export async function readPods(paths: readonly string[]): Promise<readonly Extra
     const [issue] = result.error.issues;
     const where = issue === undefined || issue.path.length === 0 ? '' : ` ${issue.path.join('.')}:`;
     throw new UsageError({
-      what: `${source}, document ${number}:${where} ${issue?.message ?? 'is no Pod'}`,
-      unchanged: 'nothing was asked',
+      what: `${source}, document ${number}:${where} ${issue?.message ?? 'is not a valid workload'}`,
+      unchanged: 'nothing was simulated',
       next: ['give Pods, or Deployments, ReplicaSets, StatefulSets, ReplicationControllers, Jobs and CronJobs'],
     });
   });

@@ -38,7 +38,7 @@ export async function createBackup(cluster: string, flags: FollowFlags & { reado
     }
     const { backup } = await follow(session, { workflowId, id, cluster, timeoutMs: flags.timeout });
     writeSuccess(
-      `backup ${id} of cluster ${cluster}: ${formatBytes(backup.bytes)} in ${formatDuration(Date.now() - startedAt)}, etcd revision ${backup.etcd.revision} of ${backup.etcd.machine}`,
+      `backup ${id} of cluster ${cluster}: ${formatBytes(backup.bytes)} in ${formatDuration(Date.now() - startedAt)}, etcd revision ${backup.etcd.revision} from Machine ${backup.etcd.machine}`,
     );
     writeData(id);
     await remindOfKey(session, backup.keyId);
@@ -56,7 +56,7 @@ async function start(session: TemporalSession, workflowId: string, input: Backup
       }),
     );
   } catch (error) {
-    throw translateFailure(error, { session, unchanged: 'no backup was begun' });
+    throw translateFailure(error, { session, unchanged: 'no backup was started' });
   }
 }
 
@@ -112,6 +112,6 @@ async function tellPhases(session: TemporalSession, workflowId: string, signal: 
 async function remindOfKey(session: TemporalSession, keyId: string): Promise<void> {
   const key = (await fetchKeys(session)).find((known) => known.keyId === keyId);
   if (key === undefined || key.exported !== undefined) return;
-  writeWarning(`its key ${keyId} was never exported: if this installation is lost, the backup cannot be decrypted`);
+  writeWarning(`the backup key ${keyId} was never exported: if this installation is lost, the backup cannot be decrypted`);
   writeStory(renderNext(['slipway backup key export -f FILE']));
 }

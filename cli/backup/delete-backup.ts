@@ -10,7 +10,7 @@ export async function deleteBackup(cluster: string, id: string, flags: { readonl
     question: `Delete backup ${id} of cluster ${cluster} permanently?`,
     what: 'a deleted backup cannot be restored',
   });
-  if (!agreed) return writeStory(`backup ${id} stays`);
+  if (!agreed) return writeStory(`backup ${id} was not deleted`);
   await withTemporal((session) => askBackups(session, 'deleteBackup', input));
   writeStory(`backup ${id} of cluster ${cluster} is deleted`);
 }

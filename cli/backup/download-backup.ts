@@ -24,7 +24,7 @@ export async function downloadBackup(cluster: string, id: string, flags: { reado
   const backup = requireBackupId(id, cluster);
   const file = flags.filename ?? `${backup}.slipway-backup`;
   if (existsSync(file)) {
-    throw new UsageError({ what: `${file} is there already`, unchanged: 'nothing was fetched', next: ['name another file with -f'] });
+    throw new UsageError({ what: `${file} already exists`, unchanged: 'nothing was downloaded', next: ['name another file with -f'] });
   }
   const location = await withTemporal(async (session) => {
     const answer = await askSealed(session, {
@@ -73,14 +73,14 @@ async function source(location: BackupLocation): Promise<AsyncIterable<Uint8Arra
     if (existsSync(location.path)) return createReadStream(location.path);
     throw new BackupDestinationError({
       what: `the backup is in ${location.path} on the worker's host, which this host cannot read`,
-      unchanged: 'nothing was fetched',
+      unchanged: 'nothing was downloaded',
       next: ["copy that file from the worker's host"],
     });
   }
   const answer = await fetch(location.url);
   if (answer.ok && answer.body !== null) return Readable.fromWeb(answer.body);
   throw new BackupDestinationError({
-    what: `the destination answered ${answer.status} ${answer.statusText}`,
-    unchanged: 'nothing was fetched',
+    what: `the download failed: the backup storage answered ${answer.status} ${answer.statusText}`,
+    unchanged: 'nothing was downloaded',
   });
 }

@@ -21,9 +21,9 @@ const exported = z.object({ keys: z.array(z.object({ keyId: z.string() })) });
 export async function exportKeys(filename: string): Promise<void> {
   if (existsSync(filename)) {
     throw new UsageError({
-      what: `${filename} is there already`,
+      what: `${filename} already exists`,
       unchanged: 'no key was written',
-      next: ['name another file with -f: an older one may be the only copy of its keys'],
+      next: ['choose another file with -f: the existing file may be the only copy of older keys'],
     });
   }
   const keyIds = await withTemporal(async (session) => {
@@ -54,12 +54,12 @@ export async function rotateKey(flags: { readonly yes?: true }): Promise<void> {
     question: 'Encrypt new backups with a new key? You must export it afterwards.',
     what: 'a new key must be exported, or new backups cannot be decrypted if this installation is lost',
   });
-  if (!agreed) return writeStory('the key stays');
+  if (!agreed) return writeStory('the backup key is unchanged');
   const [current] = await withTemporal((session) =>
     runWorkflow(session, {
       type: 'rotateBackupKey',
       idPrefix: 'installation/rotate-backup-key',
-      unchanged: 'the key stays',
+      unchanged: 'the backup key is unchanged',
     }),
   );
   writeStory(`new backups are encrypted with key ${current?.keyId ?? ''}; older ones still need the older key`);

@@ -62,8 +62,8 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
   if (flags.output === 'json' || flags.output === 'yaml') return writeValue(schedule === undefined ? null : view(schedule), flags.output);
   if (change.kind === 'trigger') writeStory('a backup starts now, unless one is already running');
   if (schedule !== undefined) return writeData(describe(schedule));
-  if (change.kind === 'remove') return writeStory('the schedule is removed; backups stay');
-  writeStory(`cluster ${cluster} has no schedule`);
+  if (change.kind === 'remove') return writeStory('the backup schedule is removed; existing backups are kept');
+  writeStory(`cluster ${cluster} has no backup schedule`);
   writeStory(renderNext([`slipway backup schedule cluster/${cluster} --cron "*/10 * * * *"`]));
 }
 

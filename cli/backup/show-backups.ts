@@ -21,7 +21,7 @@ export async function listBackups(cluster: string, output: OutputFormat): Promis
     for (const { id } of list.backups) writeData(`backup/${id}`);
   } else {
     writeData(renderBackups(list, output === 'wide', Date.now()));
-    writeStory(`in ${list.location}`);
+    writeStory(`stored in ${list.location}`);
   }
   for (const { key, reason } of list.unreadable) writeWarning(`${key}: ${reason}`);
 }

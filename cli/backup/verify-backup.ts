@@ -31,7 +31,7 @@ function renderVerified({ id, bytes, parts, etcd, checkedInMs, restored }: Verif
   const lines = [
     `${good} backup ${id}: ${formatBytes(bytes)}, all checksums correct, in ${formatDuration(checkedInMs)}`,
     ...parts.map(({ path, bytes: size }) => `    ${path}  ${formatBytes(size)}`),
-    `${good} etcd's own hash: revision ${etcd.revision}, ${etcd.totalKeys} keys`,
+    `${good} etcd's snapshot hash is correct: revision ${etcd.revision}, ${etcd.totalKeys} keys`,
   ];
   if (restored !== undefined) {
     lines.push(

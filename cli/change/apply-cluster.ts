@@ -69,7 +69,7 @@ export async function applyAfterPlan(
       }
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
-        question: 'Do this?',
+        question: 'Apply these changes?',
         what: hasChanges(plan) ? `cluster ${desired.name} would change` : 'the inventory would change',
       });
       if (!confirmed) {
@@ -95,7 +95,7 @@ export async function applyAfterPlan(
 
 function otherPlan(cluster: string, { wanted, now }: { readonly wanted: string; readonly now: string | undefined }): ConflictError {
   return new ConflictError({
-    what: `the plan is ${now ?? 'one without a hash: not all of it can be foreseen, or there is nothing to do'}, not ${wanted}`,
+    what: `--plan ${wanted} does not match the current plan, which has ${now === undefined ? 'no hash: it has no steps, or not all are known in advance' : `the hash ${now}`}`,
     where: `cluster ${cluster}`,
     unchanged: 'nothing was changed',
     next: ['slipway plan -f FILE   (shows what would be done now, and its hash)'],
@@ -116,14 +116,14 @@ export async function createCluster(desired: DesiredCluster, flags: CreateFlags)
       ? await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed } })
       : undefined;
     if (plan?.action !== 'change') return carryOut(session, { desired: sealed, flags, changeRequest: {} });
-    writeStory(`There is a cluster ${desired.name} already.\n${renderPlan(plan, colorsFor(process.stderr))}`);
+    writeStory(`Cluster ${desired.name} already exists.\n${renderPlan(plan, colorsFor(process.stderr))}`);
     const mayLose = mayLoseMachines(plan);
     const agreed =
       (!mayLose && !canAsk()) ||
       (await confirmOrRefuse({
         yes: flags.yes,
-        question: 'Do this?',
-        what: `cluster ${desired.name} is there already${mayLose ? ' and may lose Machines' : ''}`,
+        question: 'Apply these changes?',
+        what: `cluster ${desired.name} already exists${mayLose ? ' and may lose Machines' : ''}`,
       }));
     if (!agreed) {
       writeStory('nothing was changed');
@@ -165,9 +165,10 @@ async function carryOut(
 }
 
 function describePlace({ desired, placement: { host } }: ResultOf<'admitCluster'>, flags: ApplyFlags): string {
-  const why = flags.host === undefined ? ': it has the fewest clusters of the hosts that can carry it' : '';
-  const reach = providerOf(desired.controlPlane.infrastructure) === 'docker' ? '. kubectl and slipway ssh reach it from that host' : '';
-  return `cluster ${desired.name} goes to provider host ${host}${why}${reach}`;
+  const why = flags.host === undefined ? ', which has the fewest clusters of all suitable hosts' : '';
+  const reach =
+    providerOf(desired.controlPlane.infrastructure) === 'docker' ? '. Run kubectl and slipway ssh on that host to reach it' : '';
+  return `cluster ${desired.name} will run on provider host ${host}${why}${reach}`;
 }
 
 async function sendApply(

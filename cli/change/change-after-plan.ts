@@ -47,7 +47,7 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
       : { question: `Remove Machines of cluster ${cluster}?`, what: `${what} removes Machines` };
   const disrupts = command === 'patch' || plan.steps.some(({ kind }) => kind === 'RemoveMachine');
   const agreed = !disrupts || (await confirmOrRefuse({ yes: flags.yes, ...asked }));
-  if (!agreed) return writeStory(`cluster ${cluster} stays as it is`);
+  if (!agreed) return writeStory(`cluster ${cluster} was not changed`);
   const seen = defined({ seenRevision: plan.revision, plan: holdsToPlan === true ? plan.order : undefined });
   await carryOut(session, { cluster, command, request: { ...request, ...seen } }, flags);
 }
@@ -99,8 +99,8 @@ export async function replaceMachine(
     // The printed plan may contain more than this Machine's replacement, because it also finishes the work of a cancelled operation.
     writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));
     const question = `Delete Machine ${machine} of cluster ${cluster}? A new Machine replaces it.`;
-    if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} moves what runs there` }))) {
-      writeStory(`Machine ${machine} stays`);
+    if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} evicts its Pods` }))) {
+      writeStory(`Machine ${machine} was not deleted`);
       return false;
     }
     await first?.(session);

@@ -45,7 +45,7 @@ export function register(command: Command): void {
           return adopt();
         }
       });
-      writeSuccess(`cluster ${name} is under management again: ${machines} Machines, none touched`);
+      writeSuccess(`cluster ${name} is under management again; its ${machines} Machines were not touched`);
       writeStory(renderNext([`slipway describe cluster ${name}`]));
     });
 }
@@ -64,7 +64,7 @@ function registerKubeadm(command: Command): void {
       collectArgument,
     )
     .option('--name <cluster>', 'name of the cluster in Slipway (default: its name in kubeadm)', requireName)
-    .option('--take-over', 'bring it under management')
+    .option('--take-over', 'let Slipway manage the cluster from now on')
     .option('--manifest <file>', 'write the cluster\'s manifest to this file ("-": to standard output)')
     .addOption(outputOption())
     .option(...reasonFlag)

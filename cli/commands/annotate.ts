@@ -40,11 +40,14 @@ export function parseAnnotate(args: readonly string[]): AnnotationChange {
   const { name: machine } = parseOneResource(args.slice(0, count), ['machine']);
   const changes = args.slice(count).map(parseChange);
   if (changes.length === 0) {
-    throw new UsageError({ what: 'say what to annotate', next: [`slipway annotate machine/${machine} KEY=VALUE, or KEY- to remove it`] });
+    throw new UsageError({
+      what: 'no annotation was given',
+      next: [`slipway annotate machine/${machine} KEY=VALUE, or KEY- to remove it`],
+    });
   }
   const keys = changes.map(({ key }) => key);
   const repeated = keys.find((key, index) => keys.indexOf(key) !== index);
-  if (repeated !== undefined) throw new UsageError({ what: `annotation "${repeated}" is there twice` });
+  if (repeated !== undefined) throw new UsageError({ what: `annotation "${repeated}" is given twice` });
   return {
     machine,
     set: Object.fromEntries(changes.flatMap(({ key, value }) => (value === undefined ? [] : [[key, value]]))),

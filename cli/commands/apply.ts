@@ -10,7 +10,7 @@ export function register(command: Command): void {
         'Hosts of the manifest (SSHHostPool) are first added to the inventory.\n' +
         'With an unchanged manifest, it follows the running operation or resumes one that has stopped.',
     )
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option('--force', 'override values that other commands have set since the last apply')
     .option('--plan <hash>', 'apply only if the plan still has this hash, which `slipway plan` prints')
     .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')

@@ -18,7 +18,7 @@ export function register(command: Command): void {
         .choices(APPROVAL_GATES)
         .makeOptionMandatory(),
     )
-    .requiredOption('--reason <text>', 'why, for the history', reasonArgument)
+    .requiredOption('--reason <text>', 'reason to record in the history', reasonArgument)
     .action(async (args: readonly string[], { gate, reason }: { readonly gate: ApprovalGate; readonly reason: string }) => {
       const { name } = parseOneResource(args, ['cluster']);
       const request = { gate, reason, actor: currentActor() };

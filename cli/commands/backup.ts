@@ -64,11 +64,11 @@ function registerVerify(command: Command): void {
   command
     .summary('check that a backup is complete and intact')
     .description(
-      "Checks a backup from its first byte to its last: seals, checksums, etcd's own hash. With --restore an etcd of its own has to\n" +
-        'serve the snapshot; then this says how long that took, and the age of the data that a recovery would go back to.',
+      "Reads a whole backup, and checks its encryption, its checksums and etcd's snapshot hash. With --restore, also starts a temporary\n" +
+        'etcd from the snapshot, and reports how long that took and how old the data is.',
     )
     .argument(...clusterArgument)
-    .argument('[id]', 'of the backup (default: the newest)')
+    .argument('[id]', 'ID of the backup (default: the newest)')
     .option('--restore', 'also restore the snapshot into a temporary etcd, and query that')
     .option('--key <file>', "decrypt with this file from slipway backup key export, instead of the installation's own keys")
     .addOption(outputOption())
@@ -84,7 +84,7 @@ function registerRest(command: Command): void {
     .description('Deletes a backup permanently.')
     .argument(...clusterArgument)
     .argument(...idArgument)
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)
     .action(async (cluster: string, id: string, flags: { readonly yes?: true }) =>
       (await import('../backup/delete-backup.ts')).deleteBackup(cluster, id, flags),
@@ -95,7 +95,7 @@ function registerRest(command: Command): void {
     .description('Downloads a backup, still encrypted. The file appears only when it is complete.')
     .argument(...clusterArgument)
     .argument(...idArgument)
-    .option('-f, --filename <file>', 'where to (default: ID.slipway-backup here)')
+    .option('-f, --filename <file>', 'file to write (default: ID.slipway-backup in the current folder)')
     .option(...reasonFlag)
     .action(async (cluster: string, id: string, flags: { readonly filename?: string }) =>
       (await import('../backup/download-backup.ts')).downloadBackup(cluster, id, flags),
@@ -119,10 +119,10 @@ function registerSchedule(command: Command): void {
       durationArgument,
     )
     .option('--catchup-window <duration>', 'skip a missed backup that is later than this (default: the time between two)', durationArgument)
-    .option('--pause', 'take none until --resume')
+    .option('--pause', 'take no scheduled backups until --resume')
     .option('--resume', 'resume a paused schedule')
     .option('--trigger', 'take a backup now, unless one is running')
-    .option('--remove', 'no more schedule; backups stay')
+    .option('--remove', 'remove the schedule; existing backups are kept')
     .addOption(outputOption())
     .option(...reasonFlag)
     .action(async (cluster: string, flags) => (await import('../backup/schedule.ts')).changeSchedule(cluster, flags));
@@ -145,7 +145,7 @@ function registerKey(command: Command): void {
     .description(
       'Creates a new key that encrypts all further backups. Older backups still need the older key. Export the keys again afterwards.',
     )
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)
     .action(async (flags: { readonly yes?: true }) => (await import('../backup/keys.ts')).rotateKey(flags));
   command

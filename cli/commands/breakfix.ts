@@ -18,9 +18,9 @@ export function register(command: Command): void {
         '  return    it is healthy: it returns to service (workers only)\n' +
         '  retire    it is not worth fixing: it is removed completely',
     )
-    .addArgument(new Argument('<how>', 'what becomes of it').choices(breakfixEnds))
-    .argument('<machine>', 'its name')
-    .requiredOption('--reason <text>', 'what you found, for the history', reasonArgument)
+    .addArgument(new Argument('<how>', 'what to do with the machine').choices(breakfixEnds))
+    .argument('<machine>', 'name of the machine')
+    .requiredOption('--reason <text>', 'what you found; it is recorded in the history', reasonArgument)
     .option('--cluster <name>', 'the cluster of the machine')
     .action(async (how: BreakfixEnd, name: string, { reason, cluster: of, ...flags }: BreakfixFlags) => {
       const machine = requireName(name.replace(/^machine\//, ''));

@@ -13,7 +13,7 @@ export function register(command: Command): void {
       "Lets Temporal's Web UI and CLI show compressed and encrypted payloads, with the keys of SLIPWAY_PAYLOAD_KEYS_FILE.\n" +
         'Listens on 127.0.0.1 until Ctrl-C, for every user of this host. Run it where your browser runs.',
     )
-    .option('--port <port>', 'port of 127.0.0.1', '8234')
+    .option('--port <port>', 'port on 127.0.0.1 to listen on', '8234')
     .option('--origin <url...>', 'address of the Web UI (default: the one that slipway up started)')
     .action(async (flags: { readonly port: string; readonly origin?: readonly string[] }) => {
       const port = parsePort(flags.port, '--port');

@@ -5,7 +5,7 @@ import { writeData } from '../terminal.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Prints the script by which a shell completes commands, flags, their values, and names of clusters, machines and operations.\n\n' +
+      'Prints a shell script that completes commands, flags, their values, and names of clusters, machines and operations.\n\n' +
         '  bash   source <(slipway completion bash)          in ~/.bashrc\n' +
         '  zsh    source <(slipway completion zsh)           in ~/.zshrc, after compinit\n' +
         '  fish   slipway completion fish > ~/.config/fish/completions/slipway.fish',

@@ -5,14 +5,14 @@ import { addGenerateFlags, generateFrom, type GenerateFlags } from '../arguments
 import { parseOrExplain } from '../change/manifest-input.ts';
 
 export function register(command: Command): void {
-  command.description('Creates things from flags.');
+  command.description('Creates a cluster from flags, without a manifest.');
   addApplyFlags(addGenerateFlags(command.command('cluster').argument('<name>', "the cluster's name")))
     .summary('create a cluster from flags')
     .description(
       'The same as `slipway generate cluster NAME … | slipway apply -f -`, but creates a new cluster without asking.\n' +
         'An existing cluster is changed to match the flags and their defaults, after you have confirmed the plan.',
     )
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .action(async (name: string, flags: GenerateFlags & CreateFlags) => {
       const { cluster: desired } = parseOrExplain([{ text: await generateFrom(name, flags), source: 'generated' }]);
       tellNextCommands(desired, await createCluster(desired, flags), flags);

@@ -20,7 +20,7 @@ export function register(command: Command): void {
         'Or deletes one machine: it is drained, removed and replaced with a new one.',
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of a machine')
     .action(async (args: readonly string[], flags: DeleteFlags) => {
@@ -30,7 +30,7 @@ export function register(command: Command): void {
       await withTemporal(async (session) => {
         const state = await fetchCluster(session, name);
         const question = `Delete cluster ${name} with its ${state.machines.length} Machines? It cannot be undone.`;
-        if (flags.yes !== true && !(await askToConfirm(question))) return writeStory(`cluster ${name} stays as it is`);
+        if (flags.yes !== true && !(await askToConfirm(question))) return writeStory(`cluster ${name} was not deleted`);
         const answer = await sendCommand(session, { cluster: name, command: 'delete', request: currentCaller() });
         writeStory(answer.message);
         // Removes the cluster from the user's kubeconfig now, because the deletion cannot be undone any more, and with

@@ -67,7 +67,7 @@ function tellProof({ service, requests, from, answeredBy }: NetworkProof): void 
 function tellNext(facts: { readonly cluster: string; readonly kubeconfig: string; readonly webUi: string | undefined }): void {
   const { cluster, kubeconfig, webUi } = facts;
   writeStory('');
-  writeStory(`Everything is left running.  Web UI: ${webUi ?? 'that of your Temporal server'}`);
+  writeStory(`Everything is left running.  Web UI: ${webUi ?? 'use the Web UI of your own Temporal server'}`);
   const commands = [
     `slipway describe cluster ${cluster}`,
     `slipway get clusters -o wide`,

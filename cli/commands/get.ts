@@ -26,7 +26,7 @@ export function register(command: Command): void {
         "or prints a cluster's kubeconfig. Accepts singular and plural, short names (cl, ma, op) and KIND/NAME.",
     )
     .argument('<kind>', 'clusters, machines, operations, remediations, breakfix or kubeconfig; or KIND/NAME')
-    .argument('[names...]', 'only these')
+    .argument('[names...]', 'list only the objects with these names')
     .addOption(outputOption(outputFormats))
     .option('--no-headers', 'tables: leave out the header line')
     .option('--cluster <name>', 'list only objects of this cluster')
@@ -44,7 +44,7 @@ export function register(command: Command): void {
       'kubeconfig: how long the certificate is valid, 10m to 8760h (default: 24h with --user or --tenant, else 8760h)',
       durationArgument,
     )
-    .option('--reason <text>', 'kubeconfig: why, for the history')
+    .option('--reason <text>', 'kubeconfig: reason to record in the history')
     .action(async (first: string, rest: readonly string[], flags: GetFlags) => {
       const { kind, names } = parseResources(
         [first, ...rest],
@@ -60,8 +60,8 @@ export function register(command: Command): void {
         });
       }
       if (kind === 'kubeconfig') return (await import('../kubeconfig/get-kubeconfig.ts')).writeKubeconfig(names, flags);
-      if (flags.timeout !== undefined && flags.watch !== true) throw new UsageError({ what: '--timeout goes with --watch' });
-      if (flags.blocked === true && kind !== 'operation') throw new UsageError({ what: '--blocked goes with operations' });
+      if (flags.timeout !== undefined && flags.watch !== true) throw new UsageError({ what: '--timeout needs --watch' });
+      if (flags.blocked === true && kind !== 'operation') throw new UsageError({ what: '--blocked applies only to operations' });
       const asked = {
         kind,
         names,

@@ -32,7 +32,7 @@ export function register(command: Command): void {
     )
     .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME')
     .option('--uid <uid>', 'choose among clusters that had the same name (default: the newest)')
-    .option('--operation <id>', 'only that operation, "demo-create-1"')
+    .option('--operation <id>', 'show only this operation, such as demo-create-1')
     .option('--limit <count>', 'number of journal entries to show, counted from the newest', countArgument(1), 500)
     .option('--timeline [file]', 'write an HTML timeline of the operations ("-": to standard output; default: NAME-timeline.html)')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))

@@ -33,12 +33,12 @@ function registerAdd(command: Command): void {
     .argument('<address>', 'IP address or DNS name')
     .requiredOption('--user <user>', 'root, or a user who may run sudo without a password')
     .requiredOption('--key-file <file>', 'private SSH key of that user; it is stored encrypted')
-    .option('--port <port>', 'of its sshd (default: 22)')
+    .option('--port <port>', 'SSH port (default: 22)')
     .option('--name <name>', 'name of the host in Slipway (default: its address)')
     .option('--pool <pool>', 'group of hosts that clusters choose from (default: "default")')
-    .option('--label <key=value>', 'for selectors of clusters; may be repeated', collectArgument)
-    .option('--failure-domain <name>', 'what fails together: a rack, a room')
-    .addOption(new Option('--fingerprint <sha256>', 'of its host key, "SHA256:…"').conflicts('trustOnFirstUse'))
+    .option('--label <key=value>', 'label by which clusters can select the host; may be repeated', collectArgument)
+    .option('--failure-domain <name>', 'group of hosts that can fail together, such as a rack or a room')
+    .addOption(new Option('--fingerprint <sha256>', 'expected fingerprint of the host key, "SHA256:…"').conflicts('trustOnFirstUse'))
     .option(...trust)
     .option(...reasonFlag)
     .action(async (address: string, flags: AddFlags) => (await import('../hosts/add-hosts.ts')).addHost(address, flags));
@@ -89,8 +89,8 @@ function registerCheck(command: Command): void {
       'Checks hosts, and lists each problem that keeps a Machine from running there, with its remedy. Exits with 1 if there is any.\n' +
         "A host that fails is in quarantine until a later check passes. With --clean, a cluster's remains are removed first.",
     )
-    .argument('[host...]', 'their names')
-    .option('--all', 'all of the inventory')
+    .argument('[host...]', 'names of the hosts')
+    .option('--all', 'check all hosts of the inventory')
     .option('--clean', 'clean unused hosts that have remains of a cluster')
     .option('-y, --yes', "do not ask, even before removing another cluster's files")
     .addOption(outputOption())
@@ -120,17 +120,17 @@ function registerUse(command: Command): void {
         'The host is then cleaned, and stays cordoned.',
     )
     .argument(...host)
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)
     .action(async (name: string, flags: FollowFlags & { readonly yes?: true; readonly reason?: string }) =>
       (await import('../hosts/change-host.ts')).drainHost(name, flags),
     );
   command
     .command('remove')
-    .summary('take a host back')
+    .summary('remove an unused host from the inventory')
     .description(
       'Removes an unused host from the inventory, and deletes its stored SSH key. Nothing is changed on the host.\n' +
-        'If a provisioner made the machine, it removes it, also one that no cluster knows. pool/NAME removes an unused provisioner.',
+        'A machine that a provisioner created is deleted, even if no cluster knows it. pool/NAME removes an unused provisioner.',
     )
     .argument(...host)
     .option(...reasonFlag)
@@ -147,7 +147,7 @@ function registerPatch(command: Command): void {
     .argument(...clusterArgument)
     .option('--machine <name>', 'only the host of this Machine; may be repeated', collectArgument)
     .option('--dry-run', 'show the steps, and do nothing')
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)
     .action(async (cluster: string, flags: PatchFlags) => (await import('../hosts/patch-hosts.ts')).patchHosts(cluster, flags));
   command

@@ -16,7 +16,7 @@ export function register(command: Command): void {
     .description("Prints the end of a systemd unit's journal on a machine.")
     .argument('<machine...>', 'MACHINE, machine MACHINE or machine/MACHINE')
     .option('--unit <unit>', 'systemd unit', 'kubelet')
-    .option('--lines <count>', 'how many lines', countArgument(1), 200)
+    .option('--lines <count>', 'number of lines to print', countArgument(1), 200)
     .option('--cluster <name>', 'the cluster of the machine')
     .action(async (args: readonly string[], flags: LogsFlags) => {
       const name = parseNameOf('machine', args);

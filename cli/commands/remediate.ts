@@ -13,7 +13,7 @@ type RemediateFlags = FollowFlags & { readonly action?: RemediationAction; reado
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Remediates one machine now, even if a limit keeps Slipway from beginning by itself:\n' +
+      'Remediates one machine now, even if a limit prevents automatic remediation:\n' +
         '  restart      restarts its services, then the machine\n' +
         '  reprovision  drains it, and replaces it with a new one\n' +
         '  breakfix     drains and replaces it, but keeps it for inspection\n' +

@@ -21,8 +21,8 @@ export function register(command: Command): void {
         '--skip also ends the drain or the wait for volumes of a running removal, including a remediation beside a Blocked operation.',
     )
     .argument('<cluster...>', 'cluster NAME, or operation ID if several operations are Blocked')
-    .option('--retry', 'try again what failed')
-    .option('--skip', 'leave it out')
+    .option('--retry', 'retry the phase that failed')
+    .option('--skip', 'skip the phase that failed or is waiting')
     .option('--machine <name>', 'with --skip: skip only for this machine')
     .option('--abort', "restore the cluster's specification from before the operation")
     .option('--dry-run', 'with --abort: show the steps, and do nothing')
@@ -33,15 +33,17 @@ export function register(command: Command): void {
       const operation = asked.kind === 'operation' ? { operationId: asked.name } : {};
       const name = asked.kind === 'operation' ? clusterOfOperation(asked.name) : asked.name;
       const how = parseHow(flags);
-      if (flags.machine !== undefined && how !== 'skip') throw new UsageError({ what: '--machine goes with --skip' });
+      if (flags.machine !== undefined && how !== 'skip') throw new UsageError({ what: '--machine needs --skip' });
       if (flags.dryRun === true && how !== 'abort') {
-        throw new UsageError({ what: '--dry-run goes with --abort', unchanged: 'nothing was changed' });
+        throw new UsageError({ what: '--dry-run needs --abort', unchanged: 'nothing was changed' });
       }
       await withTemporal(async (session) => {
         if (how === undefined) return unpause(session, name);
         const request = { how, ...operation, ...currentCaller() };
         // An abort removes the Machines that the operation has created, so it needs a plan and a confirmation like any removal.
-        if (how === 'abort') return changeAfterPlan(session, { cluster: name, command: 'resume', request, what: 'going back' }, flags);
+        if (how === 'abort') {
+          return changeAfterPlan(session, { cluster: name, command: 'resume', request, what: 'aborting the operation' }, flags);
+        }
         const running = how === 'skip' ? await findWaits(session, { cluster: name, ...operation, machine: flags.machine }) : [];
         await carryOut(session, { cluster: name, command: 'resume', request: { ...request, running } }, flags);
       });
@@ -63,5 +65,5 @@ async function unpause(session: TemporalSession, cluster: string): Promise<void>
 function parseHow(flags: ResumeFlags): ResumeHow | undefined {
   const [how, ...others] = (['retry', 'skip', 'abort'] as const).filter((flag) => flags[flag] === true);
   if (others.length === 0) return how;
-  throw new UsageError({ what: 'say one of --retry, --skip and --abort', unchanged: 'the operation stays Blocked' });
+  throw new UsageError({ what: 'give only one of --retry, --skip and --abort', unchanged: 'the operation stays Blocked' });
 }

@@ -14,7 +14,7 @@ const usage = (verb: string, kind: string) => [`slipway rollout ${verb} machined
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
 export function register(command: Command): void {
   command.description(
-    'Shows and steers how Machines are replaced: by the control plane one at a time, by MachineDeployments as their strategy says.',
+    'Shows and controls rollouts. A control plane replaces one Machine at a time; a MachineDeployment follows its strategy.',
   );
   registerStatus(command.command('status'));
   registerPauseAndResume(command);

@@ -12,10 +12,10 @@ export function register(command: Command): void {
   command
     .description(
       "Logs in to a machine with the cluster's own key, or runs one command on it: slipway ssh MACHINE -- systemctl status kubelet\n" +
-        "Exits as ssh does: with the command's exit code, or 255 where the connection failed.",
+        "Exits as ssh does: with the command's exit code, or 255 if the connection failed.",
     )
     .argument('<machine>', 'MACHINE or machine/MACHINE')
-    .argument('[command...]', 'after --')
+    .argument('[command...]', 'command to run on the machine; write it after --')
     .option('--cluster <name>', 'the cluster of the machine')
     .option(...reasonFlag)
     .action(async (argument: string, remote: readonly string[], flags: { readonly cluster?: string }) => {

@@ -10,7 +10,9 @@ import { renderColumns } from '../render/table.ts';
 
 export function register(command: Command): void {
   command
-    .description('Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 where one does not.')
+    .description(
+      'Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 if one of them does not.',
+    )
     .addOption(outputOption())
     .action(async (flags: { readonly output: OutputFormat }) => {
       const status = await observeStatus(localHome());

@@ -23,7 +23,7 @@ export function register(command: Command): void {
         'The source stays unchanged, and the copy needs the same key. A password comes from PGPASSWORD.',
     )
     .option('--from <store>', `${storeAddressForms} (default: SLIPWAY_STORE)`)
-    .option('--to <store>', 'takes the same kinds of address, and has the same default')
+    .option('--to <store>', 'destination, in the same form as --from (default: SLIPWAY_STORE)')
     .addOption(outputOption())
     .action(copy);
   command
@@ -57,7 +57,10 @@ async function copy(flags: CopyFlags): Promise<void> {
       next: ['slipway down'],
     });
   }
-  const answer = await runStoreTool({ kind: 'copy', from, to }, 'the source is unchanged, and so is a store at the destination');
+  const answer = await runStoreTool(
+    { kind: 'copy', from, to },
+    'the source is unchanged, and so is any store that already was at the destination',
+  );
   if (answer.kind !== 'copied') throw new TypeError(`the store's tool answered a copy with "${answer.kind}"`);
   if (flags.output === 'json' || flags.output === 'yaml') return writeValue(answer.copy, flags.output);
   const { id, count, bytes, digest } = answer.copy;

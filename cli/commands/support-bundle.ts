@@ -24,7 +24,10 @@ export function register(command: Command): void {
         'Its MANIFEST.txt lists what could not be collected.',
     )
     .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME')
-    .option('-f, --filename <file>', 'where to (default: slipway-support-NAME-TIME.tar.gz here); "-" is standard output')
+    .option(
+      '-f, --filename <file>',
+      'file to write (default: slipway-support-NAME-TIME.tar.gz in the current folder); "-" is standard output',
+    )
     .option('--histories <count>', 'number of workflow histories to include, counted from the newest', countArgument(0), 60)
     .action(async (args: readonly string[], flags: BundleFlags) => {
       const name = parseNameOf('cluster', args);
@@ -53,7 +56,7 @@ async function collect(bundle: Bundle, name: string, { histories }: BundleFlags)
     });
   } catch (error) {
     if (error instanceof NotFoundError || !(error instanceof CliError)) throw error;
-    bundle.miss('everything of the cluster', error.facts.what);
+    bundle.miss('all data of the cluster', error.facts.what);
     return undefined;
   }
 }
@@ -80,13 +83,13 @@ function tellMissing(bundle: Bundle, file: string): void {
   const missing = bundle.missing();
   if (missing.length === 0) return;
   throw new PartialError({
-    what: `${missing.length} ${missing.length === 1 ? 'thing is' : 'things are'} missing in the bundle`,
+    what: `${missing.length} ${missing.length === 1 ? 'part is' : 'parts are'} missing from the support bundle`,
     where: file === '-' ? undefined : file,
     unchanged: 'the archive contains everything else',
     evidence: missing
       .slice(0, 12)
       .map(({ path, reason }) => `${path}: ${reason}`)
       .join('\n'),
-    next: ['MANIFEST.txt in the archive lists all of it'],
+    next: ['MANIFEST.txt in the archive lists all missing parts'],
   });
 }

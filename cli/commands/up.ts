@@ -32,7 +32,7 @@ export function register(command: Command): void {
     .option('--simulator-speed <factor>', `how many times faster time passes in the simulator (default ${defaultSimulatorSpeed})`)
     .action(async (flags: UpFlags) => {
       const { webUi, installation } = await bringUp(flags);
-      writeStory(`\nWeb UI:   ${webUi ?? 'that of your Temporal server'}`);
+      writeStory(`\nWeb UI:   ${webUi ?? 'use the Web UI of your own Temporal server'}`);
       writeStory(
         renderNext([installation.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME', 'slipway status']),
       );
@@ -105,20 +105,24 @@ function tellDocker(installation: InstallationDescription): void {
   const other = otherEngineHere(installation);
   if (other !== undefined) {
     writeWarning(
-      `the worker uses Docker at ${dockerEndpoint}; the docker command: ${other}. To change the worker's: slipway down, slipway up`,
+      `the worker uses Docker at ${dockerEndpoint}, but your docker command uses another engine: ${other}. To switch the worker to it: slipway down, slipway up`,
     );
   }
   if (dockerVersion !== undefined) {
     writeStory(
-      `  Docker ${dockerVersion}${dockerEndpoint === undefined ? '' : ` at ${dockerEndpoint}`}, machine images for ${versions === '' ? 'no version yet: slipway setup' : versions}`,
+      `  Docker ${dockerVersion}${dockerEndpoint === undefined ? '' : ` at ${dockerEndpoint}`}, ${versions === '' ? 'no machine images yet: slipway setup' : `machine images for ${versions}`}`,
     );
   } else {
-    writeWarning(`${dockerProblem ?? 'Docker does not answer'}\n  Until then only simulated clusters (backend.inMemory) can be made.`);
+    writeWarning(
+      `${dockerProblem ?? 'Docker does not answer'}\n  Without Docker, only simulated clusters (backend.inMemory) can be created.`,
+    );
   }
 }
 
 function tellTakenOver({ replaced, takenOver: { clusters, failed } }: RunningWorker): void {
-  if (replaced !== undefined) writeStory(`  in the place of ${replaced === cliVersion() ? 'an older one' : `one of version ${replaced}`}`);
+  if (replaced !== undefined) {
+    writeStory(`  it replaces a worker ${replaced === cliVersion() ? 'that ran older code' : `of version ${replaced}`}`);
+  }
   if (clusters.length > 0) {
     writeSuccess(`taken over from an older version: ${clusters.map((name) => `cluster ${name}`).join(', ')}`);
   }
@@ -127,6 +131,6 @@ function tellTakenOver({ replaced, takenOver: { clusters, failed } }: RunningWor
 
 function tell(what: string, { record, started }: { readonly record: ProcessRecord; readonly started: boolean }): void {
   const colors = colorsFor(process.stderr);
-  const state = started ? 'started' : 'runs already';
+  const state = started ? 'started' : 'is already running';
   writeSuccess(`${what} ${state}: ${record.address}, process ${record.pid} ${colors.dim(`(log: ${record.log})`)}`);
 }

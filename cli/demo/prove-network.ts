@@ -43,7 +43,7 @@ export async function proveNetwork(kubectl: Kubectl, workload: string): Promise<
     if (answered.size >= nodes.size) return { service: serviceName, requests, from: asker, answeredBy: [...answered].sort() };
   }
   throw new GeneralError({
-    what: `asked ${serviceName}, only ${answered.size} of ${nodes.size} machines answered`,
+    what: `requests to ${serviceName} were answered from only ${answered.size} of ${nodes.size} machines`,
     where: `Pod ${asker.pod} on ${asker.node}`,
     evidence: lastError instanceof GeneralError ? lastError.facts.evidence : undefined,
   });
@@ -55,7 +55,7 @@ async function askOnce(kubectl: Kubectl, pod: string): Promise<string> {
     await kubectl(['-n', namespace, 'exec', pod, '--', '/probe', 'fetch', `http://${serviceName}/`], 20_000),
   );
   if (typeof answer === 'object' && answer !== null && 'node' in answer && typeof answer.node === 'string') return answer.node;
-  throw new GeneralError({ what: 'the probe answered with something other than its identity' });
+  throw new GeneralError({ what: "the demo's Pod answered without the name of its Node" });
 }
 
 async function listPods(kubectl: Kubectl): Promise<readonly { readonly pod: string; readonly node: string }[]> {

@@ -37,7 +37,7 @@ export function selectWaits(
   if (machine === undefined || waits.length > 0) return waits;
   throw new ConflictError({
     what: `Machine ${machine} is not waiting for a drain or for volumes`,
-    unchanged: 'nothing was cut short',
+    unchanged: 'nothing was skipped',
     next: [`slipway describe cluster ${cluster}`],
   });
 }

@@ -13,7 +13,7 @@ const OBSERVE_TIMEOUT_MS = 20_000;
  * that the caller can still show the rest.
  */
 export async function observeCluster(session: TemporalSession, { identity, allocation }: ClusterState): Promise<ClusterObservation> {
-  if (allocation === undefined) return unknownObservation('nothing has been allocated yet', Date.now());
+  if (allocation === undefined) return unknownObservation('the cluster has no network yet', Date.now());
   return fetchObservation(session, { identity, allocation }).catch(
     onlyFor(CliError, ({ message }) => unknownObservation(message, Date.now())),
   );

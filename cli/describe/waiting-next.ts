@@ -24,7 +24,7 @@ export function hostWaits({ awayHost: host }: Progress): readonly Waiting[] {
       kind: 'HostAway',
       subject: `host/${host}`,
       what: "everything that needs the cluster's machines",
-      why: [`provider host ${host} is away: none of its workers polls Temporal`],
+      why: [`provider host ${host} is away: none of its workers is connected to Temporal`],
       next: [`slipway up   (on provider host ${host})`],
     },
   ];

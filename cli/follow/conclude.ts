@@ -32,7 +32,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
   if (removal !== undefined) {
     throw new OperationCancelledError({
       what: `${operation.id} was superseded: cluster ${cluster} is being deleted by ${removal.id}`,
-      next: [`slipway watch cluster ${cluster}   (follows the removal)`],
+      next: [`slipway watch cluster ${cluster}   (follows the deletion)`],
     });
   }
   const where =
@@ -44,7 +44,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
       throw new OperationBlockedError({
         what: `${operation.id} is Blocked`,
         where,
-        unchanged: 'finished steps stay; no new step is started',
+        unchanged: 'finished steps are kept; no new step starts until you decide',
         evidence: evidence?.message,
         next: [
           `slipway describe cluster ${cluster}`,
@@ -62,13 +62,13 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
     case 'Cancelled':
       throw new OperationCancelledError({
         what: `${operation.id} was cancelled`,
-        unchanged: ['what exists stays', ...halfRemoved(operation, progress)].join('; '),
+        unchanged: ['Machines that already exist are kept', ...halfRemoved(operation, progress)].join('; '),
         next: [...nextForCancelled(progress.state, operation), `slipway describe cluster ${cluster}`],
       });
     case 'Superseded':
       throw new OperationCancelledError({
-        what: `${operation.id} was superseded: a newer change request took its place`,
-        next: [`slipway watch cluster ${cluster}   (follows that one)`],
+        what: `${operation.id} was superseded: a newer operation replaced it`,
+        next: [`slipway watch cluster ${cluster}   (follows the newer operation)`],
       });
     case 'Undone':
       throw undone(operation.id, evidence?.message);

@@ -50,7 +50,7 @@ function pausedText(state: ClusterState, operation: Operation): string {
   const { paused } = state;
   if (paused === undefined) return '';
   const by = describePause(paused);
-  return pauseThatHolds(state, operation) === undefined ? ` (goes through although ${by})` : ` (${by})`;
+  return pauseThatHolds(state, operation) === undefined ? ` (continues although the cluster is ${by})` : ` (${by})`;
 }
 
 function phaseStyle(phase: OperationPhase): Style {
@@ -102,7 +102,7 @@ function patchRows(operation: Operation, steps: readonly Step[], progress: Progr
   if (!isOpen(operation)) return rows;
   const left = machinesToPatch(state, operation).filter(({ name }) => !steps.some(({ machine }) => machine === name)).length;
   const other = beforePatch(state);
-  const text = other === undefined ? 'one at a time' : `${other.id} goes first`;
+  const text = other === undefined ? 'one at a time' : `waiting for ${other.id}`;
   return [
     ...rows,
     ...holdUpRows({ role: 'control-plane', name: state.desired.controlPlane.name }, progress),

@@ -66,11 +66,11 @@ export function describeSilence({ who, forMs, fullDisk }: Silence): string {
   }
   switch (who) {
     case 'Temporal':
-      return `Temporal has not answered for ${age}; clusters are not affected; asking again`;
+      return `Temporal has not answered for ${age}; clusters are not affected; retrying`;
     case 'noWorker':
       return `no worker has answered for ${age}, and none is running; start one with "slipway up"; clusters are not affected`;
     case 'slowWorkers':
-      return `no worker has answered for ${age}: they are busy, or have just stopped; clusters are not affected; asking again`;
+      return `no worker has answered for ${age}: the workers are busy, or have just stopped; clusters are not affected; retrying`;
   }
 }
 

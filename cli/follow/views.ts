@@ -57,7 +57,7 @@ function createLineView(): ProgressView {
   const waits = new WaitLines();
   return {
     show: (progress) => {
-      if (silences.over()) tell('answers again');
+      if (silences.over()) tell('Temporal and the worker answer again');
       for (const line of [...describeChanges(last, progress), ...waits.next(progress)]) tell(line);
       last = progress;
     },

@@ -81,7 +81,7 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
   throw new PartialError({
     what: `${refusals.length} of ${hosts.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not added`,
     where: nameFiles(files),
-    unchanged: refusals.length === hosts.length ? 'the inventory is unchanged' : 'the others are in the inventory',
+    unchanged: refusals.length === hosts.length ? 'the inventory is unchanged' : 'the other hosts are in the inventory',
     next: [
       ...(refusals.some(({ kind }) => kind === 'unknown')
         ? [

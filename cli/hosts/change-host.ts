@@ -27,7 +27,7 @@ export async function removeHost(argument: string): Promise<void> {
   const name = parseHost(argument);
   const { pool } = await withTemporal((session) => askInventory(session, 'removeHost', { name }));
   if (pool !== undefined) {
-    return writeStory(`the provisioner of pool ${pool} removes machine ${name}\n${renderNext(['slipway host list'])}`);
+    return writeStory(`the provisioner of pool ${pool} is deleting machine ${name}\n${renderNext(['slipway host list'])}`);
   }
   writeStory(`host ${name} was removed from the inventory, and its stored key was deleted; nothing was changed on the host`);
   writeStory(renderNext(["on the host: remove Slipway's key from ~/.ssh/authorized_keys"]));
@@ -35,7 +35,10 @@ export async function removeHost(argument: string): Promise<void> {
 
 async function removePool(name: string): Promise<void> {
   if (!(await withTemporal((session) => askInventory(session, 'removePool', { name })))) {
-    throw new NotFoundError({ what: `there is no pool "${name}" with a provisioner`, next: ['slipway host list -o yaml   (pools)'] });
+    throw new NotFoundError({
+      what: `there is no pool "${name}" with a provisioner`,
+      next: ['slipway host list -o yaml   (lists the pools)'],
+    });
   }
   writeStory(`the provisioner of pool ${name} and its stored secrets were removed`);
 }
@@ -62,12 +65,12 @@ export async function drainHost(argument: string, flags: FollowFlags & { readonl
     throw new ConflictError({
       what: `host ${name} runs the load balancer of cluster ${cluster.name}`,
       unchanged: 'nothing was changed',
-      next: ['the other load balancer hosts take over while this one is off; the list of these hosts cannot be changed yet'],
+      next: ['you can switch the host off without a drain, because the other load balancer hosts take over; Slipway cannot replace it yet'],
     });
   }
   // Cordons the host before its Machine is removed, because the replacement could otherwise use the same host.
   const isReplaced = await replaceMachine(machine, { ...flags, cluster: cluster.name }, cordon);
   if (isReplaced && flags.detach !== true) {
-    writeStory(renderNext([`slipway host remove ${name}   (or uncordon: Machines may be made there again)`]));
+    writeStory(renderNext([`slipway host remove ${name}   (or uncordon it, to allow new Machines on it again)`]));
   }
 }

@@ -19,7 +19,7 @@ export type CheckFlags = OutputFlags & { readonly all?: true; readonly clean?: t
 /** Checks hosts and prints the results. The exit code is 1 if a host cannot become a Machine. */
 export async function checkHosts(args: readonly string[], flags: CheckFlags): Promise<void> {
   if (args.length > 0 === (flags.all === true)) {
-    throw new UsageError({ what: 'say which hosts to check: their names, or --all', next: ['slipway host check --all'] });
+    throw new UsageError({ what: 'give either the names of hosts or --all', next: ['slipway host check --all'] });
   }
   const entries = await withTemporal(async (session) => {
     const names =
@@ -74,7 +74,7 @@ export function renderChecks(entries: readonly HostEntry[], colors: Colors, now:
       const use = claim === undefined ? '' : ` (in use by cluster ${claim.cluster.name})`;
       const kept = quarantined === undefined ? '' : `; in quarantine for ${formatAge(now - quarantined.at)}: ${quarantined.reason}`;
       const mark = isQuarantined(host) ? colors.red('✗') : colors.green('✓');
-      return `${mark} ${name}${use}: ${counts.join(', ') || 'nothing found'}${kept}\n${renderFindings(findings, colors)}`;
+      return `${mark} ${name}${use}: ${counts.join(', ') || 'no problems found'}${kept}\n${renderFindings(findings, colors)}`;
     })
     .join('');
 }

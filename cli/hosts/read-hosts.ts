@@ -65,7 +65,7 @@ export function describeWanted({ privateKey, hostKeyFingerprint, hostKey = hostK
 async function readList({ text, source }: ManifestText, { user, keyFile, pool }: HostDefaults): Promise<readonly HostWithKey[]> {
   const list = parseHostList(text);
   if ('problems' in list) throw explainList(source, list.problems);
-  if (list.unused !== undefined && list.unused.length > 0) writeStory(`not used: ${list.unused.join(', ')}`);
+  if (list.unused !== undefined && list.unused.length > 0) writeStory(`ignored in ${source}: ${list.unused.join(', ')}`);
   const hosts = list.hosts.map((host): ListedHost & { readonly line: number } => ({ ...defined({ user, keyFile, pool }), ...host }));
   const paths = [...new Set(hosts.flatMap((host) => host.keyFile ?? []))];
   const keys = new Map(await Promise.all(paths.map(async (path): Promise<[string, PrivateKey]> => [path, await readPrivateKey(path)])));

@@ -88,8 +88,8 @@ export function tellAdded(
     if (whole && findings.length > 0) writeStory(renderFindings(findings, colors));
     return true;
   }
-  writeProblem(`${colors.yellow('!')} ${done}, and in quarantine: no Machine gets it before its check passes`);
+  writeProblem(`${colors.yellow('!')} ${done}, but in quarantine: it gets no Machine until its check passes`);
   writeProblem(renderFindings(whole ? findings : findings.filter(({ severity }) => severity === 'failure'), colors));
-  if (whole) writeStory(renderNext([`slipway host check ${name}   (once that is fixed)`]));
+  if (whole) writeStory(renderNext([`slipway host check ${name}   (after you have fixed these problems)`]));
   return false;
 }

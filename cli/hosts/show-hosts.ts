@@ -27,7 +27,9 @@ export async function listHosts(output: OutputFormat): Promise<void> {
   else writeStory(`the inventory has no host\n${renderNext(['slipway host add ADDRESS --user USER --key-file FILE'])}`);
   for (const problem of pools.flatMap(({ problems }) => problems)) writeStory(problem);
   if (others.some(({ state }) => state === 'unknown')) {
-    writeStory(`no cluster knows the machines in state "unknown", and they still cost\n${renderNext(['slipway host remove NAME'])}`);
+    writeStory(
+      `the machines in state "unknown" belong to no cluster, but your provider still charges for them\n${renderNext(['slipway host remove NAME'])}`,
+    );
   }
 }
 

@@ -44,9 +44,9 @@ export function parseKubeconfig(path: string, text: string): KubeconfigDocument 
   if (document === undefined) throw malformed(path, 'it contains only comments');
   if (more.length > 0) throw malformed(path, 'it has more than one document');
   const [error] = document.errors;
-  if (error !== undefined) throw malformed(path, `it is no YAML (${error.code}, line ${lineOf(text, error.pos[0])})`);
+  if (error !== undefined) throw malformed(path, `it is not valid YAML (${error.code}, line ${lineOf(text, error.pos[0])})`);
   const repeated = findRepeatedKey(document);
-  if (repeated !== undefined) throw malformed(path, `it is no YAML (DUPLICATE_KEY, line ${lineOf(text, repeated)})`);
+  if (repeated !== undefined) throw malformed(path, `it is not valid YAML (DUPLICATE_KEY, line ${lineOf(text, repeated)})`);
   if (!isMap(document.contents)) throw malformed(path, 'it is not a mapping');
   const kind = textOf(document.get('kind'));
   if (kind !== undefined && kind !== 'Config') throw malformed(path, 'its kind is not Config');

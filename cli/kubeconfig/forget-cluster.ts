@@ -14,10 +14,10 @@ export async function forgetCluster({ identity, allocation }: ClusterState): Pro
     const removed = await removeClusterEntries({ name, uid, server }, kubeconfigFiles());
     if (removed.kind === 'removed') {
       writeStory(
-        `removed ${entryName(name)} from ${removed.files.join(', ')}${removed.wasCurrent ? '; there is no current-context now' : ''}`,
+        `removed ${entryName(name)} from ${removed.files.join(', ')}${removed.wasCurrent ? '; current-context is now unset' : ''}`,
       );
     }
-    if (removed.kind === 'another') writeStory(`${entryName(name)} in ${removed.file} leads to another cluster: it stays`);
+    if (removed.kind === 'another') writeStory(`${entryName(name)} in ${removed.file} points to another cluster, so it was not removed`);
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     writeStory(`kubeconfig entries ${entryName(name)} could not be removed: ${error.facts.what}`);

@@ -34,7 +34,7 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
   if (name === undefined || more.length > 0) throw new UsageError({ what: 'name one cluster: slipway get kubeconfig NAME' });
   const holder = holderOf(withTenant(flags));
   const { filename, merge, keepContext } = flags;
-  if (keepContext === true && merge !== true) throw new UsageError({ what: '--keep-context goes with --merge' });
+  if (keepContext === true && merge !== true) throw new UsageError({ what: '--keep-context needs --merge' });
   const issued = await withTemporal((session) => fetchKubeconfig(session, name, holder));
   if (merge === true) {
     const files = filename === undefined ? kubeconfigFiles() : [filename];
@@ -75,7 +75,7 @@ function withTenant(flags: KubeconfigFlags): KubeconfigFlags {
   if (tenant === undefined) return flags;
   const wrong = checkName(TENANT_NAME_LENGTH)(tenant);
   if (wrong !== undefined) {
-    throw new UsageError({ what: `--tenant: ${wrong.message}`, unchanged: 'no certificate was made', next: [wrong.expected] });
+    throw new UsageError({ what: `--tenant: ${wrong.message}`, unchanged: 'no certificate was issued', next: [wrong.expected] });
   }
   return { ...flags, user: user ?? `${tenantGroup(tenant)}:admin`, group: [...group, tenantGroup(tenant)] };
 }
@@ -93,7 +93,7 @@ function holderOf({ user, group = [], ttl }: KubeconfigFlags): KubeconfigHolder 
   if (problem !== undefined) {
     throw new UsageError({
       what: problem,
-      unchanged: 'no certificate was made',
+      unchanged: 'no certificate was issued',
       next: [
         'leave out --user and --group for an administrator of the cluster',
         'if RBAC itself is broken: /etc/kubernetes/super-admin.conf on a control-plane machine (slipway ssh MACHINE)',
@@ -101,7 +101,7 @@ function holderOf({ user, group = [], ttl }: KubeconfigFlags): KubeconfigHolder 
     });
   }
   const tooLong = ttl === undefined ? undefined : findLifetimeProblem(ttl);
-  if (tooLong !== undefined) throw new UsageError({ what: `--ttl: ${tooLong}`, unchanged: 'no certificate was made' });
+  if (tooLong !== undefined) throw new UsageError({ what: `--ttl: ${tooLong}`, unchanged: 'no certificate was issued' });
   return defined({ identity, ttlMs: ttl });
 }
 

@@ -27,7 +27,7 @@ export async function requireFreePorts(uses: readonly PortUse[]): Promise<void> 
   const holders = new Map(taken.map(({ port }) => [port, findPortHolder(port)]));
   const reasons = taken.map(
     ({ port, purpose, code }) =>
-      `port ${port} of 127.0.0.1, wanted for ${purpose}, ${code === 'EADDRINUSE' ? `is in use by ${nameHolder(holders.get(port))}` : `cannot be used (${code})`}`,
+      `port ${port} of 127.0.0.1, needed for ${purpose}, ${code === 'EADDRINUSE' ? `is in use by ${nameHolder(holders.get(port))}` : `cannot be used (${code})`}`,
   );
   const left = new Set([...holders.values()].flatMap((holder) => (holder?.isLeft === true ? [holder.pid] : [])));
   const flags = await Promise.all(taken.map(async ({ flag, port }) => `${flag} ${await freePortAfter(port)}`));

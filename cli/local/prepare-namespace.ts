@@ -64,7 +64,7 @@ async function ensureSearchAttributes(session: TemporalSession): Promise<void> {
   } catch (cause) {
     const flags = Object.entries(searchAttributes).map(([name, type]) => `--name ${name} --type ${type}`);
     throw new NeedsAdministratorError({
-      what: `the search attributes that Slipway writes cannot be registered: ${messageOf(cause)}`,
+      what: `Slipway's search attributes cannot be registered in Temporal: ${messageOf(cause)}`,
       where: `${session.target.address}, namespace ${namespace}`,
       unchanged: 'no worker was started',
       next: [

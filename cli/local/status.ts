@@ -52,7 +52,7 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
     try {
       const { serverVersion: version } = await withDeadline(session, () => session.connection.workflowService.getSystemInfo({}), 5_000);
       const isStuck = target.origin === 'local' && (await hasStuckDatabase(target.address));
-      const state = isStuck ? 'cannot use its database any more: start it again' : 'answers';
+      const state = isStuck ? 'cannot use its database any more; run: slipway up' : 'answers';
       components.push({ ...server, name: 'temporal', healthy: !isStuck, state, address: target.address, version });
       if (target.origin === 'local' && webUi !== undefined) components.push(await webUiStatus(webUi));
       components.push(...(await workerStatus(home, session)));
@@ -133,8 +133,10 @@ function dockerStatus(
   otherEngine: string | undefined,
 ): ComponentStatus {
   const engine = { name: 'docker', ...defined({ address }) };
-  const note = otherEngine === undefined ? '' : `; the docker command here: ${otherEngine}`;
-  if (dockerVersion === undefined) return { ...engine, healthy: false, state: `does not answer; simulated clusters need none${note}` };
+  const note = otherEngine === undefined ? '' : `; your docker command uses another engine: ${otherEngine}`;
+  if (dockerVersion === undefined) {
+    return { ...engine, healthy: false, state: `does not answer; only simulated clusters work without Docker${note}` };
+  }
   const state = kubernetesVersions.length === 0 ? 'answers, without machine images' : `images for ${kubernetesVersions.join(', ')}`;
   return { ...engine, healthy: true, state: `${state}${note}`, version: dockerVersion };
 }

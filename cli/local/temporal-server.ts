@@ -52,7 +52,7 @@ export async function ensureTemporalServer(request: {
       });
     }
     if (!(await hasStuckDatabase(running.address))) return { record: running, started: false };
-    writeWarning("Temporal's server cannot use its database any more, and is started again: all histories are kept");
+    writeWarning("Temporal's server cannot use its database any more, and is being restarted; no data is lost");
     await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS });
   }
   await requireFreePorts([

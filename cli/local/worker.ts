@@ -51,7 +51,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
   if (running === undefined) return startWorker(home, session);
   if (running.address !== address || running.namespace !== namespace) {
     throw new ConflictError({
-      what: `the worker that runs (process ${running.pid}) serves Temporal at ${running.address}, namespace ${running.namespace}`,
+      what: `the running worker (process ${running.pid}) serves Temporal at ${running.address}, namespace ${running.namespace}`,
       where: `wanted: ${address}, namespace ${namespace}`,
       unchanged: 'nothing was started or stopped',
       next: ['slipway down', 'slipway up'],
@@ -64,7 +64,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
   // Without SLIPWAY_STORE the user has chosen no store, so a running worker may keep the one that it uses.
   if ((isReplaced || readVariable('SLIPWAY_STORE') !== undefined) && running.store !== undefined && running.store !== shownStore(home)) {
     throw new ConflictError({
-      what: `the worker that runs (process ${running.pid}) uses the store in ${running.store}`,
+      what: `the running worker (process ${running.pid}) uses the store in ${running.store}`,
       where: `wanted: ${shownStore(home)}`,
       unchanged: 'nothing was started or stopped',
       next: ['set SLIPWAY_STORE to that store, or', 'slipway down, then slipway up'],

@@ -132,11 +132,11 @@ function decide(state: ClusterState, backup: CheckedBackup): readonly string[] {
 export function tellOfBackup(backup: CheckedBackup, losses: readonly string[]): void {
   const colors = colorsFor(process.stderr);
   writeSuccess(
-    `backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, ${backup.bytes} bytes of etcd at revision ${backup.etcdRevision}`,
+    `backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, etcd snapshot of ${backup.bytes} bytes at revision ${backup.etcdRevision}`,
   );
   for (const id of backup.passedOver ?? []) {
     writeStory(
-      `  ${colors.yellow('!')} backup ${id} is newer, and is damaged or cannot be read: slipway backup list cluster/${backup.cluster.name}`,
+      `  ${colors.yellow('!')} backup ${id} is newer, but was skipped because it is damaged or cannot be read: slipway backup list cluster/${backup.cluster.name}`,
     );
   }
   writeStory(losses.map((line) => `  ${colors.yellow('!')} ${line}`).join('\n'));

@@ -26,9 +26,9 @@ export async function recoverOnto(name: string, flags: RecoverOntoFlags): Promis
   const source = sourceOf(flags);
   if (source.from === name) {
     throw new UsageError({
-      what: `--from names cluster ${name} itself`,
+      what: `--from must name another cluster than ${name}`,
       unchanged,
-      next: [`slipway recover cluster/${name}   (in place)`],
+      next: [`slipway recover cluster/${name}   (restores it in place)`],
     });
   }
   await followRecovery(name, flags, async (session, wanted) =>
@@ -45,7 +45,7 @@ export function sourceOf({ from, backup }: Pick<RecoverOntoFlags, 'from' | 'back
   const named = backup === undefined || backup === 'newest' ? undefined : backup;
   if (!isBackupId(from)) return { from, ...defined({ id: named }) };
   if (named === undefined || named === from) return { id: from };
-  throw new UsageError({ what: `--from ${from} and --backup ${named} are two backups`, unchanged });
+  throw new UsageError({ what: `--from ${from} and --backup ${named} name different backups`, unchanged });
 }
 
 /**
@@ -61,10 +61,10 @@ function underWay({ identity, recovery, operations }: ClusterState, { from, id }
   const operationId = operations.at(-1)?.id;
   if (!isMeant || operationId === undefined) {
     throw new ConflictError({
-      what: `there is a cluster ${name} already (UID ${uid})`,
+      what: `cluster ${name} already exists (UID ${uid})`,
       where: `cluster ${name}`,
       unchanged,
-      next: ['give another name', `slipway describe cluster ${name}`],
+      next: ['choose another name for the new cluster', `slipway describe cluster ${name}`],
     });
   }
   writeStory(`cluster ${name} is already being created from backup ${recovery?.backup.id}: operation ${operationId}`);
@@ -101,8 +101,8 @@ async function begin(
   tellOfBackup(backup, changes);
   const agreed = await confirmOrRefuse({
     yes: flags.yes,
-    question: `Make cluster ${name} from backup ${backup.id} of cluster ${backup.cluster.name}?`,
-    what: `making cluster ${name} from a backup`,
+    question: `Create cluster ${name} from backup ${backup.id} of cluster ${backup.cluster.name}?`,
+    what: `cluster ${name} would be created from a backup`,
   });
   if (!agreed) return undefined;
   const { operationId } = await runWorkflow(session, {
@@ -110,7 +110,7 @@ async function begin(
     input: { name, checked, allowClone, changes, ...currentCaller() },
     ...common,
     idPrefix: `${clusterWorkflowId(name)}/recover-onto`,
-    unchanged: 'no machine was made',
+    unchanged: 'no machine was created',
     next: ['run the same command again'],
   });
   writeStory(`cluster ${name}: operation ${operationId} started`);

@@ -22,11 +22,11 @@ export function renderAutoscaler(view: AutoscalerView): string {
       NOTE: ({ backedOff }) =>
         backedOff === undefined
           ? ''
-          : `failed ${formatAge(at - backedOff.failedAt)} ago, tried again ${describeTimeLeft(backedOff.until, at)}: ${firstLine(backedOff.message)}`,
+          : `failed ${formatAge(at - backedOff.failedAt)} ago, next attempt ${describeTimeLeft(backedOff.until, at)}: ${firstLine(backedOff.message)}`,
     }),
     ...differences.map(
       ({ group, resource, announced, found }) =>
-        `${group}: its Nodes have ${resource} ${writeAmount(resource, found)}, its annotation or parameter says ${writeAmount(resource, announced)}; the Nodes count\n`,
+        `${group}: its Nodes have ${resource} ${writeAmount(resource, found)}, its annotation or parameter says ${writeAmount(resource, announced)}; the autoscaler uses the Nodes' value\n`,
     ),
     renderChanges(view),
     ...(waiting.length === 0 ? [] : [`\nPods without a Node\n${waiting.map(renderWaiting).join('')}`]),
@@ -62,7 +62,7 @@ function renderChanges({ changes, options, chosen }: AutoscalerView): string {
 }
 
 export function renderWaiting({ pod, pods, reason, groups }: WaitingPods): string {
-  const more = pods === 1 ? '' : ` and ${pods - 1} like it`;
+  const more = pods === 1 ? '' : ` and ${pods - 1} similar Pods`;
   return `  ${pod}${more}: ${reason}\n${Object.entries(groups)
     .map(([group, why]) => `    ${group}: ${why}\n`)
     .join('')}`;

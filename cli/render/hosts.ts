@@ -81,7 +81,7 @@ export function renderHost(entry: HostEntry, colors: Colors, now: number): strin
     Size: facts && `${facts.cpus} CPUs, ${formatMebibytes(facts.memoryMiB)} memory, ${formatMebibytes(facts.diskMiB)} disk free`,
     'Node address': facts?.nodeAddress,
     'Machine ID': facts?.machineId,
-    Checked: facts === undefined ? 'never' : `${formatAge(now - facts.at)} ago${findings.length === 0 ? ', nothing found' : ''}`,
+    Checked: facts === undefined ? 'never' : `${formatAge(now - facts.at)} ago${findings.length === 0 ? ', no problems found' : ''}`,
   });
   return findings.length === 0 ? fields : `${fields}\nFindings:\n${renderFindings(findings, colors).trimEnd()}`;
 }

@@ -44,7 +44,7 @@ function headline({ cluster, action, reasons, steps, waiting, drift = [] }: Clus
       return [name, segment(`: ${reasons.join('; ')}`)];
     case 'unchanged':
       return drift.length === 0
-        ? [name, segment(' is as asked: nothing to do', 'green')]
+        ? [name, segment(' is up to date: nothing to do', 'green')]
         : [name, segment(' has an unchanged specification, but parts of it are missing:')];
     case 'refuse':
       return [name, segment(` would be refused:\n  ${reasons.join('\n  ')}`, 'red')];
@@ -67,7 +67,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS and kube-proxy' },
   UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
   ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
-  RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'give the API servers another key, and rewrite all Secrets' },
+  RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'rotate the key that encrypts Secrets, and rewrite all Secrets' },
   RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
   UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
   RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },

@@ -21,7 +21,7 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
   UpgradeMachine: { progress: 'upgrade', history: 'upgrade' },
   UpgradeAddons: { progress: 'upgrade add-ons', history: 'upgrade' },
   UpdateNodes: { progress: 'update Nodes', history: 'update' },
-  RotateSecretsKey: { progress: 'key of Secrets', history: 'rotate' },
+  RotateSecretsKey: { progress: 'rotate the key of Secrets', history: 'rotate' },
   ConfigureDetector: { progress: 'node-problem-detector', history: 'configure' },
   DeleteCluster: { progress: 'delete', history: 'delete' },
 };

@@ -78,12 +78,12 @@ function renderOverview(operations: readonly TimelineOperation[]): Html | string
 }
 
 const legend = html`<ul class="legend" aria-label="legend">
-<li><span class="seg o-done"></span><span class="seg o-done alt"></span> done, a phase each</li>
+<li><span class="seg o-done"></span><span class="seg o-done alt"></span> done (one box for each phase)</li>
 <li><span class="seg o-running"></span> under way</li>
 <li><span class="seg o-retried"></span> failed, then tried again</li>
 <li><span class="seg o-blocked"></span> blocked</li>
 <li><span class="seg o-cancelled"></span> cancelled</li>
-<li><span class="line"></span> critical path: what the whole waited for</li>
+<li><span class="line"></span> critical path: the phases that determined the total time</li>
 </ul>`;
 
 function renderOperation(operation: TimelineOperation): Html {

@@ -61,14 +61,14 @@ function refuseStopped(state: ClusterState): void {
       what: `the rollout is not complete, and ${operation.id} is Blocked`,
       where: operation.evidence?.at,
       evidence: operation.evidence?.message,
-      unchanged: 'finished steps stay; no new step is started',
+      unchanged: 'finished steps are kept; no new step starts until you decide',
       next: [`slipway describe cluster ${cluster}`, ...waysOutOf(state, operation)],
     });
   }
   if (operation?.phase === 'Cancelled' || operation?.phase === 'Failed') {
     throw new OperationCancelledError({
       what: `the rollout is not complete, and ${operation.id} is ${operation.phase}, so it does not continue by itself`,
-      unchanged: 'what exists stays',
+      unchanged: 'Machines that already exist are kept',
       next: nextForCancelled(state, operation),
     });
   }

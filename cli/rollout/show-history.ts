@@ -36,7 +36,7 @@ export async function showRevisions(target: RolloutTarget, { revision, cluster: 
   }
   if (revision !== undefined && only !== undefined) return writeData(renderRevision(subject, only, colorsFor(process.stdout)));
   writeData(renderRevisions(shown));
-  if (answer.leftOut > 0) writeStory(`${answer.leftOut} earlier revisions are not shown: the answer would be too large`);
+  if (answer.leftOut > 0) writeStory(`${answer.leftOut} earlier revisions are not shown: the list would exceed Temporal's size limit`);
 }
 
 /** Returns the value for `rollout history -o json`. Users rely on the keys, so they must not change. Times are in ISO 8601. */

@@ -51,12 +51,12 @@ export async function undoRollout(target: RolloutTarget, flags: ChangeFlags & { 
     });
     if (answer.undo === undefined) {
       throw new NotFoundError({
-        what: `cluster ${cluster} has no revision to go back to`,
+        what: `cluster ${cluster} has no earlier revision to roll back to`,
         next: [`slipway rollout history cluster/${cluster}`],
       });
     }
-    writeStory(`back to revision ${answer.undo.revision}:`);
+    writeStory(`rolling back to revision ${answer.undo.revision}:`);
     const request = { ...scope, target: answer.undo, ...currentCaller() };
-    return changeAfterPlan(session, { cluster, command: 'undo', request, what: 'going back', holdsToPlan: true }, flags);
+    return changeAfterPlan(session, { cluster, command: 'undo', request, what: 'the rollback', holdsToPlan: true }, flags);
   });
 }

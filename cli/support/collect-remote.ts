@@ -36,7 +36,7 @@ export async function collectRemote(
     }
   };
 
-  options.tell('what the store holds');
+  options.tell("the cluster's records in the store");
   const stored = await take('store/', { kind: 'store' });
   if (stored === undefined) {
     for (const name of ['state.json', 'kubernetes/', 'etcd-members.json', 'machines/', 'histories/']) {
@@ -56,7 +56,7 @@ export async function collectRemote(
       : []),
     ...machines.map((machine) => [`machines/${machine}/`, { kind: 'machine', machine }] as const),
   ];
-  options.tell(`its state and ${machines.length} Machines`);
+  options.tell(`the state of the cluster and of its ${machines.length} Machines`);
   const queue = [...parts];
   const work = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) await take(...next);

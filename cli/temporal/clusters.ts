@@ -47,7 +47,7 @@ function unreadable(name: string, error: unknown): ClusterUnreadableError {
     what: `the workflow of cluster "${name}" cannot be read: ${messageOf(error)}`,
     where: `workflow ${clusterWorkflowId(name)}`,
     unchanged: 'nothing was changed; other clusters are not affected',
-    next: ["slipway status   (names the worker's log)", ...waysOut(name)],
+    next: ["slipway status   (with -o yaml, shows the path of the worker's log)", ...waysOut(name)],
     cause: error,
   });
 }
@@ -163,7 +163,7 @@ export async function findOwnerCluster(session: TemporalSession, owner: Owner, c
   throw new UsageError({
     what: `clusters ${found.join(', ')} each have a ${describeOwner(owner)}`,
     unchanged: 'nothing was changed',
-    next: ['say which with --cluster NAME'],
+    next: ['choose one with --cluster NAME'],
   });
 }
 

@@ -16,7 +16,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
     // If the user configured the Temporal server, the worker may run on another host, where `slipway up` must then be run.
     next:
       attempt.session.target.origin === 'environment'
-        ? ['start the worker on its host: slipway up there', 'slipway status']
+        ? ["on the worker's host, run: slipway up", 'slipway status']
         : ['slipway up', 'slipway status'],
     cause,
   });
@@ -29,7 +29,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
 export function tooSlow(attempt: Attempt, cause: unknown): NoWorkerError {
   return notYet(attempt, {
     what: 'the worker did not answer in time',
-    next: ["slipway status   (names the worker's log)", 'slipway down, then slipway up'],
+    next: ["slipway status   (with -o yaml, shows the path of the worker's log)", 'slipway down, then slipway up'],
     cause,
   });
 }

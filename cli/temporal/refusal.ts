@@ -11,7 +11,7 @@ export async function explainRefusal(error: unknown): Promise<CliError | undefin
   if (keyError !== undefined) {
     return new SetupError({
       what: keyError.message,
-      next: ['set the payload key, then check whether the request was carried out'],
+      next: ['put the key into the file of SLIPWAY_PAYLOAD_KEYS_FILE, then check whether the request was carried out'],
       cause: error,
     });
   }
@@ -34,7 +34,7 @@ export async function explainRefusal(error: unknown): Promise<CliError | undefin
     unchanged: 'clusters keep running, and so does work that was accepted before',
     next: [
       'check that the token of SLIPWAY_TEMPORAL_TOKEN_FILE or TEMPORAL_API_KEY has not expired',
-      'check its role in this namespace: read to look, write to change anything',
+      "check the token's role in this namespace: reading needs the role read, and changes need the role write",
     ],
     cause: error,
   });

@@ -107,7 +107,7 @@ export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): 
 const decidedBy = {
   environment: ' (from TEMPORAL_ADDRESS or the profile)',
   local: ' (started by slipway up)',
-  worker: ' (what slipway up started the worker for)',
+  worker: ' (the server that the local worker uses)',
 } as const satisfies Record<TemporalTarget['origin'], string>;
 
 /**

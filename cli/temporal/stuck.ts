@@ -28,5 +28,5 @@ export function stuckCluster(cluster: string, cause: unknown): ClusterUnreadable
 
 export const waysOut = (cluster: string): readonly string[] => [
   "if you changed the worker's version: start the previous version again",
-  `else: slipway adopt cluster/${cluster}   (replaces that workflow with a new one from the store; touches no machine)`,
+  `otherwise: slipway adopt cluster/${cluster}   (replaces that workflow with a new one from the store; touches no machine)`,
 ];

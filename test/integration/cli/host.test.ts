@@ -151,7 +151,7 @@ describe('slipway host import', () => {
     ];
     const text = `address,port,name,key file,host key,serial\n${rows.join('\n')}\n`;
     const first = await importing(text, '--user', 'admin', '--pool', 'racks');
-    expect(first.stderr).toContain('not used: serial');
+    expect(first.stderr).toMatch(/ignored in .*hosts\.csv: serial/);
     expect(first.stderr).toContain(`✓ host one (127.0.0.1:${one.port}) is added\n`);
     expect(first.stderr).toContain('is added; 1 warning: slipway host describe two\n');
     expect(first.stderr).toMatch(/✗ .*hosts\.csv:4: 127\.0\.0\.1:\d+ is not known yet, and shows the host key SHA256:/);
@@ -210,11 +210,15 @@ describe('slipway host check', () => {
     const [one, two] = await Promise.all([lendHost(), lendHost()]);
     await add(one, 'one', '--trust-on-first-use');
     await add(two, 'two', '--trust-on-first-use');
-    expect(await slipway('check', '--all')).toEqual({ code: 0, stdout: '✓ one: nothing found\n✓ two: nothing found\n', stderr: '' });
+    expect(await slipway('check', '--all')).toEqual({
+      code: 0,
+      stdout: '✓ one: no problems found\n✓ two: no problems found\n',
+      stderr: '',
+    });
     await two.become({ 'disk-kib': '1024', 'swap-kib': '1048576' });
     const failed = await slipway('check', 'two', 'host/one');
     expect(failed.stdout).toContain('✗ two: 1 failure, 1 warning\n  ✗ disk  ');
-    expect(failed.stdout).toContain('✓ one: nothing found\n');
+    expect(failed.stdout).toContain('✓ one: no problems found\n');
     expect(failed.code).toBe(1);
     expect(JSON.parse((await slipway('check', 'two', '-o', 'json')).stdout)).toMatchObject({
       kind: 'HostList',
@@ -230,7 +234,7 @@ describe('slipway host check', () => {
       quarantined: { at: 1, actor: 'slipway', reason: 'it could not be cleaned' },
     }));
     expect(await slipway('check', 'one')).toMatchObject({ code: 1, stderr: expect.stringContaining('slipway host check one --clean') });
-    expect(await slipway('check', 'one', '--clean')).toMatchObject({ code: 0, stdout: '✓ one: nothing found\n' });
+    expect(await slipway('check', 'one', '--clean')).toMatchObject({ code: 0, stdout: '✓ one: no problems found\n' });
     expect(await host.cleaned()).toBe(1);
     await host.become({ 'cluster-file': '/etc/kubernetes/admin.conf' });
     expect(await slipway('check', 'one', '--clean')).toMatchObject({
@@ -243,7 +247,7 @@ describe('slipway host check', () => {
   });
 
   test('requires the names of hosts or --all', async () => {
-    expect(await slipway('check')).toMatchObject({ code: 2, stderr: expect.stringContaining('their names, or --all') });
+    expect(await slipway('check')).toMatchObject({ code: 2, stderr: expect.stringContaining('the names of hosts or --all') });
     expect(await slipway('check', 'one', '--all')).toMatchObject({ code: 2 });
     expect(await slipway('check', 'one')).toMatchObject({ code: 11, stderr: expect.stringContaining('the inventory has no host one') });
   });
@@ -263,7 +267,7 @@ describe('taking a host out of use', () => {
     });
     expect(await slipway('drain', 'one')).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining(`deleting Machine ${machine} moves what runs there`),
+      stderr: expect.stringContaining(`deleting Machine ${machine} evicts its Pods`),
     });
     expect((await inventory.inventory.find('one')).host.cordoned).toBeUndefined();
     expect(await slipway('drain', 'one', '--yes', '--detach', '--reason', 'a new disk')).toMatchObject({ code: 0 });

@@ -125,7 +125,7 @@ describe("ports of Temporal's server", () => {
       const error = await requireFreePorts([use]).catch((reason: unknown) => reason);
       expect(error).toBeInstanceOf(SetupError);
       expect(JSON.stringify(error)).toContain(
-        `port ${port} of 127.0.0.1, wanted for Temporal's server, is in use by ${process.platform === 'linux' ? `process ${process.pid} (` : 'another process'}`,
+        `port ${port} of 127.0.0.1, needed for Temporal's server, is in use by ${process.platform === 'linux' ? `process ${process.pid} (` : 'another process'}`,
       );
       expect(JSON.stringify(error)).toContain('SLIPWAY_TEMPORAL_PORT');
       const free = Number(/slipway up --port (\d+)/.exec(JSON.stringify(error))?.[1]);

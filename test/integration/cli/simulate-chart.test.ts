@@ -34,9 +34,9 @@ async function read(...documents: readonly string[]) {
 test('an autoscaler simulation reads the output of Helm, and names the objects that create no Pods', async () => {
   const { pods, told } = await read(service, deployment);
   expect(pods).toMatchObject([{ name: 'shop', count: 5, podClass: { requests: { cpu: 1000 } } }]);
-  expect(told).toBe('Service/shop is passed over: it makes no Pods\n');
+  expect(told).toBe('Service/shop is skipped: it makes no Pods\n');
 });
 
 test('an autoscaler simulation refuses a file without any object that creates Pods', async () => {
-  await expect(read(service)).rejects.toThrow(/no Pods in/);
+  await expect(read(service)).rejects.toThrow(/nothing in .* creates Pods/);
 });

@@ -17,7 +17,7 @@ test("a tenant that is appended to a cluster's manifest is delivered, its admins
 
 test.for<[string, Partial<TenantFlags>, RegExp]>([
   ['Red', {}, /^NAME/],
-  ['red', { namespace: ['kube-system'] }, /belongs to the cluster/],
+  ['red', { namespace: ['kube-system'] }, /is reserved by Kubernetes/],
   ['red', { memory: 'much' }, /^--memory/],
   ['red', { pods: '1.5' }, /^--pods/],
 ])('refuses tenant %s with %o', ([name, change, message]) => {

@@ -82,7 +82,7 @@ describe("the CLI's messages while Temporal or the worker does not answer", () =
     expect(describeSilence({ who: 'noWorker', forMs: 40_000 })).toContain(
       'no worker has answered for 40s, and none is running; start one with "slipway up"',
     );
-    expect(describeSilence({ who: 'slowWorkers', forMs: 150_000 })).toContain('no worker has answered for 2m30s: they are busy');
+    expect(describeSilence({ who: 'slowWorkers', forMs: 150_000 })).toContain('no worker has answered for 2m30s: the workers are busy');
     expect(describeSilence({ who: 'Temporal', forMs: 5_000 })).toContain('Temporal has not answered for 5s');
   });
 });

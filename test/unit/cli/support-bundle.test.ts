@@ -149,7 +149,7 @@ describe('slipway support-bundle', () => {
     const { code, stderr } = await slipwayIn(home)(['support-bundle', 'cluster', 'demo', '-f', file], {
       env: { TEMPORAL_ADDRESS: '127.0.0.1:1' },
     });
-    expect(stderr).toContain('everything of the cluster: Temporal at 127.0.0.1:1 does not answer');
+    expect(stderr).toContain('all data of the cluster: Temporal at 127.0.0.1:1 does not answer');
     expect(code).toBe(50);
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const files = await unpack(readFileSync(file));
