@@ -134,7 +134,7 @@ test('a failed operation is Blocked until resume continues it, and a cancelled o
   await untilTrue('the next worker', async () => (await machines()).length === 6);
   const { operation } = await getCluster(installation, cluster);
   const cancel = await installation.run(['cancel', operation?.id ?? '']);
-  expect([cancel.code, cancel.stderr]).toEqual([0, expect.stringContaining('what exists stays')]);
+  expect([cancel.code, cancel.stderr]).toEqual([0, expect.stringContaining('Machines that already exist are kept')]);
   expect((await scaling.ended).code).toBe(32);
   const late = await installation.run(['cancel', operation?.id ?? '']);
   expect([late.code, late.stderr]).toEqual([12, expect.stringContaining('has ended')]);

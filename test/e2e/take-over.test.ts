@@ -107,8 +107,8 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
   });
 
   test.each([
-    ['version', { version: '0.0.1' }, 'in the place of one of version 0.0.1'],
-    ['generation, as in a checkout that was updated', { generation: 5 }, 'in the place of an older one'],
+    ['version', { version: '0.0.1' }, 'it replaces a worker of version 0.0.1'],
+    ['generation, as in a checkout that was updated', { generation: 5 }, 'it replaces a worker that ran older code'],
   ])('`slipway up` replaces a worker of another %s, and changes nothing else', async (_what, other, message) => {
     const path = join(installation.home.run, 'worker.json');
     const record: unknown = JSON.parse(readFileSync(path, 'utf8'));

@@ -24,7 +24,7 @@ test('a minor upgrade replaces all Machines while a client writes, and no acknow
   cluster = installation.clusterName('up');
   await installation.succeed(['create', 'cluster', cluster, '--kubernetes-version', from, '--worker-machine-count', '1']);
   const withoutFlags = await installation.run(['create', 'cluster', cluster]);
-  expect([withoutFlags.code, withoutFlags.stderr]).toEqual([2, expect.stringContaining('is there already and may lose Machines')]);
+  expect([withoutFlags.code, withoutFlags.stderr]).toEqual([2, expect.stringContaining('already exists and may lose Machines')]);
   const kubectl = await kubectlFor(installation, cluster);
   expect(await versions(kubectl)).toEqual([from, from]);
   const old = (await getMachines(installation, cluster)).map(({ name }) => name);

@@ -69,7 +69,7 @@ test('adopt brings the cluster back under management, and touches no machine', a
   const installation = installed();
   const { sound, before } = created();
   const adopt = await installation.run(['adopt', `cluster/${cluster}`]);
-  expect([adopt.code, adopt.stderr]).toEqual([0, expect.stringContaining('under management again: 2 Machines, none touched')]);
+  expect([adopt.code, adopt.stderr]).toEqual([0, expect.stringContaining('under management again; its 2 Machines were not touched')]);
   const back = await until('the end of the adoption', async () => {
     const found = await getCluster(installation, cluster);
     return found.operation?.phase === 'Running' ? undefined : found;

@@ -138,7 +138,7 @@ test('MachineDeployments grow for Pods without a Node, and shrink when their Nod
   );
   note(`a group that fails was passed over, two others have grown, and all Pods run, in ${((Date.now() - asked) / 1000).toFixed(0)} s`);
   const status = await ask('status');
-  expect(status).toMatch(/-broken +0 +1 +0 +0 +failed \d+\w+ ago, tried again/);
+  expect(status).toMatch(/-broken +0 +1 +0 +0 +failed \d+\w+ ago, next attempt/);
   expect(status).toMatch(/huge-\S+: no group can take it\n(.*\n)*.*too little cpu/);
   const [decision] = JSON.parse(await ask('history', '-o', 'json')).items;
   expect(await ask('simulate', '--replay', decision.id, '--set', 'expander=least-nodes')).toMatch(/-broken +1 +1 +least-nodes 1/);

@@ -163,7 +163,7 @@ test('cancelling a create stops its steps but lets kubeadm run on, and another a
   await untilKubeadmRuns(machine);
   note('kubeadm init is under way: cancel');
   const cancel = await installation.run(['cancel', `${cluster}-create-1`]);
-  expect([cancel.code, cancel.stderr]).toEqual([0, expect.stringContaining('what exists stays')]);
+  expect([cancel.code, cancel.stderr]).toEqual([0, expect.stringContaining('Machines that already exist are kept')]);
   expect((await apply.ended).code).toBe(32);
   expect((await getOperation(installation, `${cluster}-create-1`)).phase).toBe('Cancelled');
   expect(await listOpenSteps(cluster)).toEqual([]);

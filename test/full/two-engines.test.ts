@@ -81,8 +81,8 @@ test("two provider hosts can each see and change the other's clusters, and only 
   const [one, two, copy] = [first.clusterName('one'), first.clusterName('two'), first.clusterName('copy')];
   const alone = '--worker-machine-count 0';
   expect(await onA(`create cluster ${one} ${alone} --host c`)).toEqual(saying(12, 'there is no provider host c, only a, b'));
-  expect(await onB(`create cluster ${one} ${alone} --host a`)).toEqual(saying(0, 'goes to provider host a'));
-  expect(await onA(`create cluster ${two} ${alone}`)).toEqual(saying(0, 'goes to provider host b: it has the fewest clusters'));
+  expect(await onB(`create cluster ${one} ${alone} --host a`)).toEqual(saying(0, 'will run on provider host a'));
+  expect(await onA(`create cluster ${two} ${alone}`)).toEqual(saying(0, 'will run on provider host b, which has the fewest clusters'));
   expect(await onA(`create cluster ${two} ${alone} --host a`)).toEqual(saying(12, 'is on provider host b, and cannot move to a'));
   expect([await countContainers(one), await countContainers(two)]).toEqual([
     [2, 0],

@@ -65,7 +65,7 @@ test.each([
   ['autoscaler history in-memory', 'OUTCOME'],
   ['backup list in-memory', 'manual'],
   ['backup describe in-memory BACKUP', 'in-memory'],
-  ['backup schedule in-memory', 'has no schedule'],
+  ['backup schedule in-memory', 'has no backup schedule'],
   ['backup key list', 'never'],
   ['host list', 'host'],
 ])('a user with the read-only role may run: slipway %s', async (command, shown) => {
