@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { CliError, SetupError, messageOf, causesOf } from './errors.ts';
+import { causesOf, CliError, messageOf, SetupError } from './errors.ts';
 import { findFullDisk, findFullDiskOfServer } from './local/full-disk.ts';
 import { localHome } from './local/home.ts';
 import { shellWord } from './render/shell-word.ts';

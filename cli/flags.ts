@@ -1,11 +1,11 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { defined } from '../api/defined.ts';
-import type { OnFailure } from '../domain/state/operation.ts';
 import type { ApplyRequest } from '../domain/commands/apply.ts';
-import { isLiveTerminal } from './terminal.ts';
-import { parseDuration } from './render/age.ts';
+import type { OnFailure } from '../domain/state/operation.ts';
 import { parseNameOf } from './arguments/resources.ts';
 import { UsageError } from './errors.ts';
+import { parseDuration } from './render/age.ts';
+import { isLiveTerminal } from './terminal.ts';
 
 /** The flag --reason, which every command has that changes something or issues a credential. `currentCaller` returns its value. */
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;

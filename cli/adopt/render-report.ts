@@ -1,7 +1,7 @@
 import type { KubeadmReport, ReportedNode } from '../../domain/recovery/adopt-kubeadm/report.ts';
 import { asTyped } from '../render/next.ts';
-import type { Colors } from '../terminal.ts';
 import { renderColumns } from '../render/table.ts';
+import type { Colors } from '../terminal.ts';
 
 /** Certificates that expire within this time are marked. */
 const soonMs = 30 * 24 * 60 * 60 * 1000;

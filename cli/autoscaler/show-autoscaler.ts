@@ -1,18 +1,18 @@
-import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { servingHost } from '../../domain/state/serving-host.ts';
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
+import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
 import { replicasField } from '../../domain/commands/merge-apply.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { autoscaler } from '../../domain/state/operation.ts';
-import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
+import { servingHost } from '../../domain/state/serving-host.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { NotFoundError, UsageError } from '../errors.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
-import { renderAutoscaler, renderNode, renderWaiting, renderLedger, type ToldEntry } from '../render/autoscaler.ts';
+import { renderAutoscaler, renderLedger, renderNode, renderWaiting, type ToldEntry } from '../render/autoscaler.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
+import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
 import { viewAutoscaler } from '../views/autoscaler-view.ts';
-import { NotFoundError, UsageError } from '../errors.ts';
 
 /** The timeout for a question to the autoscaler is long, because the worker may first have to list all objects of a large cluster. */
 const timeoutMs = 90_000;

@@ -1,15 +1,15 @@
 import type { DesiredAutoscaler } from '../../api/autoscaler.ts';
 import { readAutoscalerFields } from '../../api/convert/autoscaler.ts';
 import { defined } from '../../api/defined.ts';
-import { whyNoPods, workloadSchema } from '../../api/schema/workloads.ts';
 import { parseAsKubectl } from '../../api/read/read-resources.ts';
 import { readFiles } from '../../api/read/yaml-documents.ts';
+import { whyNoPods, workloadSchema } from '../../api/schema/workloads.ts';
 import type { ExtraPods } from '../../domain/autoscaler/read/add-pods.ts';
 import { podsOf } from '../../domain/autoscaler/read/read-workloads.ts';
-import { UsageError } from '../errors.ts';
 import { explainProblems, nameFiles, readManifests } from '../change/manifest-input.ts';
-import { writeStory } from '../terminal.ts';
+import { UsageError } from '../errors.ts';
 import type { OutputFlags } from '../output.ts';
+import { writeStory } from '../terminal.ts';
 import { showStatus } from './show-autoscaler.ts';
 
 export type SimulateFlags = OutputFlags & {

@@ -13,12 +13,12 @@ import type { FollowFlags } from '../flags.ts';
 import { formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
+import { untilDetached } from '../signals.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { translateFailure } from '../temporal/failures.ts';
 import { requestMetadata } from '../temporal/run-workflow.ts';
 import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
-import { untilDetached } from '../signals.ts';
 import { fetchKeys } from './request.ts';
 
 const POLL_MS = 300;

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import { seal } from '../../api/secrets/sealed-box.ts';
-import { UsageError, messageOf } from '../errors.ts';
-import type { TemporalSession } from '../temporal/session.ts';
+import { messageOf, UsageError } from '../errors.ts';
 import { fetchSealingKey } from '../local/worker.ts';
+import type { TemporalSession } from '../temporal/session.ts';
 
 const LARGEST_KEY_FILE = 1024 * 1024;
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
+import { isoTime } from '../../domain/status/cluster-view.ts';
 import { currentActor } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
@@ -8,9 +9,9 @@ import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
-import { renderTable } from '../render/table.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
+import { renderColumns } from '../render/table.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
+import { askSealed } from '../temporal/sealed-answers.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { fetchKeys } from './request.ts';
@@ -70,20 +71,20 @@ export async function listKeys(output: OutputFormat): Promise<void> {
   const keys = await withTemporal(fetchKeys);
   if (output === 'json' || output === 'yaml') return writeValue({ kind: 'BackupKeyList', items: keys.map(view) }, output);
   const now = Date.now();
-  const rows = keys.map(({ keyId, createdAt, isCurrent, exported: out }) => [
-    keyId,
-    isCurrent ? 'yes' : '',
-    formatAge(now - createdAt),
-    out === undefined ? 'never' : `${formatAge(now - out.at)} ago by ${out.actor}`,
-  ]);
-  return writeData(renderTable({ header: ['KEY', 'CURRENT', 'AGE', 'EXPORTED'], rows }));
+  const table = renderColumns(keys, {
+    KEY: ({ keyId }) => keyId,
+    CURRENT: ({ isCurrent }) => (isCurrent ? 'yes' : ''),
+    AGE: ({ createdAt }) => formatAge(now - createdAt),
+    EXPORTED: ({ exported: out }) => (out === undefined ? 'never' : `${formatAge(now - out.at)} ago by ${out.actor}`),
+  });
+  writeData(table);
 }
 
 function view({ keyId, createdAt, isCurrent, exported: out }: BackupKeyView): object {
   return {
     keyId,
     isCurrent,
-    createdAt: new Date(createdAt).toISOString(),
-    exported: out === undefined ? null : { at: new Date(out.at).toISOString(), actor: out.actor },
+    createdAt: isoTime(createdAt),
+    exported: out === undefined ? null : { at: isoTime(out.at), actor: out.actor },
   };
 }

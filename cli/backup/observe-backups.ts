@@ -1,6 +1,6 @@
 import { backupCondition } from '../../domain/backup/backup-health.ts';
-import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { CliError, onlyFor } from '../errors.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { askBackups } from './request.ts';

@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import {
   DEFAULT_BACKUP_SCHEDULE,
   describeTime,
@@ -7,21 +6,23 @@ import {
   type BackupRetention,
   type BackupSchedule,
 } from '../../api/backup-schedule.ts';
+import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
+import { isoTime } from '../../domain/status/cluster-view.ts';
 import { currentActor, currentCaller } from '../actor.ts';
 import { readCronFlags } from '../arguments/cron-flags.ts';
+import { sendCommand } from '../change/send-command.ts';
 import { UsageError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
-import { sendCommand } from '../change/send-command.ts';
+import { renderFields } from '../render/table.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
-import { renderFields } from '../render/table.ts';
 import { askBackups } from './request.ts';
 
 export type ScheduleFlags = {
@@ -142,10 +143,5 @@ function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedN
 }
 
 function view({ createdAt, next, ...schedule }: BackupScheduleView): object {
-  return {
-    kind: 'BackupSchedule',
-    ...schedule,
-    createdAt: new Date(createdAt).toISOString(),
-    next: next.map((time) => new Date(time).toISOString()),
-  };
+  return { kind: 'BackupSchedule', ...schedule, createdAt: isoTime(createdAt), next: next.map(isoTime) };
 }

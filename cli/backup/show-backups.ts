@@ -5,9 +5,9 @@ import type { Written } from '../../test/integration/cli/support/host-pool.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
+import { renderColumns, renderFields } from '../render/table.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
-import { renderColumns, renderFields } from '../render/table.ts';
 import { askBackups, requireBackupId } from './request.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {

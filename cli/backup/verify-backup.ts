@@ -1,5 +1,5 @@
-import { isoTime } from '../../domain/status/cluster-view.ts';
 import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
+import { isoTime } from '../../domain/status/cluster-view.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';

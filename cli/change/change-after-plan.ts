@@ -2,17 +2,17 @@ import { defined } from '../../api/defined.ts';
 import type { RefusalType } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
+import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
+import { ConflictError, InvalidManifestError, NotFoundError, NotSupportedError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { renderPlan } from '../render/plan.ts';
-import { type TemporalSession, withTemporal } from '../temporal/session.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { ConflictError, InvalidManifestError, NotFoundError, NotSupportedError } from '../errors.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { currentCaller } from '../actor.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
+import { runWorkflow } from '../temporal/run-workflow.ts';
+import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { carryOut, type SentCommand } from './send-command.ts';
 
 /** Flags of commands that change an existing cluster. */

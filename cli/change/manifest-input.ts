@@ -1,18 +1,18 @@
 import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
 import { LIMITS } from '../../api/limits.ts';
+import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import { parseDocuments } from '../../api/read/parse-manifest.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
 import { readFiles, TOO_LARGE, type ManifestText } from '../../api/read/yaml-documents.ts';
-import { InvalidManifestError, UsageError, messageOf } from '../errors.ts';
+import { InvalidManifestError, messageOf, UsageError } from '../errors.ts';
 import { renderProblems } from '../render/problems.ts';
-import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { counted } from '../render/text.ts';
+import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import http from 'node:http';
 
 /** Paths of manifests: files, folders, URLs, or "-" for standard input. `what`: name of the input in messages. */

@@ -1,8 +1,8 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { sealText } from '../../api/secrets/sealed-text.ts';
 import { mapSecrets } from '../../api/secrets/map-secrets.ts';
-import type { TemporalSession } from '../temporal/session.ts';
+import { sealText } from '../../api/secrets/sealed-text.ts';
 import { fetchSealingKey } from '../local/worker.ts';
+import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Encrypts the secrets of a manifest to the store's public key, so that they do not leave this process as plain text.

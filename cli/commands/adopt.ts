@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import type { AdoptKubeadmFlags } from '../adopt/adopt-kubeadm.ts';
 import { currentCaller } from '../actor.ts';
+import type { AdoptKubeadmFlags } from '../adopt/adopt-kubeadm.ts';
+import { parseNameOf, requireName } from '../arguments/resources.ts';
 import { ClusterUnreadableError, ConflictError } from '../errors.ts';
-import { reasonFlag, collectArgument } from '../flags.ts';
+import { collectArgument, reasonFlag } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import { renderNext } from '../render/next.ts';
-import { parseNameOf, requireName } from '../arguments/resources.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { reasonFlag } from '../flags.ts';
 import type { AnnotationChange } from '../../domain/commands/annotate.ts';
 import { currentCaller } from '../actor.ts';
-import { UsageError } from '../errors.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
+import { UsageError } from '../errors.ts';
+import { reasonFlag } from '../flags.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { addApplyFlags, type ConfirmedApplyFlags } from '../flags.ts';
 import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-input.ts';
+import { addApplyFlags, type ConfirmedApplyFlags } from '../flags.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, because loading it would delay messages about mistakes. */
 export function register(command: Command): void {

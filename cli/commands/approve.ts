@@ -3,8 +3,8 @@ import { APPROVAL_GATES, type ApprovalGate } from '../../api/approval-gates.ts';
 import { currentActor } from '../actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { reasonArgument } from '../flags.ts';
+import { withTemporal } from '../temporal/session.ts';
 
 export function register(command: Command): void {
   command

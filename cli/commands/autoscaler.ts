@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
+import { parseNameOf } from '../arguments/resources.ts';
 import type { SimulateFlags } from '../autoscaler/simulate.ts';
 import { collectArgument } from '../flags.ts';
 import { outputOption, type OutputFlags } from '../output.ts';
-import { parseNameOf } from '../arguments/resources.ts';
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */
 export function register(command: Command): void {

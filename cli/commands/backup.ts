@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import type { VerifyFlags } from '../backup/verify-backup.ts';
-import { reasonFlag, addFollowFlags, durationArgument, type FollowFlags, clusterArgument } from '../flags.ts';
-import { outputOption, type OutputFormat } from '../output.ts';
 import { keepArgument } from '../backup/keep-argument.ts';
+import type { VerifyFlags } from '../backup/verify-backup.ts';
+import { addFollowFlags, clusterArgument, durationArgument, reasonFlag, type FollowFlags } from '../flags.ts';
+import { outputOption, type OutputFormat } from '../output.ts';
 
 const idArgument = ['<id>', 'ID of the backup, as slipway backup list shows it'] as const;
 

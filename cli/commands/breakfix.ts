@@ -1,10 +1,10 @@
 import { Argument, type Command } from 'commander';
 import { breakfixEnds, type BreakfixEnd } from '../../domain/commands/breakfix.ts';
 import { currentActor } from '../actor.ts';
-import { NotFoundError } from '../errors.ts';
-import { addFollowFlags, type FollowFlags, reasonArgument } from '../flags.ts';
 import { requireName } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
+import { NotFoundError } from '../errors.ts';
+import { addFollowFlags, reasonArgument, type FollowFlags } from '../flags.ts';
 import { findClusters } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { createCluster, tellNextCommands } from '../change/apply-cluster.ts';
-import { addApplyFlags, type CreateFlags } from '../flags.ts';
 import { addGenerateFlags, generateFrom, type GenerateFlags } from '../arguments/generate-flags.ts';
+import { createCluster, tellNextCommands } from '../change/apply-cluster.ts';
 import { parseOrExplain } from '../change/manifest-input.ts';
+import { addApplyFlags, type CreateFlags } from '../flags.ts';
 
 export function register(command: Command): void {
   command.description('Creates a cluster from flags, without a manifest.');

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../actor.ts';
+import { parseOneResource } from '../arguments/resources.ts';
+import { replaceMachine } from '../change/change-after-plan.ts';
+import { followAnswer, sendCommand } from '../change/send-command.ts';
 import { askToConfirm } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
-import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
+import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
 import { forgetCluster } from '../kubeconfig/forget-cluster.ts';
-import { replaceMachine } from '../change/change-after-plan.ts';
-import { parseOneResource } from '../arguments/resources.ts';
-import { followAnswer, sendCommand } from '../change/send-command.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { canAsk, writeStory } from '../terminal.ts';

@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
+import { parseOneResource } from '../arguments/resources.ts';
 import { UsageError } from '../errors.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
-import { parseOneResource } from '../arguments/resources.ts';
 
 type DescribeFlags = {
   readonly cluster?: string;

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
+import { parseResources } from '../arguments/resources.ts';
 import { UsageError } from '../errors.ts';
 import { collectArgument, durationArgument } from '../flags.ts';
 import type { KubeconfigFlags } from '../kubeconfig/get-kubeconfig.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
-import { parseResources } from '../arguments/resources.ts';
 
 type GetFlags = KubeconfigFlags & {
   readonly output: OutputFormat;

@@ -1,20 +1,20 @@
 import type { Command } from 'commander';
 import { defined } from '../../api/defined.ts';
-import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { countArgument } from '../flags.ts';
+import { parseNameOf } from '../arguments/resources.ts';
 import { NotFoundError } from '../errors.ts';
+import { countArgument } from '../flags.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import type { ClusterHistory } from '../history/history.ts';
+import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
+import { formatTime } from '../render/age.ts';
 import { renderHistory } from '../render/history.ts';
-import { renderWaits } from '../render/waits.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
-import { parseNameOf } from '../arguments/resources.ts';
+import { renderWaits } from '../render/waits.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { cliVersion } from '../version.ts';
 import { viewHistory } from '../views/history-view.ts';
-import { formatTime } from '../render/age.ts';
 
 type HistoryFlags = {
   readonly uid?: string;

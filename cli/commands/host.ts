@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { reasonFlag, addFollowFlags, collectArgument, type FollowFlags, clusterArgument } from '../flags.ts';
+import { addFollowFlags, clusterArgument, collectArgument, reasonFlag, type FollowFlags } from '../flags.ts';
 import type { AddFlags, ImportFlags } from '../hosts/add-hosts.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
+import { parseNameOf } from '../arguments/resources.ts';
 import { UsageError } from '../errors.ts';
 import { countArgument } from '../flags.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
 import { machineReference } from '../machine/machine-reference.ts';
-import { parseNameOf } from '../arguments/resources.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
+import { askSealed } from '../temporal/sealed-answers.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
 

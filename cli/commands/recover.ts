@@ -2,7 +2,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { UsageError } from '../errors.ts';
-import { reasonFlag, addFollowFlags } from '../flags.ts';
+import { addFollowFlags, reasonFlag } from '../flags.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';
 import { recoverOnto } from '../recover/recover-onto.ts';
 

@@ -2,9 +2,9 @@ import { Option, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
 import { currentCaller } from '../actor.ts';
-import { reasonFlag, addFollowFlags, type FollowFlags } from '../flags.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
+import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
 import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import type { ResumeHow } from '../../domain/commands/resume.ts';
 import { currentCaller } from '../actor.ts';
-import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { ConflictError, UsageError } from '../errors.ts';
-import { findWaits } from '../describe/find-waits.ts';
-import { reasonFlag, addFollowFlags } from '../flags.ts';
 import { parseOneResource } from '../arguments/resources.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { carryOut, sendCommand } from '../change/send-command.ts';
+import { findWaits } from '../describe/find-waits.ts';
+import { ConflictError, UsageError } from '../errors.ts';
+import { addFollowFlags, reasonFlag } from '../flags.ts';
 import { clusterOfOperation } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';

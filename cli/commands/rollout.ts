@@ -1,10 +1,10 @@
 import { InvalidArgumentError, type Command } from 'commander';
+import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
+import type { ChangeFlags } from '../change/change-after-plan.ts';
+import { addChangeFlags, countArgument, durationArgument, ownerClusterFlag, reasonFlag } from '../flags.ts';
+import { outputOption } from '../output.ts';
 import type { HistoryFlags } from '../rollout/show-history.ts';
 import type { StatusFlags } from '../rollout/show-status.ts';
-import type { ChangeFlags } from '../change/change-after-plan.ts';
-import { reasonFlag, countArgument, durationArgument, ownerClusterFlag, addChangeFlags } from '../flags.ts';
-import { outputOption } from '../output.ts';
-import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
 
 const targetHelp = `${ownerHelp}; or cluster/NAME for all of a cluster`;
 

@@ -5,8 +5,8 @@ import { observeStatus, type ComponentStatus, type LocalStatus } from '../local/
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
-import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 import { renderColumns } from '../render/table.ts';
+import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 
 export function register(command: Command): void {
   command

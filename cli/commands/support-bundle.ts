@@ -1,16 +1,14 @@
 import type { Command } from 'commander';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { parseNameOf } from '../arguments/resources.ts';
 import { CliError, NotFoundError, PartialError } from '../errors.ts';
 import { countArgument } from '../flags.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { parseNameOf } from '../arguments/resources.ts';
 import { askPart } from '../support/ask-part.ts';
-import { Bundle } from '../support/bundle.ts';
+import { Bundle, packArchive, renderManifest } from '../support/bundle.ts';
 import { collectLocal } from '../support/collect-local.ts';
 import { collectRemote, type RemoteFacts } from '../support/collect-remote.ts';
 import { collectDescriptions } from '../support/describe-text.ts';
-import { renderManifest } from '../support/manifest.ts';
-import { packArchive } from '../support/write-archive.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 import { cliVersion } from '../version.ts';

@@ -12,8 +12,8 @@ import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../loc
 import { ensureTemporalServer } from '../local/temporal-server.ts';
 import { ensureWorker, type RunningWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
-import { openSession } from '../temporal/session.ts';
-import { isConfigured, resolveTarget } from '../temporal/target.ts';
+import { withTemporal } from '../temporal/session.ts';
+import { isConfigured } from '../temporal/target.ts';
 import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { cliVersion } from '../version.ts';
 
@@ -50,8 +50,7 @@ export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
   return withHomeLock(home, async () => {
     const server = isConfigured() ? undefined : await ensureTemporalServer({ home, port, uiPort });
     if (server !== undefined) tell("Temporal's server", server);
-    const session = await openSession(resolveTarget());
-    try {
+    return withTemporal(async (session) => {
       await prepareNamespace(session, { retain: server !== undefined });
       const worker = await ensureWorker(home, session);
       tell('worker', worker);
@@ -65,9 +64,7 @@ export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
         writeStory(`  provider host ${installation.host}, one of ${installation.hosts.map(({ name }) => name).join(', ')}`);
       }
       return { installation, webUi: server?.record.webUi };
-    } finally {
-      await session.connection.close();
-    }
+    });
   });
 }
 

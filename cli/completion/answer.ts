@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { buildProgram } from '../program.ts';
-import { type Candidate, type Completion, planCompletion } from './plan-completion.ts';
+import { planCompletion, type Candidate, type Completion } from './plan-completion.ts';
 
 /** Milliseconds to wait for object names during shell completion, because the shell does not react until the answer arrives. */
 const NAMES_TIMEOUT_MS = 800;

@@ -1,4 +1,4 @@
-import { waitToCut, mayLeaveOutBlocked } from '../../domain/commands/resume.ts';
+import { mayLeaveOutBlocked, waitToCut } from '../../domain/commands/resume.ts';
 import { operationServedBy } from '../../domain/state/operations-of.ts';
 import { draining, type SkippedPhase, type Step } from '../../domain/state/step.ts';
 import { ConflictError } from '../errors.ts';

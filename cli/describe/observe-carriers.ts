@@ -1,6 +1,6 @@
-import { condition, type Condition } from '../../domain/state/conditions.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { condition, type Condition } from '../../domain/state/conditions.ts';
 import { CliError } from '../errors.ts';
 import { askInventory } from '../hosts/ask-inventory.ts';
 import { shellWord } from '../render/shell-word.ts';
@@ -22,16 +22,9 @@ export async function observeCarriers(
   if (carriers === undefined && machines.every(({ ssh }) => ssh === undefined)) return [];
   try {
     const entries = await askInventory(session, 'listHosts', {});
-    return [
-      ...describeDown(
-        ofBalancer,
-        entries.filter(({ host }) => carriers?.includes(host.name) === true),
-      ),
-      ...describeDown(
-        ofMachines,
-        entries.filter(({ claim }) => claim?.machine !== undefined && claim.cluster.uid === identity.uid),
-      ),
-    ];
+    const balancers = entries.filter(({ host }) => carriers?.includes(host.name) === true);
+    const claimed = entries.filter(({ claim }) => claim?.machine !== undefined && claim.cluster.uid === identity.uid);
+    return [...describeDown(ofBalancer, balancers), ...describeDown(ofMachines, claimed)];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     const type = carriers === undefined ? ofMachines : ofBalancer;

@@ -1,7 +1,7 @@
-import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { unknownObservation, type ClusterObservation } from '../../domain/state/observation.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import { CliError, onlyFor } from '../errors.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';

@@ -1,8 +1,13 @@
+import { waitToCut } from '../../domain/commands/resume.ts';
+import { currentOperation } from '../../domain/state/cluster-state.ts';
+import { draining, type Step } from '../../domain/state/step.ts';
 import { nextForLost, type NextCommand } from '../../domain/status/lost-next.ts';
 import type { Waiting } from '../../domain/status/waiting.ts';
 import { findWaits } from '../../domain/status/waits.ts';
+import { nextForRemoval } from '../../domain/status/ways-out.ts';
+import { describeWaits } from '../follow/activity-text.ts';
 import type { Progress } from '../follow/progress.ts';
-import { removalWaits } from './removal-waits.ts';
+import { stepVerb } from '../render/step-label.ts';
 
 /** Returns the commands to suggest for problems of a cluster that need the user, such as an unreachable provider host or a stuck drain. */
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
@@ -28,4 +33,56 @@ export function hostWaits({ awayHost: host }: Progress): readonly Waiting[] {
       next: [`slipway up   (on provider host ${host})`],
     },
   ];
+}
+
+/** Milliseconds after which the CLI reports that a drain waits for Pods. Pods have 30 s to stop unless they ask for more. */
+const PODS_END_MS = 30_000;
+/** Milliseconds after which the CLI reports that a drain waits for a PodDisruptionBudget. Such waits usually end sooner. */
+const BUDGET_MS = 10_000;
+
+/**
+ * Returns the removals, upgrades and patches of Machines whose drain waits for Pods that cannot be evicted, or for volumes that stay
+ * attached. The user can decide to stop waiting.
+ */
+function removalWaits(progress: Progress): readonly Waiting[] {
+  const { state } = progress;
+  const phase = currentOperation(state, progress.operation)?.phase;
+  if (state.phase === 'Deleting' || (phase !== 'Running' && phase !== 'Blocked')) return [];
+  // While etcd has no quorum, drains wait for the API server, so suggesting to skip their wait for Pods would not help.
+  if (state.health?.quorumLost !== undefined) return [];
+  return state.steps.flatMap((step): readonly Waiting[] => {
+    const wait = draining.includes(step.kind) && step.state === 'Running' ? lastingWait(step, progress) : undefined;
+    if (wait === undefined || step.machine === undefined) return [];
+    const { phase: waitsIn, reason, since } = wait;
+    const { limitMs = 0, person = false } = step.longWait?.phase === waitsIn ? step.longWait : {};
+    return [
+      {
+        kind: 'Draining',
+        subject: step.machine,
+        what: `the ${step.kind === 'RemoveMachine' ? 'removal' : stepVerb(step)} of Machine ${step.machine}`,
+        why: [reason],
+        since,
+        ...(limitMs > 0 ? { until: since + limitMs } : {}),
+        ...(person ? { person } : {}),
+        next: [nextForRemoval(state.identity.name, step.machine, waitsIn)],
+      },
+    ];
+  });
+}
+
+/**
+ * Returns the Pod or volume for which a Machine's drain has waited unusually long; undefined if there is no wait that the user
+ * can skip.
+ */
+function lastingWait(
+  { id: step, longWait }: Step,
+  { steps, at }: Progress,
+): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
+  const { phases } = steps[step] ?? { phases: [] };
+  // Takes what the drain waits for from its activity's heartbeat. If a new activity has sent none yet, takes it from the cluster's state.
+  const [reason = longWait?.left[0]] = describeWaits(steps[step]);
+  const phase = waitToCut({ phases });
+  const since = phases.findLast(({ name }) => name === phase)?.startedAt;
+  if (reason === undefined || phase === undefined || since === undefined) return undefined;
+  return at - since >= (reason.includes('PodDisruptionBudget') ? BUDGET_MS : PODS_END_MS) ? { phase, reason, since } : undefined;
 }

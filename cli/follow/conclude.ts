@@ -1,12 +1,12 @@
-import type { Operation } from '../../domain/state/operation.ts';
 import { sortRemovals } from '../../domain/progress/take-back.ts';
+import type { Operation } from '../../domain/state/operation.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
 import { nextForWaiting } from '../describe/waiting-next.ts';
 import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../errors.ts';
 import { formatDuration } from '../render/age.ts';
 import { renderTimings } from '../render/timings.ts';
 import { writeStory, writeSuccess } from '../terminal.ts';
-import type { Followed, Closed } from './follow-operation.ts';
+import type { Closed, Followed } from './follow-operation.ts';
 import type { Progress } from './progress.ts';
 
 type Subject = { readonly cluster: string; readonly operationId: string };

@@ -1,9 +1,9 @@
 import type { Operation } from '../../domain/state/operation.ts';
 import type { ClusterWorkflowResult } from '../../workflows/contracts/contracts.ts';
 import { NotFoundError, onlyFor } from '../errors.ts';
+import { poll, type Polling } from './poll.ts';
 import type { Progress } from './progress.ts';
 import type { ProgressView } from './views.ts';
-import { type Polling, poll } from './poll.ts';
 
 const POLL_MS = 500;
 /**

@@ -3,13 +3,13 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
 import type { ClusterObservation } from '../../domain/state/observation.ts';
-import type { PhaseRecord, Step } from '../../domain/state/step.ts';
-import { clusterWorkflowId, stepQuery } from '../../workflows/contracts/messages.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
+import type { PhaseRecord, Step } from '../../domain/state/step.ts';
 import { hostTaskQueue } from '../../workflows/contracts/contracts.ts';
+import { clusterWorkflowId, stepQuery } from '../../workflows/contracts/messages.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
-import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 import { hasWorker } from '../temporal/run-workflow.ts';
+import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 
 const STEP_CALL_MS = 3_000;
 /**

@@ -1,11 +1,11 @@
+import { isMajorityLost } from '../../domain/status/lost-next.ts';
 import type { ClusterWorkflowResult } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { isMajorityLost } from '../../domain/status/lost-next.ts';
 import { observeBackups } from '../backup/observe-backups.ts';
+import { untilDetached } from '../signals.ts';
 import { translateFailure } from '../temporal/failures.ts';
 import { hasWorker } from '../temporal/run-workflow.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
-import { untilDetached } from '../signals.ts';
 import { concludeFollowed } from './conclude.ts';
 import { followOperation, type Closed } from './follow-operation.ts';
 import { fetchProgress, focusProgress, type Progress } from './progress.ts';

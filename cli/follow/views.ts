@@ -1,4 +1,5 @@
 import { createLogUpdate } from 'log-update';
+import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { renderNext } from '../render/next.ts';
 import { paintLines } from '../render/text.ts';
 import { colorsFor, currentVerbosity, isLiveTerminal, writeStory } from '../terminal.ts';
@@ -6,7 +7,6 @@ import { describeChanges } from './operation-lines.ts';
 import { renderOperationTree } from './operation-tree.ts';
 import type { Progress } from './progress.ts';
 import { describeSilence, SilenceLines, type Silence } from './silence.ts';
-import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { WaitLines } from './wait-lines.ts';
 
 /** Shows the progress of an operation. */

@@ -1,8 +1,8 @@
 import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
+import { pluralOf, type ResourceKind } from '../arguments/resources.ts';
 import { NotFoundError, onlyFor } from '../errors.ts';
-import { type ResourceKind, pluralOf } from '../arguments/resources.ts';
 import { clusterOfOperation, fetchCluster, listClusters } from '../temporal/clusters.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 

@@ -1,16 +1,16 @@
+import { pluralOf } from '../arguments/resources.ts';
+import { NotFoundError } from '../errors.ts';
+import { writeValue, type OutputFormat } from '../output.ts';
 import {
+  renderBreakfix,
   renderClusters,
   renderMachines,
   renderOperations,
-  type ListingOptions,
-  renderBreakfix,
   renderRemediations,
+  type ListingOptions,
 } from '../render/listings.ts';
-import { writeValue, type OutputFormat } from '../output.ts';
-import { NotFoundError } from '../errors.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
-import { pluralOf } from '../arguments/resources.ts';
 import { findPresentViews, nameOfView, type View, type ViewQuestion } from './find-views.ts';
 
 export type ViewFormat = { readonly output: OutputFormat; readonly headers: boolean };

@@ -1,11 +1,11 @@
 import { NotFoundError, onlyFor } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
+import { poll, type Polling } from '../follow/poll.ts';
 import { SilenceLines } from '../follow/silence.ts';
+import { withSignalHandler } from '../signals.ts';
 import { hasWorker } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { withSignalHandler } from '../signals.ts';
-import { type Polling, poll } from '../follow/poll.ts';
 import { findViews, type View, type ViewQuestion } from './find-views.ts';
 import type { ViewFormat } from './list-views.ts';
 import { createWatchScreen, type WatchScreen } from './watch-screens.ts';

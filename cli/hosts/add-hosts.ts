@@ -1,14 +1,14 @@
 import type { ListedHost, WrittenHost } from '../../domain/hosts/import/listed-host.ts';
 import { readHost } from '../../domain/hosts/import/read-host.ts';
-import { ConflictError, HostUnfitError, UsageError, PartialError } from '../errors.ts';
+import { nameFiles, readManifests } from '../change/manifest-input.ts';
+import { ConflictError, HostUnfitError, PartialError, UsageError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { nameFiles, readManifests } from '../change/manifest-input.ts';
 import { askInventory } from './ask-inventory.ts';
 import { readPrivateKey } from './private-key.ts';
-import { sealForInventory, tellAdded, sendHosts, savePools } from './send-hosts.ts';
 import { readHosts, type HostDefaults } from './read-hosts.ts';
+import { savePools, sealForInventory, sendHosts, tellAdded } from './send-hosts.ts';
 
 export type AddFlags = {
   readonly user: string;

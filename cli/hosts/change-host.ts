@@ -1,11 +1,11 @@
 import { currentActor } from '../actor.ts';
+import { parseHost, requireName } from '../arguments/resources.ts';
+import { replaceMachine } from '../change/change-after-plan.ts';
+import { ConflictError, NotFoundError } from '../errors.ts';
+import type { FollowFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { parseHost, requireName } from '../arguments/resources.ts';
-import { NotFoundError, ConflictError } from '../errors.ts';
-import type { FollowFlags } from '../flags.ts';
-import { replaceMachine } from '../change/change-after-plan.ts';
 import { askInventory } from './ask-inventory.ts';
 
 type Reason = { readonly reason?: string };

@@ -8,10 +8,10 @@ import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.t
 import { sendCommand } from '../change/send-command.ts';
 import { UsageError } from '../errors.ts';
 import { renderNext } from '../render/next.ts';
+import { renderFields } from '../render/table.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
-import { renderFields } from '../render/table.ts';
 
 export type PatchFlags = ChangeFlags & { readonly machine?: readonly string[] };
 

@@ -3,8 +3,8 @@ import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import { checkPrivateKey, normalizePrivateKey } from '../../api/validation/ssh-private-keys.ts';
-import { shellWord } from '../render/shell-word.ts';
 import { messageOf } from '../errors.ts';
+import { shellWord } from '../render/shell-word.ts';
 
 export type PrivateKey =
   | { readonly key: string; /** Warning about file permissions, as ssh prints it. */ readonly warning?: string }

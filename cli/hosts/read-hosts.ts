@@ -5,10 +5,10 @@ import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
 import type { DescribedHost } from '../../domain/hosts/match-host.ts';
-import { InvalidManifestError } from '../errors.ts';
 import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
-import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
+import { InvalidManifestError } from '../errors.ts';
 import { counted } from '../render/text.ts';
+import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
 
 /** A host with the content of its private key file. `place`: where the host is described, for messages. */
@@ -93,19 +93,15 @@ async function readList({ text, source }: ManifestText, { user, keyFile, pool }:
 export type PlacedProblem = Omit<ListProblem, 'line'> & { readonly place: string };
 
 function explainList(source: string, problems: readonly ListProblem[]): InvalidManifestError {
-  return explainPlaced(
-    source,
-    problems.map(({ line, ...problem }) => ({ ...problem, place: `${source}:${line}` })),
-  );
+  const placed = problems.map(({ line, ...problem }) => ({ ...problem, place: `${source}:${line}` }));
+  return explainPlaced(source, placed);
 }
 
 export function writePlaced(problems: readonly PlacedProblem[]): void {
   const colors = colorsFor(process.stderr);
-  writeProblem(
-    problems
-      .map(({ place, message, expected }) => `  ${colors.cyan(place)}  ${message}\n    ${colors.dim('expected:')} ${expected}\n`)
-      .join(''),
-  );
+  for (const { place, message, expected } of problems) {
+    writeProblem(`  ${colors.cyan(place)}  ${message}\n    ${colors.dim('expected:')} ${expected}`);
+  }
 }
 
 /** Prints all problems of a host list, and returns an error with their number. */

@@ -1,14 +1,14 @@
-import type { HostRefusal } from '../../domain/hosts/match-host.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { sealText } from '../../api/secrets/sealed-text.ts';
-import type { Host } from '../../domain/hosts/host.ts';
 import { isQuarantined } from '../../domain/hosts/host-state.ts';
-import type { TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
+import type { Host } from '../../domain/hosts/host.ts';
+import type { HostRefusal } from '../../domain/hosts/match-host.ts';
 import { fetchSealingKey } from '../local/worker.ts';
-import { renderFindings, describeHostAddress } from '../render/hosts.ts';
+import { describeHostAddress, renderFindings } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
 import { counted } from '../render/text.ts';
+import type { TemporalSession } from '../temporal/session.ts';
+import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
 import { askInventory } from './ask-inventory.ts';
 import type { HostWithKey } from './read-hosts.ts';
 

@@ -1,3 +1,4 @@
+import { parseHost } from '../arguments/resources.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { renderHost, renderHosts, renderPoolMachines } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
@@ -5,7 +6,6 @@ import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
 import { viewPool } from '../views/pool-view.ts';
-import { parseHost } from '../arguments/resources.ts';
 import { askInventory } from './ask-inventory.ts';
 
 export async function listHosts(output: OutputFormat): Promise<void> {

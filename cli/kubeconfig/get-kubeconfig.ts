@@ -3,17 +3,17 @@ import { TENANT_NAME_LENGTH, tenantGroup } from '../../api/tenant.ts';
 import { checkName } from '../../api/validation/names.ts';
 import { findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import { currentActor } from '../actor.ts';
 import { ConflictError, UsageError } from '../errors.ts';
+import { fetchCluster } from '../temporal/clusters.ts';
+import { askSealed } from '../temporal/sealed-answers.ts';
+import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { writeData, writeStory } from '../terminal.ts';
 import { kubeconfigFiles } from './files.ts';
 import { mergeKubeconfig } from './merge.ts';
 import { writePrivateFile } from './private-file.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { writeData, writeStory } from '../terminal.ts';
 
 export type KubeconfigFlags = {
   readonly filename?: string;

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseStoreAddress, StoreAddressError, type StoreAddress } from '../../api/store-address.ts';
 import { readVariable } from '../../node-image/environment.mjs';
 import { slipwayHome } from '../../node-image/tool-paths.mjs';
-import { SetupError, UsageError, messageOf } from '../errors.ts';
+import { messageOf, SetupError, UsageError } from '../errors.ts';
 
 /** Folders in which the local Temporal server and worker keep records, logs and data. */
 export type LocalHome = {

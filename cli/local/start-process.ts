@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, renameSync, statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SetupError, errnoOf, messageOf } from '../errors.ts';
+import { errnoOf, messageOf, SetupError } from '../errors.ts';
 import { processIdentity } from './process-identity.ts';
 
 /**

@@ -1,14 +1,14 @@
 import { defined } from '../../api/defined.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
-import { NoWorkerError, messageOf } from '../errors.ts';
-import { openSession, type TemporalSession, withDeadline } from '../temporal/session.ts';
-import { resolveTarget } from '../temporal/target.ts';
+import { messageOf, NoWorkerError } from '../errors.ts';
 import { counted } from '../render/text.ts';
+import { openSession, withDeadline, type TemporalSession } from '../temporal/session.ts';
+import { resolveTarget } from '../temporal/target.ts';
 import { findFullDisk } from './full-disk.ts';
-import { otherEngineHere } from './other-engine.ts';
 import { shownStore, type LocalHome } from './home.ts';
+import { otherEngineHere } from './other-engine.ts';
+import { isRunning, readRecord, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
 import { hasStuckDatabase } from './stuck-database.ts';
-import { readRecord, isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
 import { describeInstallation } from './worker.ts';
 
 /** Timeout for a worker's status report. It exceeds the time for which that worker waits for a worker on another provider host. */

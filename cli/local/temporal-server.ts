@@ -7,10 +7,10 @@ import { writeWarning } from '../terminal.ts';
 import type { LocalHome } from './home.ts';
 import { rememberPorts, requireFreePorts } from './ports.ts';
 import { runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
-import { hasStuckDatabase } from './stuck-database.ts';
-import { SERVER_GRACE_MS, stopRecorded } from './stop-process.ts';
 import { lastLogLines } from './read-files.ts';
 import { startProcess, untilReady } from './start-process.ts';
+import { SERVER_GRACE_MS, stopRecorded } from './stop-process.ts';
+import { hasStuckDatabase } from './stuck-database.ts';
 
 /** Search attributes that are registered when the server starts. `slipway get clusters` and columns of the Web UI use them. */
 export const searchAttributes = {

@@ -1,11 +1,11 @@
-import { join, dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { defined } from '../../api/defined.ts';
 import { readVariable, variables } from '../../node-image/environment.mjs';
+import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
 import { takeOverWorkflowId, workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
-import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
-import { defined } from '../../api/defined.ts';
 import { ConflictError, SetupError } from '../errors.ts';
 import { exemptServer } from '../temporal/proxies.ts';
 import { hasWorker, runWorkflow } from '../temporal/run-workflow.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { MachineAccess } from '../../workflows/contracts/request-contracts.ts';
-import { GeneralError, SetupError, messageOf } from '../errors.ts';
+import { GeneralError, messageOf, SetupError } from '../errors.ts';
 import { shellWord } from '../render/shell-word.ts';
 import { withSignalHandler } from '../signals.ts';
 

@@ -1,22 +1,22 @@
+import { recover } from '../../domain/commands/recover.ts';
+import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
+import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
-import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
-import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
-import { recover } from '../../domain/commands/recover.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor, currentCaller } from '../actor.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
+import { sendCommand } from '../change/send-command.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError, DeletedClusterError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
 import { formatAge } from '../render/age.ts';
-import { sendCommand } from '../change/send-command.ts';
+import { findCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
-import { findCluster } from '../temporal/clusters.ts';
 
 export type RecoverFlags = FollowFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
 

@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { decideRecoverOnto } from '../../domain/recovery/decide-recover-onto.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor, currentCaller } from '../actor.ts';
@@ -11,7 +11,7 @@ import { ConflictError, UsageError } from '../errors.ts';
 import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { CHECK_TIMEOUT_MS, tellOfBackup, type RecoverFlags, followRecovery, type Wanted } from './recover-cluster.ts';
+import { CHECK_TIMEOUT_MS, followRecovery, tellOfBackup, type RecoverFlags, type Wanted } from './recover-cluster.ts';
 
 export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true };
 type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;

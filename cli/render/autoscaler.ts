@@ -3,7 +3,7 @@ import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.t
 import type { AutoscalerView, NodeStatus, WaitingPods } from '../../domain/autoscaler/explain/view.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { formatAge } from './age.ts';
-import { renderTable, renderColumns } from './table.ts';
+import { renderColumns, renderTable } from './table.ts';
 import { firstLine } from './text.ts';
 
 export function renderAutoscaler(view: AutoscalerView): string {

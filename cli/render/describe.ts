@@ -1,5 +1,5 @@
-import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
+import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import { formatAge } from './age.ts';
 import { asTyped } from './next.ts';

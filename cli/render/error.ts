@@ -1,4 +1,4 @@
-import { CliError, messageOf, causesOf } from '../errors.ts';
+import { causesOf, CliError, messageOf } from '../errors.ts';
 import type { Colors } from '../terminal.ts';
 import { asTyped } from './next.ts';
 import { indent } from './text.ts';

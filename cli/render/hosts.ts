@@ -1,14 +1,14 @@
 import type { PackageRepository } from '../../api/host-pool.ts';
-import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
-import { stateOfHost } from '../../domain/hosts/host-state.ts';
-import { describeAddress } from '../../domain/network/reach.ts';
 import type { HostFinding } from '../../domain/hosts/host-finding.ts';
+import { stateOfHost } from '../../domain/hosts/host-state.ts';
+import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
+import { describeAddress } from '../../domain/network/reach.ts';
 import type { Colors } from '../terminal.ts';
 import type { PoolView } from '../views/pool-view.ts';
 import { formatAge } from './age.ts';
 import type { ListingOptions } from './listings.ts';
 import { printableLine } from './printable.ts';
-import { renderTable, renderColumns, renderFields } from './table.ts';
+import { renderColumns, renderFields, renderTable } from './table.ts';
 
 export function renderHosts(entries: readonly HostEntry[], { wide, now }: ListingOptions): string {
   return renderColumns(entries, {

@@ -2,8 +2,8 @@ import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
 import type { ClusterView, MachineView, OperationView, ReplicaView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { formatAge, formatDuration } from './age.ts';
-import { firstLine } from './text.ts';
 import { renderColumns } from './table.ts';
+import { firstLine } from './text.ts';
 
 export type ListingOptions = { readonly wide: boolean; readonly now: number };
 

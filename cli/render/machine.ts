@@ -1,10 +1,10 @@
 import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
-import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import { kindOf } from '../../domain/state/owner.ts';
+import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import { formatAge } from './age.ts';
 import { printableLine } from './printable.ts';
-import { indent } from './text.ts';
 import { renderColumns, renderFields } from './table.ts';
+import { indent } from './text.ts';
 
 /** Returns one Machine in the layout of `kubectl describe`, without a final line break. */
 export function renderMachine(shown: {
@@ -15,8 +15,8 @@ export function renderMachine(shown: {
 }): string {
   const { cluster, described, work, now } = shown;
   const { machine, conditions } = described;
-  const annotations = Object.entries(machine.annotations ?? {}).map(([key, value]) => printableLine(`${key}=${value}`, 400));
   const { deletion } = machine;
+  const annotations = Object.entries(machine.annotations ?? {}).map(([key, value]) => printableLine(`${key}=${value}`, 400));
   const fields = renderFields({
     Name: machine.name,
     Cluster: cluster,

@@ -5,7 +5,7 @@ import type { StepKind } from '../../domain/state/step.ts';
 import type { Colors } from '../terminal.ts';
 import { countEqualRows, type CountedRow } from './equal-rows.ts';
 import { asTyped } from './next.ts';
-import { paintLines, segment, type Line, type Style, counted } from './text.ts';
+import { counted, paintLines, segment, type Line, type Style } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { OwnerRollout } from '../../domain/rollout/rollout-status.ts';
-import type { ShownRollout } from '../views/rollout-view.ts';
 import type { Colors } from '../terminal.ts';
+import type { ShownRollout } from '../views/rollout-view.ts';
 import { printableLine } from './printable.ts';
 import { renderColumns } from './table.ts';
 

@@ -1,4 +1,4 @@
-import type { Step, StepKind, PhaseRecord } from '../../domain/state/step.ts';
+import type { PhaseRecord, Step, StepKind } from '../../domain/state/step.ts';
 
 /** What each kind of step is called while it runs, and in a history, where its subject has a column of its own. */
 const names: Readonly<Record<StepKind, { readonly progress: string; readonly history: string }>> = {

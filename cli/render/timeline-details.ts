@@ -2,8 +2,8 @@ import type { HistoryItem } from '../history/history.ts';
 import type { TimelineOperation } from '../history/timeline.ts';
 import { formatDuration } from './age.ts';
 import { html, type Html } from './html.ts';
-import { firstLine } from './text.ts';
 import { historyVerb } from './step-label.ts';
+import { firstLine } from './text.ts';
 
 export const outcomeMarks: Readonly<Record<HistoryItem['outcome'], string>> = {
   accepted: '·',

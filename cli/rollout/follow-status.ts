@@ -1,12 +1,12 @@
-import { unfinishedOperations } from '../../domain/state/operations-of.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Observed, ObservedNode } from '../../domain/state/observation.ts';
+import { unfinishedOperations } from '../../domain/state/operations-of.ts';
 import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
 import { OperationBlockedError, OperationCancelledError } from '../errors.ts';
+import { poll, type Polling } from '../follow/poll.ts';
 import type { Silence } from '../follow/silence.ts';
 import { selectShown, type ShownRollout } from '../views/rollout-view.ts';
-import { type Polling, poll } from '../follow/poll.ts';
 
 const POLL_MS = 1_000;
 /** Milliseconds after which Nodes are observed again, because they can change without a change of the cluster's state. */

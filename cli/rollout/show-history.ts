@@ -1,8 +1,8 @@
-import { describeOwner } from '../../domain/state/owner.ts';
 import type { RevisionSummary } from '../../domain/commands/revision-history.ts';
+import { describeOwner } from '../../domain/state/owner.ts';
+import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { NotFoundError } from '../errors.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
-import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { renderRevision, renderRevisions } from '../render/revisions.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';

@@ -1,12 +1,12 @@
 import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { currentCaller } from '../actor.ts';
-import { ConflictError, NotFoundError } from '../errors.ts';
+import type { RolloutTarget } from '../arguments/owner-argument.ts';
+import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { sendCommand } from '../change/send-command.ts';
-import { findOwnerCluster, fetchCluster } from '../temporal/clusters.ts';
+import { ConflictError, NotFoundError } from '../errors.ts';
+import { fetchCluster, findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { fetchRevisions } from './fetch-revisions.ts';
 import { findTarget } from './find-target.ts';
 

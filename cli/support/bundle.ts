@@ -1,5 +1,9 @@
+import { buffer } from 'node:stream/consumers';
+import { createGzip } from 'node:zlib';
+import { pack } from 'tar-stream';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { MissingFile, SupportFile } from '../../domain/status/support.ts';
+import { renderColumns } from '../render/table.ts';
 
 /** Collects the files of a support bundle. Removes secrets from everything that is added. */
 export class Bundle {
@@ -31,4 +35,42 @@ export class Bundle {
  */
 function isInside(path: string): boolean {
   return /^[\w.-]+(?:\/[\w.-]+)*$/.test(path) && !path.split('/').some((part) => /^\.+$/.test(part));
+}
+
+/** Returns the text of MANIFEST.txt: what the bundle contains, what is missing, and why. */
+export function renderManifest(
+  bundle: Bundle,
+  facts: {
+    readonly cluster: string;
+    readonly uid?: string;
+    readonly writtenAt: Date;
+    readonly version: string;
+    readonly notes: readonly string[];
+  },
+): string {
+  const { cluster, uid, writtenAt, version, notes } = facts;
+  const files = bundle.files();
+  const missing = bundle.missing();
+  const absent = renderColumns(missing, { FILE: ({ path }) => path, WHY: ({ reason }) => reason.replaceAll(/\s+/g, ' ') });
+  const lines = [
+    `Support bundle of cluster ${cluster}${uid === undefined ? '' : ` (UID ${uid})`}`,
+    `Written ${writtenAt.toISOString()} by slipway ${version}, Node ${process.version} on ${process.platform} ${process.arch}`,
+    ...notes,
+    '',
+    'Keys, tokens, passwords and the manifest\'s secrets were replaced with "[removed: …]" in every file.',
+    'Names, addresses and program output are unchanged: read the bundle before you share it.',
+    '',
+    `Contents: ${files.length} files`,
+    renderColumns(files, { BYTES: ({ content }) => Buffer.byteLength(content), FILE: ({ path }) => path }),
+    missing.length === 0 ? 'Nothing is missing.\n' : `Missing or incomplete: ${missing.length}\n${absent}`,
+  ];
+  return lines.join('\n');
+}
+
+/** Packs files into a tar archive compressed with gzip, inside one folder. After unpacking, only their owner can read them. */
+export async function packArchive(folder: string, files: readonly SupportFile[], at: Date): Promise<Buffer> {
+  const archive = pack();
+  for (const { path, content } of files) archive.entry({ name: `${folder}/${path}`, mode: 0o600, mtime: at }, content);
+  archive.finalize();
+  return buffer(archive.pipe(createGzip()));
 }

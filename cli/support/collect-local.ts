@@ -1,9 +1,9 @@
+import { messageOf } from '../errors.ts';
 import { localHome } from '../local/home.ts';
 import { readRecord } from '../local/process-record.ts';
+import { readTail } from '../local/read-files.ts';
 import { observeStatus } from '../local/status.ts';
 import { cliVersion } from '../version.ts';
-import { messageOf } from '../errors.ts';
-import { readTail } from '../local/read-files.ts';
 import type { Bundle } from './bundle.ts';
 
 const tailBytes = 400_000;

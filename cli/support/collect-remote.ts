@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts';
-import { NotFoundError, messageOf } from '../errors.ts';
+import { messageOf, NotFoundError } from '../errors.ts';
 import type { Bundle } from './bundle.ts';
 
 /** Requests one part of a support bundle from a worker. */

@@ -1,5 +1,7 @@
 import pc from 'picocolors';
 import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
+import { fetchObservation } from '../describe/observe-cluster.ts';
+import { messageOf } from '../errors.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderHistory } from '../render/history.ts';
@@ -8,8 +10,6 @@ import { renderTimelinePage } from '../render/timeline-page.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { cliVersion } from '../version.ts';
-import { messageOf } from '../errors.ts';
-import { fetchObservation } from '../describe/observe-cluster.ts';
 import type { Bundle } from './bundle.ts';
 
 const plain = pc.createColors(false);

@@ -1,19 +1,19 @@
 import { WorkflowNotFoundError } from '@temporalio/client';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import {
   CliError,
   ClusterUnreadableError,
+  messageOf,
   NotFoundError,
   NoWorkerError,
+  onlyFor,
   UsageError,
   type ErrorFacts,
-  messageOf,
-  onlyFor,
 } from '../errors.ts';
 import { writeWarning } from '../terminal.ts';
 import { translateFailure } from './failures.ts';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
-import { whyUpdateFailed, translateFailure } from './failures.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { translateFailure, whyUpdateFailed } from './failures.ts';
 import type { Attempt } from './no-answer.ts';
 import { hasWorker as anyWorker } from './run-workflow.ts';
 import { withDeadline, type TemporalSession } from './session.ts';

@@ -2,19 +2,19 @@ import { ApplicationFailure, TimeoutFailure, WorkflowNotFoundError } from '@temp
 import {
   BackupDestinationError,
   BackupUnusableError,
+  causesOf,
   CliError,
   ConflictError,
   DeletedClusterError,
   GeneralError,
+  messageOf,
   NotAllowedError,
   NotFoundError,
-  NoWorkerError,
   NotSupportedError,
+  NoWorkerError,
   SetupError,
   VersionNotAvailableError,
   type ErrorFacts,
-  messageOf,
-  causesOf,
 } from '../errors.ts';
 import { noWorker, tooMany, tooSlow, type Attempt } from './no-answer.ts';
 import { grpcCode } from './refusal.ts';

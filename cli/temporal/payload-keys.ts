@@ -1,6 +1,6 @@
 import { parsePayloadKeys, type PayloadKeys } from '../../api/encrypted-payloads.ts';
 import { readVariableFile } from '../../node-image/temporal-config.mjs';
-import { SetupError, messageOf } from '../errors.ts';
+import { messageOf, SetupError } from '../errors.ts';
 
 /**
  * Returns the keys that encrypt Temporal's payloads; undefined if SLIPWAY_PAYLOAD_KEYS_FILE is not set.

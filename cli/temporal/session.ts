@@ -30,8 +30,7 @@ export type TemporalSession = {
  * @throws TemporalUnreachableError that names the address
  */
 export async function withTemporal<T>(work: (session: TemporalSession) => Promise<T>): Promise<T> {
-  const target = resolveTarget();
-  const session = await openSession(target);
+  const session = await openSession(resolveTarget());
   try {
     return await work(session);
   } finally {

@@ -1,6 +1,6 @@
 import type { ClientConnectConfig } from '@temporalio/envconfig';
 import { loadTemporalConfig } from '../../node-image/temporal-config.mjs';
-import { SetupError, TemporalUnreachableError, messageOf } from '../errors.ts';
+import { messageOf, SetupError, TemporalUnreachableError } from '../errors.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 

@@ -1,5 +1,5 @@
 import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
-import { isoTime } from './description-view.ts';
+import { isoTime, isoTimeOrNull } from '../../domain/status/cluster-view.ts';
 
 /** Returns the autoscaler's status for JSON and YAML output: times in ISO 8601, missing values as null. */
 export function viewAutoscaler(
@@ -25,7 +25,7 @@ export function viewAutoscaler(
       group: group ?? null,
       reason,
       lookedAt: isoTime(lookedAt ?? at),
-      unneededSince: isoTime(unneededSince),
+      unneededSince: isoTimeOrNull(unneededSince),
     })),
     changes,
     options,

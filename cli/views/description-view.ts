@@ -1,10 +1,10 @@
-import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
-import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import type { ToldNotice } from '../../domain/state/notice.ts';
+import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
+import { isoTimeOrNull, viewCluster, viewMachine } from '../../domain/status/cluster-view.ts';
+import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import type { Waiting } from '../../domain/status/waiting.ts';
-import { viewCluster, viewMachine } from '../../domain/status/cluster-view.ts';
 
 /** Returns the value for `describe cluster -o json`: the cluster as `get` prints it, with the conditions of every object. */
 export function viewDescription(
@@ -46,20 +46,16 @@ export function viewWaiting({ kind, subject, what, why, waitsFor, person, since,
     why,
     waitsFor: waitsFor ?? null,
     person: person ?? false,
-    since: isoTime(since),
-    until: isoTime(until),
+    since: isoTimeOrNull(since),
+    until: isoTimeOrNull(until),
     next,
   };
 }
 
 function viewNotice({ kind, subject, since, reasons, next = [], delivery, problem }: ToldNotice): object {
-  return { kind, subject, since: isoTime(since), reasons, next, delivery, problem: problem ?? null };
+  return { kind, subject, since: isoTimeOrNull(since), reasons, next, delivery, problem: problem ?? null };
 }
 
 function viewCondition({ type, status, reason, message, since }: Condition): object {
-  return { type, status, reason, message, since: isoTime(since) };
-}
-
-export function isoTime(milliseconds: number | undefined): string | null {
-  return milliseconds === undefined ? null : new Date(milliseconds).toISOString();
+  return { type, status, reason, message, since: isoTimeOrNull(since) };
 }

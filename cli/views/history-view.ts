@@ -1,5 +1,6 @@
+import { isoTimeOrNull } from '../../domain/status/cluster-view.ts';
 import type { ClusterHistory, HistoryItem } from '../history/history.ts';
-import { viewWaiting, isoTime } from './description-view.ts';
+import { viewWaiting } from './description-view.ts';
 
 /**
  * Returns the value for `history -o json`. Users rely on the keys, so they must not change. Times are in ISO 8601;
@@ -13,8 +14,8 @@ export function viewHistory(history: ClusterHistory): object {
     uid,
     clusters: clusters.map(({ uid: each, createdAt, deletedAt }) => ({
       uid: each,
-      createdAt: isoTime(createdAt),
-      deletedAt: isoTime(deletedAt),
+      createdAt: isoTimeOrNull(createdAt),
+      deletedAt: isoTimeOrNull(deletedAt),
     })),
     earlierEntries: earlier,
     items: items.map(viewItem),
@@ -33,16 +34,16 @@ function viewItem(item: HistoryItem): object {
     actor: actor ?? null,
     reason,
     changes: changes ?? [],
-    startedAt: isoTime(startedAt),
-    endedAt: isoTime(endedAt),
+    startedAt: isoTimeOrNull(startedAt),
+    endedAt: isoTimeOrNull(endedAt),
     durationSeconds: seconds(startedAt, endedAt),
     attempts: attempts ?? null,
     outcome,
     evidence: evidence ?? null,
     phases: phases.map((phase) => ({
       name: phase.name,
-      startedAt: isoTime(phase.startedAt),
-      endedAt: isoTime(phase.endedAt),
+      startedAt: isoTimeOrNull(phase.startedAt),
+      endedAt: isoTimeOrNull(phase.endedAt),
       durationSeconds: seconds(phase.startedAt, phase.endedAt),
       failed: phase.failed === true,
     })),

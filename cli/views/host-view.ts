@@ -1,6 +1,6 @@
-import { isoTime } from '../../domain/status/cluster-view.ts';
-import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
 import { stateOfHost } from '../../domain/hosts/host-state.ts';
+import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
+import { isoTime } from '../../domain/status/cluster-view.ts';
 
 /** Returns a host for JSON and YAML output: times in ISO 8601, missing values as null. */
 export function viewHost(entry: HostEntry) {

@@ -1,7 +1,7 @@
+import { rolloutStatus, type OwnerRollout } from '../../domain/rollout/rollout-status.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Observed, ObservedNode } from '../../domain/state/observation.ts';
 import { kindOf, type Owner } from '../../domain/state/owner.ts';
-import { rolloutStatus, type OwnerRollout } from '../../domain/rollout/rollout-status.ts';
 
 /** Rollout status of a control plane, a MachineDeployment or a whole cluster. */
 export type ShownRollout = {
