@@ -2,6 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../../../api/defined.ts';
+import { cleanMark } from '../../../../domain/hosts/clean-script.ts';
 import { fakePrograms } from '../../../fake-programs.ts';
 import { serverOfTest } from '../../ssh/connect.ts';
 import type { InProcessServer, KeyPair } from '../../ssh/in-process-server.ts';
