@@ -18,11 +18,6 @@ const pollMs = 1000;
 
 /** Changes etcd's member list. Only the cluster workflow calls these activities, one at a time. */
 export function createEtcdActivities({ members }: Services) {
-  /** Runs `ask` through a serving control plane other than the task's Machine. */
-  const askOthers = <T>(task: MemberTask, ask: (via: SshTarget, signal: AbortSignal) => Promise<T>): Promise<T> => {
-    const signal = cancellationSignal();
-    return askServing({ ...task, except: task.machine.name, signal }, (via) => ask(via, signal));
-  };
   const observe = (task: MemberTask) => askOthers(task, (via, signal) => members.observe(via, signal));
 
   return {
@@ -104,4 +99,10 @@ export function createEtcdActivities({ members }: Services) {
       });
     },
   };
+}
+
+/** Runs `ask` through a serving control plane other than the task's Machine. */
+function askOthers<T>(task: MemberTask, ask: (via: SshTarget, signal: AbortSignal) => Promise<T>): Promise<T> {
+  const signal = cancellationSignal();
+  return askServing({ ...task, except: task.machine.name, signal }, (via) => ask(via, signal));
 }

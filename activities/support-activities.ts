@@ -60,9 +60,9 @@ export function createSupportActivities(deps: {
       if (record === undefined) throw new ClusterNotFoundError(`the store has no record of cluster ${name}`);
       const found = createFindings(createCleaner(await listKnownSecrets(deps.secrets, record.identity.uid)));
       let next: number | undefined;
-      if (part.kind === 'histories')
+      if (part.kind === 'histories') {
         next = await collectHistories({ ...part, cluster: record.identity.name, histories: deps.histories, found });
-      else await collect(record, part, found);
+      } else await collect(record, part, found);
       const answer: SupportAnswer = {
         uid: record.identity.uid,
         ...defined({ deletedAt: record.deletedAt }),

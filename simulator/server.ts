@@ -31,8 +31,9 @@ export function createSimulatorServer(deps: {
   return server;
 
   async function answer(request: IncomingMessage, signal: AbortSignal): Promise<{ readonly status: number; readonly body: unknown }> {
-    if (!isAuthorized(request.headers.authorization, token))
+    if (!isAuthorized(request.headers.authorization, token)) {
       return failure(401, 'UnauthorizedError', 'the bearer token is missing or wrong');
+    }
     const operation = (request.url ?? '').replace(/^\/v1\//, '');
     if (request.method !== 'POST' || !isOperation(operation)) return failure(404, 'UnknownOperationError', `no operation ${operation}`);
     try {

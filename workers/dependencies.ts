@@ -1,4 +1,3 @@
-import { log } from '@temporalio/activity';
 import type { Client } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
 import { createAdoptActivities } from '../activities/adopt-activities.ts';

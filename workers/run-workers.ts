@@ -16,8 +16,9 @@ export async function runWorkers(workers: readonly Runnable[], { lookMs, stopMs 
   // After Temporal has refused a worker's polls for a minute, its state is FAILED, but run() never settles.
   const timer = setInterval(() => {
     const queue = workers.find((worker) => worker.getState() === 'FAILED')?.options.taskQueue;
-    if (queue !== undefined)
+    if (queue !== undefined) {
       reject(new Error(`the worker no longer polls the task queue ${queue}; the log's line "Worker failed" says why`));
+    }
   }, lookMs);
   try {
     await Promise.race([Promise.all(runs), failed]);

@@ -55,13 +55,14 @@ async function moveKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: 
 
 type Workload = V1DaemonSet | V1Deployment | V1StatefulSet;
 
+const ofKind = (kind: string, items: readonly Workload[]) => items.map((workload) => ({ kind, workload }));
+
 async function listWorkloads({ apps }: ApiClients, signal: AbortSignal) {
   const api = apps(signal);
   const daemonSets = await listAll((page) => api.listDaemonSetForAllNamespaces(page));
   const deployments = await listAll((page) => api.listDeploymentForAllNamespaces(page));
   const statefulSets = await listAll((page) => api.listStatefulSetForAllNamespaces(page));
-  const of = (kind: string, items: readonly Workload[]) => items.map((workload) => ({ kind, workload }));
-  return [...of('DaemonSet', daemonSets), ...of('Deployment', deployments), ...of('StatefulSet', statefulSets)];
+  return [...ofKind('DaemonSet', daemonSets), ...ofKind('Deployment', deployments), ...ofKind('StatefulSet', statefulSets)];
 }
 
 async function patch({ objects }: ApiClients, change: PlainObject, signal: AbortSignal): Promise<void> {

@@ -185,6 +185,7 @@ async function* watchNode(
   const query = new URLSearchParams({ watch: 'true', fieldSelector: `metadata.name=${node}`, timeoutSeconds: String(watchSeconds) });
   const url = `${server}/api/v1/nodes?${query.toString()}`;
   const answer = await openAnswer(config, url, { signal, timeout: silenceMs });
-  for await (const { type, object } of readEvents<Event>(url, answer))
+  for await (const { type, object } of readEvents<Event>(url, answer)) {
     if (type === 'ADDED' || type === 'MODIFIED') yield observeNode(object);
+  }
 }

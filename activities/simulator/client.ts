@@ -28,7 +28,7 @@ export function createSimulatorClient(deps: { readonly accessFile: string }) {
   let access: z.output<typeof accessFile> | undefined;
 
   async function send<O extends Operation>(operation: O, request: RequestOf<O>, signal: AbortSignal): Promise<AnswerOf<O>> {
-    const waitMs = 'waitMs' in request ? Number(request.waitMs) : 0;
+    const waitMs = 'waitMs' in request ? request.waitMs : 0;
     const { status, text } = await withinTime(signal, requestMs + waitMs, (limited) => reach(operation, JSON.stringify(request), limited));
     if (status !== 200) throw new SimulatedRefusalError(refusal.parse(JSON.parse(text)).error);
     const { value }: { readonly value: AnswerOf<O> } = JSON.parse(text);

@@ -6,6 +6,7 @@ import { takeFault } from './faults.ts';
 import { findMachine, replaceMachine } from './machines.ts';
 import { addableFrom, memberOf, promotableFrom } from './members.ts';
 import { nameProblem, registerNode } from './nodes.ts';
+import { done } from './outcome.ts';
 import { withWorkloads } from './pods.ts';
 import { addLearner, promoteLearner, startEtcd } from './reconfigure.ts';
 import type { KubeadmPhase, KubeadmRun, KubeadmStage, SimulatedCluster, SimulatedMachine } from './state.ts';
@@ -30,8 +31,9 @@ function isRunning(machine: SimulatedMachine | undefined): machine is Running {
 
 function advance(cluster: SimulatedCluster, machine: Running): SimulatedCluster {
   const { run } = machine;
-  if (run.phaseSince + patience(run.phase) <= cluster.at)
+  if (run.phaseSince + patience(run.phase) <= cluster.at) {
     return fail(cluster, machine, `error execution phase ${run.phase}: timed out waiting for the condition`);
+  }
   if (run.held !== undefined && (run.held.until ?? Infinity) > cluster.at) return cluster;
   return work[run.phase](cluster, machine);
 }
@@ -105,7 +107,7 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
   'etcd-promote': (cluster, machine) => {
     const member = memberOf(cluster, machine);
     if (member === undefined) return fail(cluster, machine, 'error execution phase etcd-join: etcdserver: member not found');
-    const promoted = member.learner ? promoteLearner(cluster, member.id) : { cluster, value: undefined };
+    const promoted = member.learner ? promoteLearner(cluster, member.id) : done(cluster);
     return promoted.refused === undefined ? proceed(promoted.cluster, machine) : cluster;
   },
   'control-plane': (cluster, machine) => {

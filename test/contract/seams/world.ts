@@ -142,7 +142,7 @@ export async function createContractWorld(backend: Backend) {
       };
     },
     /** Creates the Machine, and waits until SSH reaches it. */
-    async provision(machine: Machine): Promise<void> {
+    provision: async (machine: Machine): Promise<void> => {
       const [sshAuthorizedKey, { privateKey: sshHostKey }] = await Promise.all([
         secrets.ensureSshKey(cluster),
         secrets.ensureHostKey(cluster.uid, machine.uid),
@@ -153,39 +153,39 @@ export async function createContractWorld(backend: Backend) {
       await outside.waitForSsh(target(machine), { signal, timeoutMs: 600_000, onProgress: quiet });
     },
     /** Writes the bootstrap data, and expects these stages to succeed. */
-    async join(machine: Machine, role: BootstrapRole, stages: readonly KubeadmStage[], generation = 1001): Promise<void> {
+    join: async (machine: Machine, role: BootstrapRole, stages: readonly KubeadmStage[], generation = 1001): Promise<void> => {
       await writeData(machine, role);
       for (const stage of stages) expect(await run(machine, stage, generation)).toMatchObject({ exitCode: 0 });
     },
     /** Makes these Machines the load balancer's backends. */
-    async serve(...machines: readonly Machine[]): Promise<void> {
+    serve: async (...machines: readonly Machine[]): Promise<void> => {
       const backends = machines.map((machine) => ({ name: machine.name, address: machine.address, port: apiServerPort }));
       await outside.endpoint.setBackends(scope, backends, signal);
     },
-    async untilApiAnswers(): Promise<void> {
+    untilApiAnswers: async (): Promise<void> => {
       while (!(await outside.workload.isReady(access, signal))) await delay(100, undefined, { signal });
     },
     untilReady: (machine: Machine) => outside.workload.waitForNodeReady(access, machine.name, { signal, onProgress: quiet }),
     /** Installs the network add-on, without which no Node is Ready. */
-    async installNetwork(): Promise<void> {
+    installNetwork: async (): Promise<void> => {
       const apiServer = { address: allocation.loadBalancerAddress, port: apiServerPort };
       await outside.workload.apply(access, flannelObjects({ podCIDR, image: flannelImage, apiServer }), signal);
     },
-    async uploadConfig(machine: Machine, upload: { version: string; node: string; step: number }): Promise<void> {
+    uploadConfig: async (machine: Machine, upload: { version: string; node: string; step: number }): Promise<void> => {
       await new MockActivityEnvironment().run(() =>
         upgrade.uploadConfig({ ...task(machine), desired, generation: upload.step * 10 + 1, ...upload }),
       );
     },
-    async upgradeAddons(machine: Machine, addons: { version: string; step: number }): Promise<void> {
+    upgradeAddons: async (machine: Machine, addons: { version: string; step: number }): Promise<void> => {
       await new MockActivityEnvironment().run(() =>
         upgrade.upgradeAddons({ ...task(machine), desired, generation: addons.step * 10 + 1, ...addons }),
       );
     },
-    async readNode(node: string): Promise<NodeState> {
+    readNode: async (node: string): Promise<NodeState> => {
       return (await outside.workload.readNodes(access, signal)).find(({ name }) => name === node) ?? expect.unreachable(`no Node ${node}`);
     },
     /** Returns the data from which an installation that has lost its store can find the cluster. */
-    async whereabouts(): Promise<Whereabouts> {
+    whereabouts: async (): Promise<Whereabouts> => {
       const { infrastructure } = desired.controlPlane;
       const { ca } = await secrets.loadPki(cluster.uid);
       const servers = ['https://127.0.0.1:1', access.server];
@@ -194,7 +194,7 @@ export async function createContractWorld(backend: Backend) {
     /** Switches the Machine off without a shutdown. */
     powerOff: (machine: Machine) => backend.powerOff(cluster, machine),
     markDeleted: () => records.markDeleted(cluster.uid, Date.now()),
-    async remove() {
+    remove: async () => {
       await records.markDeleted(cluster.uid, Date.now());
       await outside.deleteCluster(cluster, AbortSignal.timeout(600_000));
       await outside.close();
