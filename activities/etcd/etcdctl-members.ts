@@ -63,8 +63,9 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       const leader = parseLeader((await readStatus(via, signal)).stdout);
       if (leader === memberId) return;
       const [url] = parseMembers(await run(via, 'member list -w json', signal)).find(({ id }) => id === leader)?.clientUrls ?? [];
-      if (url === undefined)
+      if (url === undefined) {
         throw new EtcdctlError(`etcd on Machine ${via.machine} reports no leader, so the leadership was not transferred`);
+      }
       // Only etcd's leader accepts `move-leader`, so a second --endpoints flag overrides the default one with the leader's URL.
       await run(via, `move-leader ${memberId} --endpoints=${quote(url)}`, signal);
     },

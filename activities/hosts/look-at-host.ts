@@ -75,8 +75,9 @@ function explainAnswer({ user }: HostLogin, { exitCode, stdout, stderr }: Comman
   if (kernel === 'Linux') return fail('ssh', `the check of the host ended early: ${said}`, 'Check it again.');
   if (kernel !== undefined) return fail('system', `it runs ${kernel}, not Linux`, `Use a host with ${supportedSystems}.`);
   const wanted = /Please login as the user "([^"]+)"/.exec(stdout)?.[1];
-  if (wanted !== undefined)
+  if (wanted !== undefined) {
     return fail('ssh', `its image requires logging in as ${wanted}, not as ${user}`, `Add it with --user ${wanted}`);
+  }
   if (user !== 'root' && /\bsudo: (not found|command not found)/.test(stderr)) {
     return fail('sudo', 'it has no sudo', 'Install it there (apt-get install sudo), or log in as root.');
   }

@@ -59,8 +59,9 @@ async function writtenFile(file: BootstrapFile, resolve: (ref: string) => Promis
 
 function bootstrapSpec(desired: DesiredCluster, machine: Machine): BootstrapSpec {
   const owner = findOwner(desired, machine);
-  if (owner === undefined)
+  if (owner === undefined) {
     throw new Error(`Machine ${machine.name} belongs to MachineDeployment ${machine.owner}, which the manifest lacks`);
+  }
   return owner.bootstrap;
 }
 

@@ -95,8 +95,9 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     async hasBegun(target, { stage, generation }, signal) {
       const { exitCode, stdout, stderr } = await read(target, lastStartScript(operations[stage]), signal);
-      if (exitCode !== 0)
+      if (exitCode !== 0) {
         throw new Error(`cannot check whether kubeadm has already started on Machine ${target.machine}: ${stderr.trim()}`);
+      }
       const [started, verdict] = stdout.trim().split(' ');
       return started !== undefined && started !== '' && (verdict !== 'failed' || isSameTry(Number(started), generation));
     },

@@ -40,8 +40,9 @@ export function renderInitConfig(request: KubeadmConfigRequest & { readonly unus
 export function renderJoinConfig(request: KubeadmConfigRequest): string {
   const { desired, machine } = request;
   const owner = findOwner(desired, machine);
-  if (owner === undefined)
+  if (owner === undefined) {
     throw new Error(`Machine ${machine.name} belongs to MachineDeployment ${machine.owner}, which the manifest lacks`);
+  }
   return renderDocuments([
     {
       apiVersion: 'kubeadm.k8s.io/v1beta4',

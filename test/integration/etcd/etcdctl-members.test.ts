@@ -25,13 +25,13 @@ const usual = {
 const alarmed = (endpoint = '') => ({ endpoint, health: false, took: '4ms', error: 'Active Alarm(s): NOSPACE ' });
 
 /** Answers each command of etcdctl as `answers` says, else as usual. */
-function runnerOf(answers: Readonly<Record<string, Partial<CommandResult>>> = {}) {
+function runnerOf(answers: Readonly<Record<string, Partial<CommandResult> & { readonly stdout: string }>> = {}) {
   const scripts: string[] = [];
   const run: CommandRunner['run'] = async (_target, script) => {
     scripts.push(script);
     const answer = Object.entries({ ...usual, ...answers }).find(([part]) => script.includes(part))?.[1];
     if (answer === undefined) throw new Error(`unexpected: ${script}`);
-    return { exitCode: 0, stdout: '', stderr: '', ...answer };
+    return { exitCode: 0, stderr: '', ...answer };
   };
   return { members: createEtcdctlMembers(fakeRunner({ run })), scripts };
 }

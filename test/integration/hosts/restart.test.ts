@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { HostPowerError } from '../../../activities/hosts/errors.ts';
 import { createHostMachines } from '../../../activities/hosts/machines.ts';
 import { restartHost } from '../../../activities/hosts/restart-host.ts';
 import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';

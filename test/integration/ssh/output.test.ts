@@ -96,8 +96,8 @@ describe("the reader of a remote command's framed output", () => {
 
   test.each(['hello\n', 'q 3\nabc', 'o -1\n', 'o 12345678901\n', 'o 1048577\n', 'o three\n', 'a line that never ends at all'])(
     'refuses %j',
-    (text) => {
-      expect(() => createFrameReader()(Buffer.from(FRAMES_BEGIN + text))).toThrow(FrameError);
+    (sent) => {
+      expect(() => createFrameReader()(Buffer.from(FRAMES_BEGIN + sent))).toThrow(FrameError);
     },
   );
 
