@@ -25,7 +25,6 @@ export function findDrift(state: ClusterState, facts: Facts): readonly Drift[] {
   const { joined, away } = controlPlane;
   const isLost = joined.length > 0 && joined.length - away.filter(({ isOff }) => isOff).length < quorumOf(joined.length);
   const recover = `slipway recover cluster/${identity.name}   (from its newest backup; without one, delete the cluster and apply again)`;
-  const replace = ({ name }: Away): string => `slipway delete machine ${name}   (a new Machine replaces it)`;
   return [controlPlane, ...workers]
     .filter((owner) => owner.away.length > 0)
     .map((owner) => ({
@@ -53,4 +52,8 @@ function findAway({ name }: Machine, { infrastructure, nodes }: Facts): readonly
   if (state === 'stopped') return [{ name, how: 'is switched off', isOff: true }];
   if (!nodes.known || nodes.value.some((node) => node.name === name)) return [];
   return [{ name, how: 'runs, and has no Node any more', isOff: false }];
+}
+
+function replace({ name }: Away): string {
+  return `slipway delete machine ${name}   (a new Machine replaces it)`;
 }

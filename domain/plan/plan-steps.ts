@@ -23,7 +23,10 @@ export type ClusterStepPlan = StepPlan & {
   readonly operations: ReadonlyMap<string, StepPlan>;
 };
 
-/** @param awaited owners whose new Machines have no host yet. Their operations start nothing, because the planner counts on those Machines. */
+/**
+ * Plans the next steps of all unfinished operations.
+ * @param awaited owners whose new Machines have no host yet. Their operations start nothing, because the planner counts on those Machines.
+ */
 export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: readonly Wait[] = []): ClusterStepPlan {
   const isHeld = ({ id, phase, verb }: Operation): boolean =>
     phase === 'Running' &&

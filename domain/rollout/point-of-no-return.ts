@@ -15,8 +15,9 @@ import { isOlder } from '../version/oldest-version.ts';
 export function noWayBack(state: ClusterState, wanted: Pick<DesiredCluster, 'controlPlane'>): readonly string[] {
   const [from, to] = [readVersion(state.desired.controlPlane.version), readVersion(wanted.controlPlane.version)];
   const minors = minorsBetween(to, from);
-  if (minors < -1)
+  if (minors < -1) {
     return [`from ${describeMinor(from)} to ${describeMinor(to)} is more than one minor version: the control plane goes up one at a time`];
+  }
   if (minors <= 0 || members(state).some((machine) => isOf(versionAhead(machine), to))) return [];
   return explain(state, from, to);
 }

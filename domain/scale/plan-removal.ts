@@ -31,8 +31,9 @@ export function planRemoval(view: ControlPlaneView, machine: ControlPlaneMachine
   }
   const checks = [...preflight(view, { kind: 'remediate', machine }).checks, ...(own.healthy ? [leaderKnown(etcd.value)] : [])];
   if (isHeldUp(checks)) return wait(checks);
-  if (own.leader === true)
+  if (own.leader === true) {
     return { stage: 'moveLeader', memberId: own.id, reasons: ['its etcd member is the leader: leadership moves to another member first'] };
+  }
   return { stage: 'removeMember', memberId: own.id, reasons: ['the other etcd members keep a healthy majority'] };
 }
 

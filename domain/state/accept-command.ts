@@ -37,7 +37,10 @@ export type OperationStart = Pick<Operation, 'verb' | 'scope' | 'actor' | 'reaso
   readonly now: number;
 };
 
-/** Starts an operation. It supersedes every unfinished operation whose scope lies within its own. Only a delete or a recovery supersedes a patch. */
+/**
+ * Starts an operation. It supersedes every unfinished operation whose scope lies within its own. Only a delete or a recovery supersedes a
+ * patch.
+ */
 export function startOperation(state: ClusterState, start: OperationStart): ClusterState {
   const { verb, scope, actor, reason, onFailure, changes, plan, unpatched, now } = start;
   const count = state.operationCount + 1;

@@ -17,7 +17,7 @@ export function once<K extends object, V>(find: (key: K) => V): (key: K) => V {
 export function remember<Desired extends object, Value>(
   compute: (desired: Desired, version: string) => Value,
 ): (desired: Desired, version: string) => Value {
-  const known = once((_: Desired) => new Map<string, Value>());
+  const known = once<Desired, Map<string, Value>>(() => new Map());
   return (desired, version) => {
     const value = known(desired).get(version) ?? compute(desired, version);
     known(desired).set(version, value);

@@ -25,10 +25,11 @@ const name = 'demo';
 const controlPlane: Owner = { role: 'control-plane', name };
 const pool: Owner = { role: 'worker', name };
 
+const images = (before: DesiredCluster) => withPools(image('b'))(withControlPlane(image('b'))(before));
+
 /** A cluster of one control plane and two workers, all of which have to be replaced. */
 function rolling(): ClusterState {
   const desired = withPools({ name })(withControlPlane({ name })(wanted(1, [{ replicas: 2 }])));
-  const images = (before: DesiredCluster) => withPools(image('b'))(withControlPlane(image('b'))(before));
   return happen(worldOf(desired), want('', images)).state;
 }
 
