@@ -13,11 +13,14 @@ import { describePart } from '../state/scope.ts';
 import { machinesDown } from './machines-down.ts';
 import { servingHost } from '../state/serving-host.ts';
 
+/** The type of what a view function returns. Its phase may be any text, because `get --watch` shows removed objects as "Deleted". */
+export type ViewBy<Viewer extends (...facts: never[]) => object> = Omit<ReturnType<Viewer>, 'phase'> & { readonly phase: string };
+
 /** A cluster as `-o json` and `-o yaml` print it. The keys of all views are a stable interface. Times are ISO 8601. */
-export type ClusterView = ReturnType<typeof viewCluster>;
+export type ClusterView = ViewBy<typeof viewCluster>;
 export type ReplicaView = ReturnType<typeof viewReplicas>;
-export type MachineView = ReturnType<typeof viewMachine>;
-export type OperationView = ReturnType<typeof viewOperation>;
+export type MachineView = ViewBy<typeof viewMachine>;
+export type OperationView = ViewBy<typeof viewOperation>;
 
 export function viewCluster(state: ClusterState) {
   const { desired, identity, allocation, operations } = state;

@@ -1,11 +1,11 @@
 import { explainTicket, type BreakfixTicket } from '../state/breakfix.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import type { Remediation } from '../state/remediation.ts';
-import { isoTime, isoTimeOrNull } from './cluster-view.ts';
+import { isoTime, isoTimeOrNull, type ViewBy } from './cluster-view.ts';
 
 /** A remediation as `-o json` and `-o yaml` print it. Its keys are a stable interface. Times are ISO 8601. */
-export type RemediationView = ReturnType<typeof viewRemediation>;
-export type BreakfixView = ReturnType<typeof viewBreakfix>;
+export type RemediationView = ViewBy<typeof viewRemediation>;
+export type BreakfixView = ViewBy<typeof viewBreakfix>;
 
 export function viewRemediation(cluster: string, remediation: Remediation) {
   const { machine, owner, operation, signal, message, since, tried, waitsFor = [], endedAt, phase } = remediation;

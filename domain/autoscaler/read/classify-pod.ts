@@ -158,7 +158,9 @@ function claimsOf({ metadata, spec }: KubernetesPod): readonly string[] {
 
 function localVolumesOf({ metadata, spec }: KubernetesPod): readonly string[] {
   const safe = (metadata.annotations?.[POD_ANNOTATIONS.localVolumes] ?? '').split(',').map((name) => name.trim());
-  const isLocal = ({ hostPath, emptyDir }: KubernetesVolume) =>
-    hostPath !== undefined || (emptyDir !== undefined && emptyDir.medium !== 'Memory');
   return (spec.volumes ?? []).filter((volume) => isLocal(volume) && !safe.includes(volume.name)).map(({ name }) => name);
+}
+
+function isLocal({ hostPath, emptyDir }: KubernetesVolume): boolean {
+  return hostPath !== undefined || (emptyDir !== undefined && emptyDir.medium !== 'Memory');
 }

@@ -183,8 +183,9 @@ function* otherFolder(field: string, folder: unknown, standard: string): Iterabl
   };
 }
 
+const versionsOf = (nodes: readonly KubeadmNode[]): string[] => [...new Set(nodes.map(({ version }) => version))];
+
 function* versionObstacles({ nodes }: KubeadmCluster, { versions }: Installation): Iterable<Obstacle> {
-  const versionsOf = (some: readonly KubeadmNode[]) => [...new Set(some.map(({ version }) => version))];
   const own = versionsOf(nodes.filter(({ isControlPlane }) => isControlPlane)).sort((a, b) =>
     compareVersions(readVersion(a), readVersion(b)),
   );

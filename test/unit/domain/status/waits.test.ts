@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { remediate } from '../../../../domain/commands/remediate.ts';
 import { recover } from '../../../../domain/commands/recover.ts';
-import { replace } from '../../../../domain/commands/replace.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
-import { scale } from '../../../../domain/commands/scale.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { currentNotices, nextNotice } from '../../../../domain/notices/decide-notices.ts';
 import { planChanged } from '../../../../domain/plan/agreed-plan.ts';

@@ -1,6 +1,6 @@
+import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
 import { renderKubeadmReport } from '../../../../../cli/adopt/render-report.ts';
-import { colorsFor } from '../../../../../cli/terminal.ts';
 import { decideAdoption, nameOf } from '../../../../../domain/recovery/adopt-kubeadm/decide-adoption.ts';
 import type { KubeadmFacts } from '../../../../../domain/recovery/adopt-kubeadm/facts.ts';
 import { reportAdoption } from '../../../../../domain/recovery/adopt-kubeadm/report.ts';
@@ -17,7 +17,7 @@ import {
 } from './sample-cluster.ts';
 
 const golden = (name: string): string => `../../../../golden/cli/${name}`;
-const plain = colorsFor({ isTTY: false }, {});
+const plain = pc.createColors(false);
 const installation = { versions: ['v1.33.13', 'v1.34.4'] };
 const decide = (facts: KubeadmFacts) => decideAdoption(facts, { name: 'lab', ...installation });
 const { configuration } = sampleCluster;
