@@ -1,7 +1,6 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
-import type { Written } from '../../test/integration/cli/support/host-pool.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';

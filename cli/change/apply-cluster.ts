@@ -159,7 +159,7 @@ async function carryOut(
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
   // Prints no "unchanged" message if Machines of the cluster are missing, because the printed plan has just reported that.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
-  else if (!drifted) writeSuccess(`${accepted.message}`);
+  else if (!drifted) writeSuccess(accepted.message);
   await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);
   return accepted;
 }

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { hasChanges, hasDrifted, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { hasChanges, hasDrifted } from '../../domain/plan/cluster-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeValue } from '../output.ts';
 import { renderPlan } from '../render/plan.ts';

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { localHome, prepareHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { SERVER_GRACE_MS, stopRecorded, WORKER_GRACE_MS, type StopOutcome } from '../local/stop-process.ts';
-import { writeStory } from '../terminal.ts';
+import { writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 
 /** Milliseconds that the simulator gets to save its clusters. */
 const SIMULATOR_GRACE_MS = 10_000;

@@ -23,7 +23,7 @@ export function slipwayIn(home: string): (args: readonly string[], facts?: RunFa
     try {
       process.exitCode = undefined;
       await runCommand(args);
-      return { code: Number(process.exitCode ?? 0), stdout: stdout.text(), stderr: stderr.text() };
+      return { code: exitCode(), stdout: stdout.text(), stderr: stderr.text() };
     } finally {
       process.exitCode = before;
       for (const { restore } of [stdout, stderr]) restore();
@@ -32,4 +32,8 @@ export function slipwayIn(home: string): (args: readonly string[], facts?: RunFa
       setVerbosity('normal');
     }
   };
+}
+
+function exitCode(): number {
+  return Number(process.exitCode ?? 0);
 }

@@ -1,19 +1,19 @@
 import type { ClusterHistory, HistoryItem } from '../../../../cli/history/history.ts';
 import { at } from './sample-cluster.ts';
 
-type Phase = readonly [from: number, to: number | undefined, failed?: true];
+type Phase = readonly [name: string, from: number, to: number | undefined, failed?: true];
 
 /** A step that starts with its first phase. Times are in seconds since the start of the sample operation. */
 function step(facts: {
   readonly operation?: string;
   readonly subject: string;
   readonly action: string;
-  readonly phases: Readonly<Record<string, Phase>>;
+  readonly phases: readonly Phase[];
   readonly item?: Partial<HistoryItem>;
 }): HistoryItem {
   const { operation = 'demo-create-1', subject, action, phases, item } = facts;
-  const times = Object.values(phases);
-  const last = times.at(-1)?.[1];
+  const [first] = phases;
+  const last = phases.at(-1)?.[2];
   const isMachine = subject.startsWith('demo-');
   return {
     id: `${operation}/cluster/demo/${isMachine ? 'machine/' : ''}${subject}/${action}/1`,
@@ -23,11 +23,11 @@ function step(facts: {
     action,
     actor: 'ada@laptop',
     reason: 'Machines are provisioned side by side',
-    startedAt: at((times[0]?.[0] ?? 0) - 0.2),
+    startedAt: at((first?.[1] ?? 0) - 0.2),
     ...(last === undefined ? {} : { endedAt: at(last + 0.1) }),
     attempts: 1,
     outcome: last === undefined ? 'running' : 'done',
-    phases: Object.entries(phases).map(([name, [from, to, failed]]) => ({
+    phases: phases.map(([name, from, to, failed]) => ({
       name,
       startedAt: at(from),
       ...(to === undefined ? {} : { endedAt: at(to) }),
@@ -70,55 +70,72 @@ export function sampleHistory(): ClusterHistory {
     step({
       subject: 'infrastructure',
       action: 'EnsureInfrastructure',
-      phases: { 'certificates and keys': [0.3, 1.1], network: [0.3, 1.6], 'load balancer': [1.6, 2.4] },
+      phases: [
+        ['certificates and keys', 0.3, 1.1],
+        ['network', 0.3, 1.6],
+        ['load balancer', 1.6, 2.4],
+      ],
     }),
     step({
       subject: cp,
       action: 'ProvisionMachine',
-      phases: { infrastructure: [2.7, 4.4], 'SSH and containerd': [4.4, 6.9] },
+      phases: [
+        ['infrastructure', 2.7, 4.4],
+        ['SSH and containerd', 4.4, 6.9],
+      ],
     }),
     step({
       subject: worker,
       action: 'ProvisionMachine',
-      phases: { infrastructure: [2.7, 4.2], 'SSH and containerd': [4.2, 6.3] },
+      phases: [
+        ['infrastructure', 2.7, 4.2],
+        ['SSH and containerd', 4.2, 6.3],
+      ],
     }),
     step({
       subject: other,
       action: 'ProvisionMachine',
-      phases: { infrastructure: [2.7, 4.3], 'SSH and containerd': [4.3, 14.2] },
+      phases: [
+        ['infrastructure', 2.7, 4.3],
+        ['SSH and containerd', 4.3, 14.2],
+      ],
       item: { attempts: 3 },
     }),
     step({
       subject: cp,
       action: 'InitControlPlane',
-      phases: {
-        'load balancer backend': [7.2, 7.9],
-        'bootstrap data': [7.9, 8.6],
-        'kubeadm init': [8.6, 19.8],
-        'API server': [19.8, 20.3],
-        'Node ready': [20.5, 25.4],
-      },
+      phases: [
+        ['load balancer backend', 7.2, 7.9],
+        ['bootstrap data', 7.9, 8.6],
+        ['kubeadm init', 8.6, 19.8],
+        ['API server', 19.8, 20.3],
+        ['Node ready', 20.5, 25.4],
+      ],
       item: { reason: 'the first control-plane Machine starts the cluster' },
     }),
-    step({ subject: 'addons', action: 'InstallAddons', phases: { 'network add-on': [20.8, 21.9] } }),
+    step({ subject: 'addons', action: 'InstallAddons', phases: [['network add-on', 20.8, 21.9]] }),
     step({
       subject: other,
       action: 'JoinWorker',
-      phases: { 'bootstrap data': [20.9, 21.6], 'kubeadm join': [21.6, 27.1], 'Node ready': [27.1, 31.9] },
+      phases: [
+        ['bootstrap data', 20.9, 21.6],
+        ['kubeadm join', 21.6, 27.1],
+        ['Node ready', 27.1, 31.9],
+      ],
     }),
     step({
       subject: worker,
       action: 'JoinWorker',
-      phases: {
-        'bootstrap data': [20.9, 21.5],
-        'kubeadm join': [21.5, 32, true],
-        'reset after kubeadm failed': [32, 33.5],
-        'bootstrap data (attempt 2 of 3)': [33.5, 34.1],
-        'kubeadm join (attempt 2 of 3)': [34.1, 44.6, true],
-        'reset after kubeadm failed': [44.6, 46],
-        'bootstrap data (attempt 3 of 3)': [46, 46.6],
-        'kubeadm join (attempt 3 of 3)': [46.6, 57.2, true],
-      },
+      phases: [
+        ['bootstrap data', 20.9, 21.5],
+        ['kubeadm join', 21.5, 32, true],
+        ['reset after kubeadm failed', 32, 33.5],
+        ['bootstrap data (attempt 2 of 3)', 33.5, 34.1],
+        ['kubeadm join (attempt 2 of 3)', 34.1, 44.6, true],
+        ['reset after kubeadm failed', 44.6, 46],
+        ['bootstrap data (attempt 3 of 3)', 46, 46.6],
+        ['kubeadm join (attempt 3 of 3)', 46.6, 57.2, true],
+      ],
       item: { outcome: 'blocked', attempts: 3, evidence, reason: 'the API server answers; workers join side by side' },
     }),
     command(second, 4500, 4516.8, {
@@ -130,7 +147,11 @@ export function sampleHistory(): ClusterHistory {
       operation: second,
       subject: worker,
       action: 'JoinWorker',
-      phases: { 'bootstrap data': [4500.5, 4501.2], 'kubeadm join': [4501.2, 4507], 'Node ready': [4507, 4516.5] },
+      phases: [
+        ['bootstrap data', 4500.5, 4501.2],
+        ['kubeadm join', 4501.2, 4507],
+        ['Node ready', 4507, 4516.5],
+      ],
       item: { actor: 'grace@desk' },
     }),
     {
@@ -147,7 +168,10 @@ export function sampleHistory(): ClusterHistory {
       operation: third,
       subject: 'cluster/demo',
       action: 'DeleteCluster',
-      phases: { tombstone: [95_000.5, 95_000.8], 'machines, network and volumes': [95_000.8, undefined] },
+      phases: [
+        ['tombstone', 95_000.5, 95_000.8],
+        ['machines, network and volumes', 95_000.8, undefined],
+      ],
       item: { actor: 'grace@desk', reason: 'deletion of the cluster was requested' },
     }),
   ];
@@ -178,7 +202,10 @@ export function largeHistory(workers: number): ClusterHistory {
         operation,
         subject,
         action: 'ProvisionMachine',
-        phases: { infrastructure: [3 + delay, 6 + 2 * delay], 'SSH and containerd': [6 + 2 * delay, 14 + 2 * delay] },
+        phases: [
+          ['infrastructure', 3 + delay, 6 + 2 * delay],
+          ['SSH and containerd', 6 + 2 * delay, 14 + 2 * delay],
+        ],
       }),
     );
     const start = index < 3 ? 20 + 26 * index : 42 + (index % 17) * 2.2;
@@ -188,11 +215,11 @@ export function largeHistory(workers: number): ClusterHistory {
         operation,
         subject,
         action,
-        phases: {
-          'bootstrap data': [start, start + 1],
-          [index === 0 ? 'kubeadm init' : 'kubeadm join']: [start + 1, start + 15],
-          'Node ready': [start + 15, start + 22 + delay],
-        },
+        phases: [
+          ['bootstrap data', start, start + 1],
+          [index === 0 ? 'kubeadm init' : 'kubeadm join', start + 1, start + 15],
+          ['Node ready', start + 15, start + 22 + delay],
+        ],
       }),
     );
   }
