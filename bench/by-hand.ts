@@ -39,7 +39,11 @@ export async function prepareByHand(): Promise<ByHand> {
   return {
     async measure({ controlPlanes, workers }) {
       await remove();
-      return (await runCommand(script('create.sh'), [name, String(controlPlanes), String(workers)], env).finally(remove)).seconds;
+      try {
+        return (await runCommand(script('create.sh'), [name, String(controlPlanes), String(workers)], env)).seconds;
+      } finally {
+        await remove();
+      }
     },
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   };

@@ -76,11 +76,11 @@ async function measureJoin(count: number): Promise<HostRound> {
     worker: (await installation.workerCost()).cpuSeconds,
     hosts: (await Promise.all(workers.map((host) => readCpuSeconds(host.name)))).reduce((sum, each) => sum + each, 0),
   });
-  const scale = (replicas: number) => scaleBySlipway(installation, `machinedeployment/${name}-md-0`, replicas);
+  const deployment = `machinedeployment/${name}-md-0`;
   const before = await cost();
-  const seconds = await scale(count);
+  const seconds = await scaleBySlipway(installation, deployment, count);
   const after = await cost();
-  await scale(0);
+  await scaleBySlipway(installation, deployment, 0);
   await Promise.all(workers.map((host) => readInside(host.name, forgetSoftware)));
   return { count, seconds, workerCpu: after.worker - before.worker, hostCpu: after.hosts - before.hosts, load };
 }

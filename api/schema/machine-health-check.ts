@@ -45,8 +45,8 @@ const STARTUP = {
 };
 
 /** Refuses startup timeouts below Cluster API's minimum, because they would replace Machines that are still starting. */
-const checkStartup = (seconds: number): Wrong | undefined =>
-  seconds === 0 || seconds >= SHORTEST_START_S
+const checkStartup = (timeoutSeconds: number): Wrong | undefined =>
+  timeoutSeconds === 0 || timeoutSeconds >= SHORTEST_START_S
     ? undefined
     : { message: `must be at least ${SHORTEST_START_S} seconds`, expected: 'use more, or 0 for no limit' };
 

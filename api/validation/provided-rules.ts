@@ -96,8 +96,9 @@ const checkDelivered = (resources: readonly Resource[]): readonly ManifestProble
     const { document, manifest, kind } = resource;
     if (manifest === undefined) return [];
     const at = (path: Path, wrong: Wrong): ManifestProblem => problemAt(document, path, wrong);
-    if (manifest.kind === 'Secret' && manifest.type !== SET_TYPE)
+    if (manifest.kind === 'Secret' && manifest.type !== SET_TYPE) {
       return [at(['type'], wrongType('Secrets that a ClusterResourceSet delivers', SET_TYPE))];
+    }
     const texts = listTexts(manifest);
     if (texts.length === 0) {
       return [

@@ -191,6 +191,8 @@ describe('approval gates', () => {
 });
 
 const change = (...settings: readonly Setting[]) => compareDesired(clusterOf(), clusterOf(...settings));
+const joiningWith = (value: unknown) => parseGood(writeV1Beta2(ofControlPlane('kubeadmConfigSpec.joinConfiguration', value))).cluster;
+const effectsOfJoin = (value: unknown) => compareDesired(clusterOf(), joiningWith(value)).map(({ effect }) => effect);
 const control = (field: string) => `KubeadmControlPlane/demo-cp.spec.${field}`;
 
 describe('a change of rollout settings', () => {
@@ -209,11 +211,9 @@ describe('a change of rollout settings', () => {
   });
 
   test('the time limits of kubeadm join apply to the next join, other changes of join replace Machines', () => {
-    const join = (value: unknown) => parseGood(writeV1Beta2(ofControlPlane('kubeadmConfigSpec.joinConfiguration', value))).cluster;
-    const effects = (value: unknown) => compareDesired(clusterOf(), join(value)).map(({ effect }) => effect);
-    expect(effects({ timeouts: { controlPlaneComponentHealthCheckSeconds: 100 } })).toEqual(['record']);
-    expect(effects({ timeouts: { discoverySeconds: 100 } })).toEqual(['rollout']);
-    expect(effects({ skipPhases: ['preflight'] })).toEqual(['rollout']);
+    expect(effectsOfJoin({ timeouts: { controlPlaneComponentHealthCheckSeconds: 100 } })).toEqual(['record']);
+    expect(effectsOfJoin({ timeouts: { discoverySeconds: 100 } })).toEqual(['rollout']);
+    expect(effectsOfJoin({ skipPhases: ['preflight'] })).toEqual(['rollout']);
   });
 
   test('a cluster cannot be moved to the simulator', () => {

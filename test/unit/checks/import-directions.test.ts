@@ -52,11 +52,13 @@ const reportSchema = z.object({
 });
 
 const tree = scratchOfFile();
+
+const write = (file: string, content: string): void => {
+  mkdirSync(dirname(join(tree, file)), { recursive: true });
+  writeFileSync(join(tree, file), content);
+};
+
 beforeAll(() => {
-  const write = (file: string, content: string): void => {
-    mkdirSync(dirname(join(tree, file)), { recursive: true });
-    writeFileSync(join(tree, file), content);
-  };
   for (const [file, imported] of wrong) write(file, `import * as it from '${imported}';\nexport const used = it;\n`);
   for (const file of right) write(file, 'export const used = 1;\n');
   for (const [file, imported] of Object.entries(rooms)) {
