@@ -3,6 +3,7 @@ import { approvalGates } from '../../../api/approval-gates.ts';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { decideClusterVersions } from '../../../domain/version/decide-cluster-versions.ts';
 import { knownReleases, newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
+import { machine } from '../domain/support/clusters.ts';
 import { parseGood } from './support/parse-good.ts';
 import { readExample } from './support/edit-manifest.ts';
 
@@ -16,7 +17,7 @@ test('the upgrade example changes only the versions, by one minor version, to kn
     { field: 'KubeadmControlPlane/upgrade-cp.spec.version', ...version },
     { field: 'MachineDeployment/upgrade-md-0.spec.template.spec.version', ...version },
   ]);
-  const machines = [{ role: 'control-plane' as const, owner: 'upgrade-cp', version: cluster.controlPlane.version }];
+  const machines = [machine('cp-1', 'Running', { role: 'control-plane', owner: 'upgrade-cp', version: cluster.controlPlane.version })];
   expect(decideClusterVersions({ desired: upgraded, machines, known: knownReleases })).toMatchObject({
     action: 'upgrade',
     hops: [newestRelease],
