@@ -143,7 +143,7 @@ describe('slipway generate', () => {
     [['demo', '--target-namespace', 'X'], '--target-namespace: '],
     [
       ['demo', '-i', 'ssh', '--control-plane-machine-count', '3'],
-      '--control-plane-endpoint: Required value: is missing: of 3 control planes',
+      '--control-plane-endpoint: Required value: is missing: with 3 control planes',
     ],
     [
       ['demo', '-i', 'ssh', '--control-plane-endpoint', '127.0.0.1'],
