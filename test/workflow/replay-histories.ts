@@ -1,8 +1,10 @@
+import type { History } from '@temporalio/common/proto-utils';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import { Worker } from '@temporalio/worker';
+import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { workflowBundle } from './workflow-bundle.ts';
 
-type Recorded = { readonly workflowId: string; readonly history: unknown };
+type Recorded = { readonly workflowId: string; readonly history: History };
 
 /** Returns the histories of all workflows on the server, or of those whose ID `isMeant` accepts. */
 export async function fetchHistories(
@@ -14,6 +16,25 @@ export async function fetchHistories(
     if (isMeant(workflowId)) histories.push({ workflowId, history: await env.client.workflow.getHandle(workflowId, runId).fetchHistory() });
   }
   return histories;
+}
+
+const knownPaths = new Set<string>();
+
+/**
+ * False for a step or request whose events and activities are those of an earlier one in this process, in the same order.
+ * Most joins and removals are such copies. Always true for a cluster's workflow, which decides by its state.
+ */
+export function isNewPath({ history }: Recorded): boolean {
+  const path = (history.events ?? []).map(
+    (event) =>
+      event.workflowExecutionStartedEventAttributes?.workflowType?.name ??
+      event.activityTaskScheduledEventAttributes?.activityType?.name ??
+      event.workflowExecutionSignaledEventAttributes?.signalName ??
+      event.eventType,
+  );
+  const isKnown = knownPaths.has(path.join());
+  knownPaths.add(path.join());
+  return !isKnown || path[0] === workflowTypes.cluster;
 }
 
 /** Returns a line for each history that the current code cannot replay, and that a new worker therefore could not continue. */

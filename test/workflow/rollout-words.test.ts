@@ -105,7 +105,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
   const first = asking(simulatedDesired(name, 1, 2), 'after-canary');
   const before = await world.create(first);
   const approve = (gate: 'after-canary' | 'control-plane', reason = 'the canary sings') => send(name, 'approve', { gate, reason });
-  await expect(approve('control-plane')).rejects.toMatchObject(refusedAs('Conflict', 'it asks for after-canary'));
+  await expect(approve('control-plane')).rejects.toMatchObject(refusedAs('Conflict', 'names after-canary'));
   await expect(approve('after-canary')).rejects.toMatchObject(refusedAs('Conflict', 'nothing of'));
 
   const { operationId } = await world.apply(withChangedPools(first));

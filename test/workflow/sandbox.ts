@@ -33,6 +33,9 @@ export function peekState(cluster: string): ClusterState | undefined {
 export function economizeSandbox(): void {
   // Disables promise hooks, as workers/no-call-stacks.mjs does in the threads of a real worker.
   Object.assign(v8.promiseHooks, { createHook: () => () => undefined });
+  // Garbage collection otherwise takes a tenth of the time, and discards compiled code that the next test needs again.
+  v8.setFlagsFromString('--heap-growing-percent=150');
+  v8.setFlagsFromString('--no-flush-bytecode');
   runWithoutTimer();
   shareSandbox();
 }

@@ -6,14 +6,15 @@ import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { afterAll, afterEach, beforeAll, expect, inject } from 'vitest';
 import { dynamicConfigArgs, searchAttributes } from '../../cli/local/temporal-server.ts';
 import { toolPath } from '../../node-image/tool-paths.mjs';
-import { fetchHistories, replay } from './replay-histories.ts';
+import { isFull } from '../how-many.ts';
+import { fetchHistories, isNewPath, replay } from './replay-histories.ts';
 import { economizeSandbox } from './sandbox.ts';
 import type { TemporalSession } from '../../cli/temporal/session.ts';
 import type { InputOf, ResultOf, WorkflowType } from '../../cli/temporal/run-workflow.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 
 /**
- * Creates a namespace of Temporal's dev server for one test file, and at the end replays all workflows that ran in it.
+ * Creates a namespace of Temporal's dev server for one test file, and at the end replays the workflows that ran in it.
  * With `isShared`, workflows of one test continue in the next.
  */
 export function useTemporal({ isShared = false }: { readonly isShared?: boolean } = {}) {
@@ -33,7 +34,7 @@ export function useTemporal({ isShared = false }: { readonly isShared?: boolean 
     if (env === undefined) return;
     try {
       await terminateAll(env);
-      expect(await replay(await fetchHistories(env))).toEqual([]);
+      expect(await replay((await fetchHistories(env)).filter((recorded) => isFull || isNewPath(recorded)))).toEqual([]);
     } finally {
       await env.teardown();
     }
@@ -106,7 +107,7 @@ export async function startTemporal({
   // Temporal's server inherits GOGC. Its heap is small, so Go would otherwise collect garbage all the time.
   process.env['GOGC'] = '600';
   // On several threads, the server spends much of its time waking them for each other.
-  process.env['GOMAXPROCS'] ??= '1';
+  process.env['GOMAXPROCS'] = '1';
   return TestWorkflowEnvironment.createLocal({
     plugins: [patience],
     server: {
