@@ -8,7 +8,7 @@ import { isOlder, newestVersion, oldestVersion } from './oldest-version.ts';
 type ClusterVersions = {
   readonly desired: DesiredCluster;
   /** Existing Machines. Empty for a new cluster. */
-  readonly machines: readonly Machine[];
+  readonly machines: readonly Pick<Machine, 'role' | 'owner' | 'version'>[];
   readonly known: KnownVersions;
 };
 
