@@ -106,7 +106,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
   const before = await world.create(first);
   const approve = (gate: 'after-canary' | 'control-plane', reason = 'the canary sings') => send(name, 'approve', { gate, reason });
   await expect(approve('control-plane')).rejects.toMatchObject(refusedAs('Conflict', 'names after-canary'));
-  await expect(approve('after-canary')).rejects.toMatchObject(refusedAs('Conflict', 'nothing of'));
+  await expect(approve('after-canary')).rejects.toMatchObject(refusedAs('Conflict', 'no rollout of'));
 
   const { operationId } = await world.apply(withChangedPools(first));
   const waiting = await until(name, isHeldFor('waits for approval'));

@@ -106,8 +106,6 @@ export async function startTemporal({
   installRuntime();
   // Temporal's server inherits GOGC. Its heap is small, so Go would otherwise collect garbage all the time.
   process.env['GOGC'] = '600';
-  // On several threads, the server spends much of its time waking them for each other.
-  process.env['GOMAXPROCS'] = '1';
   return TestWorkflowEnvironment.createLocal({
     plugins: [patience],
     server: {
