@@ -5,9 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * to wait for each of them alone.
  */
 const slowest = [
-  'test/e2e/upgrade-recover',
+  'test/e2e/life',
   'test/e2e/hosts',
-  'test/e2e/create-3-1',
   'test/e2e/secrets',
   'test/e2e/in-memory',
   'test/workflow/blocked',

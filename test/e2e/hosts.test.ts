@@ -38,12 +38,7 @@ test('SSH hosts become a cluster, and are free again after it is deleted', async
 
   for (const [short, workers] of clusters) {
     const cluster = installation.clusterName(short);
-    const manifest = join(installation.home.root, `${short}.yaml`);
-    await writeFile(
-      manifest,
-      await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', String(workers)]),
-    );
-    await installation.succeed(['apply', '-f', manifest, '--yes']);
+    await installation.succeed(['create', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', String(workers)]);
     const kubectl = await kubectlFor(installation, cluster);
     const nodes = await getNodes(kubectl);
     const settings = await kubectl('get', '--raw', `/api/v1/nodes/${nodes[0]?.metadata.name}/proxy/configz`);

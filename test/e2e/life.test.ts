@@ -1,10 +1,11 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readInside } from './harness/docker.ts';
+import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
+import { readInside, docker } from './harness/docker.ts';
 import { expectSound, type SoundCluster } from './harness/expect-sound.ts';
 import { countServersUp } from './harness/haproxy.ts';
-import { getNodes } from './harness/kubectl.ts';
+import { getNodes, kubectlFor, type Kubectl } from './harness/kubectl.ts';
 import { killProcess, requireProcess } from './harness/local-processes.ts';
 import { writeManifest } from './harness/manifest.ts';
 import { note } from './harness/note.ts';
@@ -13,7 +14,10 @@ import { useInstallation } from './harness/use-installation.ts';
 import { getMachines } from './harness/views.ts';
 import { writeSequence } from './harness/write-sequence.ts';
 
-const installed = useInstallation('create-3-1');
+/** Tests the life of one cluster in Docker. Each test continues where the one before it has ended. */
+
+const [from, to] = [releaseBefore, newestRelease];
+const installed = useInstallation('life');
 let cluster = '';
 let sound: SoundCluster | undefined;
 
@@ -58,15 +62,12 @@ const workerConfig = {
   ],
 };
 
-test('three control planes and a worker Node are created although the Temporal worker is killed, and all three vote and are in HAProxy', async () => {
-  const installation = installed();
-  cluster = installation.clusterName('c31');
-  const shared = join(installation.home.root, 'shared');
-  await mkdir(shared);
-  await writeFile(join(shared, 'greeting'), 'from the host');
-  const manifest = await writeManifest(installation, {
+const sharedFolder = (): string => join(installed().home.root, 'shared');
+
+function manifestOf(version: string, controlPlanes: number): Promise<string> {
+  return writeManifest(installed(), {
     cluster,
-    controlPlanes: 3,
+    controlPlanes,
     spec: {
       Cluster: {
         'clusterNetwork.apiServerPort': 7443,
@@ -75,14 +76,26 @@ test('three control planes and a worker Node are created although the Temporal w
         'clusterNetwork.services.cidrBlocks': ['10.201.0.0/20'],
       },
       KubeadmControlPlane: {
+        version,
         kubeadmConfigSpec: controlPlaneConfig,
         'machineTemplate.metadata.labels': { 'node.cluster.x-k8s.io/pool': 'control' },
       },
       KubeadmConfigTemplate: { 'template.spec': workerConfig },
-      MachineDeployment: { 'template.metadata.labels': { 'node-role.kubernetes.io/worker': '', 'node.cluster.x-k8s.io/pool': 'batch' } },
-      DockerMachineTemplate: { 'template.spec.extraMounts': [{ hostPath: shared, containerPath: '/shared', readOnly: true }] },
+      MachineDeployment: {
+        'template.spec.version': version,
+        'template.metadata.labels': { 'node-role.kubernetes.io/worker': '', 'node.cluster.x-k8s.io/pool': 'batch' },
+      },
+      DockerMachineTemplate: { 'template.spec.extraMounts': [{ hostPath: sharedFolder(), containerPath: '/shared', readOnly: true }] },
     },
   });
+}
+
+test('three control planes and a worker Node are created although the Temporal worker is killed, and all three vote and are in HAProxy', async () => {
+  const installation = installed();
+  cluster = installation.clusterName('life');
+  await mkdir(sharedFolder());
+  await writeFile(join(sharedFolder(), 'greeting'), 'from the host');
+  const manifest = await manifestOf(from, 3);
   const applied = installation.start(['apply', '--yes', '-f', manifest]);
   await untilTrue('a Machine that kubeadm is at work on', async () =>
     (await getMachines(installation, cluster)).some(({ phase }) => phase === 'Bootstrapping'),
@@ -152,4 +165,66 @@ test('scaling the control planes from 3 to 1 while a client writes loses no ackn
   expect(acknowledged).toBeGreaterThan(100);
   const { machines } = await expectSound(installation, cluster);
   expect(machines.map(({ role }) => role)).toEqual(['control-plane', 'worker']);
+});
+
+async function versions(kubectl: Kubectl): Promise<readonly string[]> {
+  return (await getNodes(kubectl)).map(({ status }) => status.nodeInfo.kubeletVersion);
+}
+
+test('a minor upgrade replaces all Machines while a client writes, and no acknowledged write is lost', async () => {
+  const installation = installed();
+  const withoutFlags = await installation.run(['create', 'cluster', cluster]);
+  expect([withoutFlags.code, withoutFlags.stderr]).toEqual([2, expect.stringContaining('already exists and may lose Machines')]);
+  const kubectl = await kubectlFor(installation, cluster);
+  expect(await versions(kubectl)).toEqual([from, from]);
+  const old = (await getMachines(installation, cluster)).map(({ name }) => name);
+
+  const after = await manifestOf(to, 1);
+  const foreseen =
+    /take a backup[\s\S]*upload kubeadm's configuration[\s\S]*join the control plane[\s\S]*remove[\s\S]*upgrade CoreDNS and kube-proxy/;
+  // `slipway plan` stops early while static Pods are still starting, so the test repeats it until the plan is complete.
+  const isForeseen = async (): Promise<boolean> => {
+    const { code, stdout } = await installation.run(['plan', '-f', after]);
+    return code === 1 && foreseen.test(stdout);
+  };
+  await untilTrue('a plan to its end', isForeseen, { everyMs: 1000 });
+
+  const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`));
+  onTestFinished(() => writer.abort());
+  const startedAt = performance.now();
+  await installation.succeed(['apply', '-f', after, '--yes']);
+  note(
+    `${from} → ${to}, 1 + 1: ${Math.round((performance.now() - startedAt) / 1000)} s, longest gap ${Math.round(writer.longestGapMs())} ms`,
+  );
+  const { acknowledged, lost } = await writer.stop();
+  expect(lost).toEqual([]);
+  expect(acknowledged).toBeGreaterThan(100);
+
+  const { machines } = await expectSound(installation, cluster);
+  expect(machines.filter(({ name }) => old.includes(name))).toEqual([]);
+  expect(await versions(kubectl)).toEqual([to, to]);
+  expect(
+    await kubectl('-n', 'kube-system', 'get', 'daemonset', 'kube-proxy', '-o', 'jsonpath={.spec.template.spec.containers[0].image}'),
+  ).toContain(to);
+});
+
+test('a cluster that has lost its control plane is recovered from its backup, and an old kubeconfig still works', async () => {
+  const installation = installed();
+  const kubectl = await kubectlFor(installation, cluster);
+  await kubectl('create', 'secret', 'generic', 'before', '--from-literal=word=here');
+  const backup = (await installation.succeed(['backup', 'create', `cluster/${cluster}`])).trim();
+  await kubectl('create', 'configmap', 'after', '--from-literal=word=gone');
+  const machines = await getMachines(installation, cluster);
+  const [lost] = machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
+  await docker.getContainer(lost ?? '').remove({ force: true, v: true });
+
+  const startedAt = performance.now();
+  const recovered = await installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'its machine is gone']);
+  expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
+  note(`recovered 1 + 1 in ${Math.round((performance.now() - startedAt) / 1000)} s`);
+  const sound = await expectSound(installation, cluster);
+  expect(sound.machines.map(({ name }) => name)).not.toContain(lost);
+  expect(atob(await kubectl('get', 'secret', 'before', '-o', 'jsonpath={.data.word}'))).toBe('here');
+  expect(await kubectl('-n', 'kube-system', 'logs', '-l', 'component=etcd')).not.toBe('');
+  await expect(kubectl('get', 'configmap', 'after')).rejects.toThrow(/NotFound/);
 });
