@@ -106,6 +106,7 @@ export function byProvider<Name extends string>(
       updateNode: on(({ workload }, ...args) => workload.updateNode(...args)),
       apply: on(({ workload }, ...args) => workload.apply(...args)),
       deliver: on(({ workload }, ...args) => workload.deliver(...args)),
+      findChanged: on(({ workload }, ...args) => workload.findChanged(...args)),
       isServing: onSpec(({ workload }, ...args) => workload.isServing(...args)),
       moveEndpoint: on(({ workload }, ...args) => workload.moveEndpoint(...args)),
     },

@@ -7,7 +7,7 @@ import { toValues } from './read/yaml-values.ts';
 export type DeliveredObject = Readonly<Record<string, unknown>> & {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: unknown };
+  readonly metadata: { readonly name: string; readonly namespace?: unknown; readonly labels?: unknown };
 };
 
 /** Largest depth and number of values in a delivered text. CustomResourceDefinitions are large and deeply nested. */
@@ -48,6 +48,11 @@ const isObject = (value: unknown): value is DeliveredObject => {
   const { metadata } = value;
   return isMap(metadata) && typeof metadata['name'] === 'string' && metadata['name'] !== '';
 };
+
+export const KEEP_LABEL = 'slipway.dev/keep';
+
+/** True if Slipway restores this object of a `Reconcile` set after somebody has deleted or changed it in the cluster. */
+export const isKept = ({ metadata: { labels } }: DeliveredObject): boolean => isMap(labels) && labels[KEEP_LABEL] === 'true';
 
 /** Folder in which the container runtime looks for the configuration of the Pod network. */
 const CNI_FOLDER = /^\/etc\/cni(\/|$)/;

@@ -1,4 +1,5 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
+import type { ChangedObject } from '../../domain/health/find-drift.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
 import { ApiUnreachableError, DeliveryError, ObjectsNotAcceptedError, statusOf } from './errors.ts';
 import { UnknownKindError, type ObjectApi } from './object-api.ts';
@@ -54,6 +55,25 @@ export async function deliverObjects(request: {
     }
   }
   if (failed.length > 0) throw mayPass ? new ObjectsNotAcceptedError(failed) : new DeliveryError(failed);
+}
+
+/**
+ * Returns the objects that were deleted or changed since they were delivered. Leaves out those that the API server would refuse
+ * now, for example while their Namespace is being deleted, because Slipway could not restore them.
+ */
+export async function findChanged(api: Pick<ObjectApi, 'wouldCreate'>, objects: readonly DeliveredObject[]): Promise<ChangedObject[]> {
+  const changed: ChangedObject[] = [];
+  for (const each of objects) {
+    const { name, namespace } = each.metadata;
+    const object = `${each.kind} ${typeof namespace === 'string' ? `${namespace}/` : ''}${name}`;
+    try {
+      if (await api.wouldCreate(each)) changed.push({ object, how: 'deleted' });
+    } catch (error) {
+      if (statusOf(error) === 409) changed.push({ object, how: 'changed' });
+      else if (statusOf(error) === undefined && !(error instanceof UnknownKindError)) throw error;
+    }
+  }
+  return changed;
 }
 
 /**

@@ -1,4 +1,11 @@
-import { HttpMethod, KubernetesObjectApi, PatchStrategy, type RequestContext, type V1ObjectMeta } from '@kubernetes/client-node';
+import {
+  HttpMethod,
+  KubernetesObjectApi,
+  PatchStrategy,
+  type KubernetesObject,
+  type RequestContext,
+  type V1ObjectMeta,
+} from '@kubernetes/client-node';
 
 /** An object, or a patch of one, exactly as it is sent to the API server. */
 export type PlainObject = {
@@ -31,15 +38,23 @@ export const fieldManager = 'slipway';
 export class ObjectApi extends KubernetesObjectApi {
   async send(object: PlainObject, how: Sending): Promise<void> {
     const request = await this.requestFor(object, how);
-    request.setHeaderParam('Accept', 'application/json');
-    request.setHeaderParam('Content-Type', contentTypes[how]);
-    request.setQueryParam('fieldManager', fieldManager);
     if (how === 'apply') request.setQueryParam('force', 'true');
-    request.setBody(JSON.stringify(object));
     await this.requestPromise(request, 'any');
   }
 
-  private async requestFor({ apiVersion, kind, metadata }: PlainObject, how: Sending): Promise<RequestContext> {
+  /**
+   * Applies the object as a dry run, and returns whether that would create it.
+   * @throws with code 409 if somebody else has changed one of its fields
+   */
+  async wouldCreate(object: PlainObject): Promise<boolean> {
+    const request = await this.requestFor(object, 'apply');
+    request.setQueryParam('dryRun', 'All');
+    const { metadata } = await this.requestPromise<KubernetesObject>(request, 'any');
+    return metadata?.resourceVersion === undefined;
+  }
+
+  private async requestFor(object: PlainObject, how: Sending): Promise<RequestContext> {
+    const { apiVersion, kind, metadata } = object;
     const resource = await this.resource(apiVersion, kind);
     if (resource === undefined) throw new UnknownKindError(apiVersion, kind);
     const { name, namespace } = metadata;
@@ -47,10 +62,15 @@ export class ObjectApi extends KubernetesObjectApi {
       ? ['namespaces', typeof namespace === 'string' && namespace !== '' ? namespace : this.defaultNamespace]
       : [];
     const path = [...place, resource.name, ...(how === 'create' ? [] : [name])].map(encodeURIComponent);
-    return this.configuration.baseServer.makeRequestContext(
+    const request = this.configuration.baseServer.makeRequestContext(
       [this.apiVersionPath(apiVersion), ...path].join('/'),
       how === 'create' ? HttpMethod.POST : HttpMethod.PATCH,
     );
+    request.setHeaderParam('Accept', 'application/json');
+    request.setHeaderParam('Content-Type', contentTypes[how]);
+    request.setQueryParam('fieldManager', fieldManager);
+    request.setBody(JSON.stringify(object));
+    return request;
   }
 }
 

@@ -7,7 +7,7 @@ import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { listAddonRollouts } from './addon-rollouts.ts';
 import type { createApiClients } from './api-client.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
-import { deliverObjects } from './deliver-objects.ts';
+import { deliverObjects, findChanged } from './deliver-objects.ts';
 import { statusOf } from './errors.ts';
 import { isServing } from './is-serving.ts';
 import { moveEndpoint } from './move-endpoint.ts';
@@ -148,6 +148,10 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
     async deliver(access, { objects, strategy }, signal) {
       const clients = await clientsOf(access);
       await deliverObjects({ api: clients.objects(signal), objects, strategy, signal });
+    },
+
+    async findChanged(access, objects, signal) {
+      return findChanged((await clientsOf(access)).objects(signal), objects);
     },
 
     isServing,

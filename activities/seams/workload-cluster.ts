@@ -1,4 +1,5 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
+import type { ChangedObject } from '../../domain/health/find-drift.ts';
 import type { MachineInfrastructure } from '../../api/desired-cluster.ts';
 import type { AddonRollout } from '../../domain/kubeadm/addon-rollout.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
@@ -93,6 +94,8 @@ export interface WorkloadCluster {
     delivery: { readonly objects: readonly DeliveredObject[]; readonly strategy: 'ApplyOnce' | 'Reconcile' },
     signal: AbortSignal,
   ): Promise<void>;
+  /** Returns those of these delivered objects that were deleted since, or in which somebody else has changed a delivered field. */
+  findChanged(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<readonly ChangedObject[]>;
   /** True if an API server of exactly this cluster answers, even if it only refuses the request. */
   isServing(where: Whereabouts, signal: AbortSignal): Promise<boolean>;
   /**

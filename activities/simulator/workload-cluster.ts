@@ -36,6 +36,8 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     rewriteSecrets: async () => undefined,
     apply,
     deliver: (access, { objects }, signal) => apply(access, objects, signal),
+    // Only Slipway changes delivered objects in a simulated cluster.
+    findChanged: async () => [],
     async isServing({ uid }, signal) {
       try {
         return await send('apiReady', { cluster: uid }, signal);

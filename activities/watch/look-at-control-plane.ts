@@ -12,6 +12,7 @@ import type { EtcdMembers } from '../seams/etcd-members.ts';
 import type { Provider } from '../seams/provider.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 
 const patienceMs = 8_000;
 /** Timeout for etcd. A member without a majority takes five seconds to report an error. */
@@ -22,7 +23,11 @@ export type ControlPlaneLook = (request: LookRequest, signal: AbortSignal) => Pr
 /** Collects the facts that show whether an idle cluster is healthy. Only asks etcd if the API server does not answer. */
 export function createControlPlaneLook(deps: {
   readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
-  readonly workload: Pick<WorkloadCluster, 'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests'>;
+  readonly workload: Pick<
+    WorkloadCluster,
+    'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'
+  >;
+  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
   readonly members: Pick<EtcdMembers, 'observe'>;
   readonly certificateEnds: CertificateEnds;
   readonly now: () => number;

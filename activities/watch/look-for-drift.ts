@@ -10,6 +10,8 @@ import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Provider } from '../seams/provider.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
+import type { ClusterSecrets } from '../store/cluster-secrets.ts';
+import { createKeptObjectsLook } from './look-at-kept-objects.ts';
 import type { createObserver } from './observer.ts';
 
 /**
@@ -65,17 +67,19 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 }
 
 /**
- * Returns a function that checks parts of a cluster besides its Machines: load balancer, kubeadm configuration and
- * network add-on. It checks them every endpointEveryMs, or at every call while something is wrong. As often, it
+ * Returns a function that checks parts of a cluster besides its Machines: load balancer, kubeadm configuration, network add-on
+ * and kept objects. It checks them every endpointEveryMs, or at every call while something is wrong. As often, it
  * approves the serving certificates that kubelets renew.
  */
 export function createDriftLook(deps: {
   readonly provider: Pick<Provider, 'endpoint'>;
-  readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests'>;
+  readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'>;
+  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
   readonly now: () => number;
 }) {
   const { provider, workload, now } = deps;
-  /** When load balancer, kubeadm configuration and network add-on were last found healthy, by cluster UID. */
+  const lookAtKeptObjects = createKeptObjectsLook(deps);
+  /** When all these parts were last found healthy, by cluster UID. */
   const wellAt = new Map<string, number>();
   return async (
     request: LookRequest,
@@ -86,7 +90,8 @@ export function createDriftLook(deps: {
     const labels = nodes === undefined ? [] : seeNodes(request, nodes);
     if (now() - (wellAt.get(uid) ?? Number.NEGATIVE_INFINITY) < endpointEveryMs) return { drift: labels };
     const isOurs = request.desired.networkAddon === undefined;
-    const [backends, config, network] = await Promise.all([
+    const [keptObjects, backends, config, network] = await Promise.all([
+      lookAtKeptObjects(request, observe),
       observe((signal) => provider.endpoint.listBackends(request, signal)),
       observe((signal) => workload.hasKubeadmConfig(apiAccess(request), signal)),
       isOurs ? observe((signal) => workload.hasNetworkAddon(apiAccess(request), signal)) : undefined,
@@ -98,6 +103,7 @@ export function createDriftLook(deps: {
       ...seeEndpoint(request, backends),
       ...seeWhole('kubeadm configuration', config),
       ...(network === undefined ? [] : seeWhole('network add-on', network)),
+      ...keptObjects,
     ];
     const isWell =
       backends.known && backends.value.every(({ state }) => state !== 'down') && seen.every(({ reason }) => reason === undefined);

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import { defined } from '../defined.ts';
+import { KEEP_LABEL } from '../delivered-objects.ts';
 import { apiVersionOf } from '../kinds.ts';
 import { CLUSTER_LABEL } from '../read/machine-owners.ts';
 import { POOL_KEY, TENANT_LABEL, tenantGroup } from '../tenant.ts';
@@ -109,13 +110,17 @@ const networkPolicyOf = (namespace: string, { name }: TenantRequest) => {
   };
 };
 
+const ADMINS = 'tenant-admins';
+
 const adminsOf = (namespace: string, { name }: TenantRequest) => ({
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'RoleBinding',
-  metadata: { name: 'tenant-admins', namespace },
+  metadata: { name: ADMINS, namespace },
   roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'admin' },
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'Group', name: tenantGroup(name) }],
 });
+
+const IS_CLUSTER_ADMIN = "authorizer.group('').resource('resourcequotas').namespace(request.namespace).check('delete').allowed()";
 
 /** What the ClusterRole admin allows and a tenant must not do. Each rule has the expression that an allowed request fulfils. */
 const RULES = [
@@ -123,9 +128,17 @@ const RULES = [
     rule: 'network',
     match: { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], operations: ['CREATE', 'UPDATE', 'DELETE'] },
     validations: [
+      { expression: IS_CLUSTER_ADMIN, message: "only the cluster's administrators may change the NetworkPolicies of a tenant" },
+    ],
+  },
+  // Otherwise a tenant could create this RoleBinding again with another role, and Kubernetes would refuse to restore it.
+  {
+    rule: 'admins',
+    match: { apiGroups: ['rbac.authorization.k8s.io'], resources: ['rolebindings'], operations: ['UPDATE', 'DELETE'] },
+    validations: [
       {
-        expression: "authorizer.group('').resource('resourcequotas').namespace(request.namespace).check('delete').allowed()",
-        message: "only the cluster's administrators may change the NetworkPolicies of a tenant",
+        expression: `oldObject.metadata.name != '${ADMINS}' || ${IS_CLUSTER_ADMIN}`,
+        message: `only the cluster's administrators may change the RoleBinding ${ADMINS}`,
       },
     ],
   },
@@ -168,6 +181,11 @@ const admissionPoliciesOf = ({ name }: TenantRequest) =>
     ];
   });
 
+const kept = <Kept extends { readonly metadata: { readonly name: string; readonly labels?: object } }>(object: Kept) => ({
+  ...object,
+  metadata: { ...object.metadata, labels: { ...object.metadata.labels, [KEEP_LABEL]: 'true' } },
+});
+
 const write = (objects: readonly object[]): string =>
   objects
     .map((object) => stringify(object, { indentSeq: false, lineWidth: 0, compat: 'yaml-1.1', aliasDuplicateObjects: false }))
@@ -198,5 +216,5 @@ export const generateTenant = (request: TenantRequest): string => {
     },
   };
   const head = `---\n# Tenant ${name}. Add these documents to the manifest of cluster ${cluster}, and apply it.\n${hasPool ? poolHelp(name) : ''}`;
-  return head + write([set, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'tenant.yaml': write(objects) } }]);
+  return head + write([set, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'tenant.yaml': write(objects.map(kept)) } }]);
 };

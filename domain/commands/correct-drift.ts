@@ -64,7 +64,7 @@ function restoreSettings(state: ClusterState, now: number): ClusterState {
   const unmade: ClusterState = {
     ...forgetDrift(state),
     ...(has('endpoint') ? { infrastructureReady: false } : {}),
-    ...(has('network add-on') ? { addonsReady: false } : {}),
+    ...(has('network add-on') || has('kept objects') ? { addonsReady: false } : {}),
     ...(has('nodes') || has('kubeadm configuration') ? { published: { ...publishedBefore(state), ...changed } } : {}),
   };
   return startAutomatic(unmade, { verb: 'repair', scope: [controlPlane], reason: changes.join('; ').slice(0, 1000), changes, now });

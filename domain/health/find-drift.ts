@@ -49,6 +49,15 @@ export function seeWhole(part: 'network add-on' | 'kubeadm configuration', isThe
   return [isThere.value ? { part } : { part, reason: `the ${part} was deleted outside Slipway` }];
 }
 
+/** An object of a ClusterResourceSet that the cluster no longer has as the set has it. `object` is like "ResourceQuota red/tenant". */
+export type ChangedObject = { readonly object: string; readonly how: 'deleted' | 'changed' };
+
+export function seeKeptObjects(changed: Observed<readonly ChangedObject[]>): readonly SeenPart[] {
+  if (!changed.known) return [];
+  const reasons = changed.value.map(({ object, how }) => `${object} was ${how} outside Slipway`);
+  return [reasons.length === 0 ? { part: 'kept objects' } : { part: 'kept objects', reason: reasons.join('; ') }];
+}
+
 /** Returns the current drift. Parts that could not be read now keep their earlier findings. */
 export function mergeDrift(before: readonly Drift[], seen: readonly SeenPart[]): readonly Drift[] {
   const unseen = before.filter(({ part }) => !seen.some((other) => other.part === part));

@@ -2,10 +2,13 @@ import type { Signal } from '../../api/remediation.ts';
 import type { CertificateEnd } from './expiring.ts';
 
 /**
- * A change made outside of Slipway that the health watch found: to the endpoint, to labels and taints of Nodes, to the Pod network, or to
- * the configuration that kubeadm reads when a Machine joins.
+ * A change made outside of Slipway that the health watch found: to the endpoint, to labels and taints of Nodes, to the Pod network, to
+ * the configuration that kubeadm reads when a Machine joins, or to objects of ClusterResourceSets with the label `slipway.dev/keep`.
  */
-export type Drift = { readonly part: 'endpoint' | 'nodes' | 'network add-on' | 'kubeadm configuration'; readonly reason: string };
+export type Drift = {
+  readonly part: 'endpoint' | 'nodes' | 'network add-on' | 'kubeadm configuration' | 'kept objects';
+  readonly reason: string;
+};
 
 /** A condition of a Machine's Node that says it is unhealthy, or the fact that the Node no longer exists. */
 export type NodeSignal = { readonly machine: string; readonly signal: Signal; readonly message: string };

@@ -19,21 +19,33 @@ import { buildKubeBench } from './build-kube-bench.ts';
 
 const installed = useInstallation('safeguards');
 const soon = { everyMs: 1000, timeoutMs: 120_000 };
-const fpga = 'example.com/fpga';
+const [fpga, licence] = ['example.com/fpga', 'example.com/licence'];
 let [cluster, manifest, controlPlane, shared, pool] = ['', '', '', '', ''];
 let admin: Kubectl;
 
-/** Adds the pool of tenant red to a manifest, as a copy of its MachineDeployment. */
-async function addPool(file: string): Promise<void> {
+/** Adds two copies of a manifest's MachineDeployment: the pool of tenant red, and one with licences that the autoscaler starts from nothing. */
+async function addPools(file: string): Promise<void> {
   const deployment = parseAllDocuments(await readFile(file, 'utf8')).find((document) => document.get('kind') === 'MachineDeployment');
   if (deployment === undefined) throw new Error(`${file} has no MachineDeployment`);
+  const licensed = deployment.clone();
+  const size = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group';
+  const capacity = 'capacity.cluster-autoscaler.kubernetes.io';
+  licensed.setIn(['metadata', 'name'], `${cluster}-licensed`);
+  licensed.setIn(['metadata', 'annotations'], {
+    [`${size}-min-size`]: '0',
+    [`${size}-max-size`]: '3',
+    [`${capacity}/cpu`]: '2',
+    [`${capacity}/memory`]: '4Gi',
+  });
+  licensed.setIn(['spec', 'replicas'], 0);
+  licensed.setIn(['spec', 'template', 'metadata'], { annotations: { 'slipway.dev/extended-resources': `${licence}=2` } });
   deployment.setIn(['metadata', 'name'], `${cluster}-red`);
   deployment.setIn(['spec', 'template', 'metadata'], {
     labels: { [POOL_KEY]: 'red' },
     annotations: { 'slipway.dev/extended-resources': `${fpga}=2` },
   });
   deployment.setIn(['spec', 'template', 'spec', 'taints'], [{ key: POOL_KEY, value: 'red', effect: 'NoSchedule', propagation: 'Always' }]);
-  await appendFile(file, `---\n${stringify(deployment.toJS())}`);
+  await appendFile(file, [deployment, licensed].map((document) => `---\n${stringify(document.toJS())}`).join(''));
 }
 
 async function findMachines(): Promise<void> {
@@ -80,7 +92,7 @@ beforeAll(async () => {
   cluster = installation.clusterName('safe');
   const kubelet = { 'template.spec.kubeletConfiguration': { kubeReserved: { cpu: '100m' }, containerLogMaxSize: '5Mi' } };
   manifest = await writeManifest(installation, { cluster, spec: { KubeadmConfigTemplate: kubelet } });
-  await addPool(manifest);
+  await addPools(manifest);
   await installation.succeed(['apply', '-f', manifest, '--yes']);
   note('created');
   admin = await kubectlFor(installation, cluster);
@@ -190,6 +202,20 @@ describe('Nodes', () => {
     await findMachines();
     expect(await capacities()).toEqual({ [pool]: '2' });
   });
+
+  test('are added by the autoscaler for Pods that ask for an extended resource, and no more than these Pods need', async () => {
+    const asking = (amount: number) => ({ container: { resources: { limits: { [licence]: amount } } } });
+    for (const [name, amount] of Object.entries({ greedy: 3, one: 1, other: 1 })) await create(admin, pod('default', name, asking(amount)));
+    const nodes = [
+      await until('a Node with licences', () => running('default', 'one'), { timeoutMs: 300_000 }),
+      await running('default', 'other'),
+    ];
+    const licensed = (await getMachines(installed(), cluster)).map(({ name }) => name).filter((name) => name.includes('-licensed-'));
+    expect(nodes.map(({ node }) => [node])).toEqual([licensed, licensed]);
+    expect(await installed().succeed(['autoscaler', 'status', `cluster/${cluster}`])).toContain(licence);
+    await admin('delete', 'pod', '--wait=false', 'greedy', 'one', 'other');
+    await installed().succeed(['scale', `md/${cluster}-licensed`, '--replicas', '0', '--yes']);
+  });
 });
 
 describe('two tenants that are added to the running cluster', () => {
@@ -271,7 +297,20 @@ describe('two tenants that are added to the running cluster', () => {
       spec: { podSelector: {}, egress: [{}] },
     };
     await expect(create(blue, open)).rejects.toThrow(/only the cluster's administrators/);
+    await expect(blue('-n', 'blue', 'delete', 'rolebinding', 'tenant-admins')).rejects.toThrow(/only the cluster's administrators/);
     expect(await create(admin, open)).toContain('created');
+  });
+
+  test("get back what the cluster's administrator has deleted or changed with kubectl", async () => {
+    const pods = () => admin('-n', 'blue', 'get', 'resourcequota', 'tenant', '-o', 'jsonpath={.spec.hard.pods}');
+    const before = await pods();
+    await admin('-n', 'red', 'delete', 'networkpolicy', 'tenant');
+    await admin('-n', 'blue', 'patch', 'resourcequota', 'tenant', '-p', '{"spec":{"hard":{"pods":"999"}}}');
+    await untilTrue('the quota', async () => (await pods()) === before, soon);
+    await until('the NetworkPolicy', () => admin('-n', 'red', 'get', 'networkpolicy', 'tenant'), soon);
+    expect(await installed().succeed(['history', `cluster/${cluster}`, '-o', 'json'])).toContain(
+      'ResourceQuota blue/tenant was changed outside Slipway',
+    );
   });
 });
 

@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
-import { readObjects } from '../../../api/delivered-objects.ts';
+import { isKept, readObjects } from '../../../api/delivered-objects.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { generateTenantFrom, type TenantFlags } from '../../../cli/arguments/tenant-flags.ts';
 
 const flags: TenantFlags = { cluster: 'demo', cpu: '4', memory: '8Gi', storage: '50Gi', pods: '50' };
 
-test("a tenant that is appended to a cluster's manifest is delivered, its admins' bindings last", () => {
+test("a tenant that is appended to a cluster's manifest is delivered and kept, its admins' bindings last", () => {
   const cluster = generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 });
   const parsed = parseManifest(cluster + generateTenantFrom('red', { ...flags, namespace: ['red-dev', 'red-live'], pool: true }));
   const [set] = parsed.ok ? (parsed.cluster.resourceSets ?? []) : [];
   expect(set).toMatchObject({ name: 'tenant-red', strategy: 'Reconcile' });
   const objects = set?.resources.flatMap(({ content }) => ('plain' in content ? (readObjects(content.plain) ?? []) : []));
+  expect(objects?.filter((object) => !isKept(object))).toEqual([]);
   expect(objects?.slice(-2)).toMatchObject(['red-dev', 'red-live'].map((namespace) => ({ kind: 'RoleBinding', metadata: { namespace } })));
 });
 

@@ -28,6 +28,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     ],
     ['the load balancer or one of its backends is restored', drifted('endpoint'), 'repair', ['EnsureInfrastructure']],
     ['the Pod network add-on is restored', drifted('network add-on'), 'repair', ['InstallAddons']],
+    ["a tenant's quota is restored", drifted('kept objects'), 'repair', ['InstallAddons']],
     ["kubeadm's configuration for joins is restored", drifted('kubeadm configuration'), 'repair', ['UploadConfig']],
     ['a Machine that was switched off is started', gone('w-1', 'stopped'), 'repair', ['RestartMachine w-1']],
     ['labels or taints of Nodes are restored', drifted('nodes'), 'repair', ['UpdateNodes']],

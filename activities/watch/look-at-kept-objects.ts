@@ -1,0 +1,51 @@
+import { isKept, KEEP_LABEL, readObjects, type DeliveredObject } from '../../api/delivered-objects.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { seeKeptObjects, type SeenPart } from '../../domain/health/find-drift.ts';
+import { apiAccess } from '../kubernetes/api-access.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
+import type { WorkloadCluster } from '../seams/workload-cluster.ts';
+import type { ClusterSecrets } from '../store/cluster-secrets.ts';
+import type { createObserver } from './observer.ts';
+
+/** Number of objects that one check compares. Each costs a request to the API server, and a line in its audit log. */
+const batchSize = 30;
+
+/**
+ * Returns a function that compares the next batch of a cluster's kept objects (see `isKept`) with their ClusterResourceSets.
+ * It repeats a batch as long as that has drift, because the health watch reports only what two checks have found.
+ */
+export function createKeptObjectsLook(deps: {
+  readonly workload: Pick<WorkloadCluster, 'findChanged'>;
+  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
+}) {
+  /** Each cluster's kept objects, the references of the texts that they were read from, and where the next batch begins. By cluster UID. */
+  const known = new Map<string, { readonly refs: string; readonly objects: readonly DeliveredObject[]; next: number }>();
+
+  const load = async (uid: string, { resourceSets = [] }: DesiredCluster) => {
+    const refs = resourceSets
+      .filter(({ strategy }) => strategy === 'Reconcile')
+      .flatMap(({ resources }) => resources.flatMap(({ content }) => ('ref' in content ? [content.ref] : [])));
+    const before = known.get(uid);
+    if (before?.refs === refs.join()) return before;
+    const texts = await Promise.all(refs.map((ref) => deps.secrets.resolveSecret(ref)));
+    const objects = texts.filter((text) => text.includes(KEEP_LABEL)).flatMap((text) => readObjects(text)?.filter(isKept) ?? []);
+    const loaded = { refs: refs.join(), objects, next: 0 };
+    known.set(uid, loaded);
+    return loaded;
+  };
+
+  return async (
+    request: ClusterScope & { readonly desired: DesiredCluster },
+    observe: ReturnType<typeof createObserver>,
+  ): Promise<readonly SeenPart[]> =>
+    seeKeptObjects(
+      await observe(async (signal) => {
+        const kept = await load(request.cluster.uid, request.desired);
+        const end = kept.next + batchSize;
+        const batch = kept.objects.slice(kept.next, end);
+        const changed = batch.length === 0 ? [] : await deps.workload.findChanged(apiAccess(request), batch, signal);
+        if (changed.length === 0) kept.next = end < kept.objects.length ? end : 0;
+        return changed;
+      }),
+    );
+}
