@@ -29,8 +29,8 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
     failure !== undefined &&
     failure.at > (before?.failedAt ?? Number.NEGATIVE_INFINITY) &&
     now - failure.at < settings.nodeGroupBackoffResetTimeout;
-  const failed =
-    isNews && failure.undelivered === undefined ? group.unregistered.filter(({ machine }) => (failure.machine ?? machine) === machine) : [];
+  const concerned = group.unregistered.filter(({ machine }) => failure?.machine === undefined || failure.machine === machine);
+  const failed = isNews && failure.undelivered === undefined ? concerned : [];
   const late = group.unregistered.filter(({ since }) => isLate(since));
   const lost = [...new Set([...failed, ...late])];
   const undelivered = Math.min(toBeMade, isNews ? (failure.undelivered ?? 0) : 0);

@@ -20,3 +20,20 @@ test.each([
   const name = flag.replaceAll(/-(\w)/g, (_dash, letter: string) => letter.toUpperCase());
   expect(Object.entries(DEFAULT_SETTINGS)).toContainEqual([name, parseDuration(duration)]);
 });
+
+test('the defaults of thresholds and counts are as expected, and only four switches are on', () => {
+  expect(DEFAULT_SETTINGS).toMatchObject({
+    scaleDownUtilizationThreshold: 0.5,
+    scaleDownGpuUtilizationThreshold: 0.5,
+    maxNodesTotal: 0,
+    maxNodesPerScaleup: 1000,
+    expendablePodsPriorityCutoff: -10,
+    okTotalUnreadyCount: 3,
+    maxTotalUnreadyPercentage: 45,
+    maxScaleDownParallelism: 10,
+    maxDrainParallelism: 1,
+    minReplicaCount: 0,
+  });
+  const on = Object.entries(DEFAULT_SETTINGS).flatMap(([name, value]) => (value === true ? [name] : []));
+  expect(on).toEqual(['scaleDownEnabled', 'skipNodesWithSystemPods', 'skipNodesWithLocalStorage', 'skipNodesWithCustomControllerPods']);
+});
