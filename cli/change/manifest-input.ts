@@ -1,5 +1,6 @@
 import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
+import http from 'node:http';
 import { join, relative } from 'node:path';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
@@ -13,7 +14,6 @@ import { InvalidManifestError, messageOf, UsageError } from '../errors.ts';
 import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
-import http from 'node:http';
 
 /** Paths of manifests: files, folders, URLs, or "-" for standard input. `what`: name of the input in messages. */
 export type ManifestPaths = { readonly paths: readonly string[]; readonly recursive?: true | undefined; readonly what?: string };

@@ -76,8 +76,7 @@ export function describeViewChanges(before: readonly View[], after: readonly Vie
   const [known, present] = [byIdentity(before), byIdentity(after)];
   const changed = after.filter((view) => JSON.stringify(known.get(identityOf(view))) !== JSON.stringify(view));
   const gone = before.filter((view) => !present.has(identityOf(view)));
-  // Uses Object.assign, because "Deleted" is not among the phases that the types of the views allow.
-  return [...changed, ...gone.map((view) => Object.assign({}, view, { phase: 'Deleted' }))];
+  return [...changed, ...gone.map((view): View => ({ ...view, phase: 'Deleted' }))];
 }
 
 function byIdentity(views: readonly View[]): ReadonlyMap<string, View> {

@@ -64,8 +64,8 @@ function clusterEntry(document: KubeconfigDocument, { name }: GoneCluster): YAML
 }
 
 /**
- * Returns whether an entry belongs to the deleted cluster. Compares the UID in its extension "slipway", or the server's address if the entry has
- * no UID.
+ * Returns whether an entry belongs to the deleted cluster. Compares the UID in its extension "slipway", or the server's address if
+ * the entry has no UID.
  */
 function isOf(document: KubeconfigDocument, gone: GoneCluster): boolean {
   const entry = clusterEntry(document, gone);

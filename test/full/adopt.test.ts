@@ -77,7 +77,7 @@ test('adopt brings the cluster back under management, and touches no machine', a
   expect(back).toMatchObject({ uid: sound.uid, phase: 'Provisioned', operation: { verb: 'adopt', phase: 'Succeeded' } });
   expect(await takeFingerprint(cluster, sound.machines, sound.kubectl)).toEqual(before);
   const again = await installation.run(['adopt', `cluster/${cluster}`]);
-  expect([again.code, again.stderr]).toEqual([12, expect.stringContaining('under management already')]);
+  expect([again.code, again.stderr]).toEqual([12, expect.stringContaining('already manages cluster')]);
 });
 
 test('an adopted cluster has the same description and Machines, and commands can reach them', async () => {

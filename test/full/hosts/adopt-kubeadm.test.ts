@@ -99,7 +99,7 @@ test('adoption changes nothing on the cluster, and its API answers without inter
   const before = await takeFingerprint();
   const probe = probeApi((...args) => plain.kubectl(args.join(' ')));
   const taken = await installation.run(['adopt', 'kubeadm', '--host', names[0] ?? '', '--name', cluster, '--take-over']);
-  expect([taken.code, taken.stderr]).toEqual([0, expect.stringContaining('under management: 2 Machines')]);
+  expect([taken.code, taken.stderr]).toEqual([0, expect.stringContaining('is now managed by Slipway; its 2 Machines')]);
   await until('the end of the adoption', async () =>
     (await getCluster(installation, cluster)).operation?.phase === 'Succeeded' ? true : undefined,
   );
