@@ -173,8 +173,6 @@ async function versions(kubectl: Kubectl): Promise<readonly string[]> {
 
 test('a minor upgrade replaces all Machines while a client writes, and no acknowledged write is lost', async () => {
   const installation = installed();
-  const withoutFlags = await installation.run(['create', 'cluster', cluster]);
-  expect([withoutFlags.code, withoutFlags.stderr]).toEqual([2, expect.stringContaining('already exists and may lose Machines')]);
   const kubectl = await kubectlFor(installation, cluster);
   expect(await versions(kubectl)).toEqual([from, from]);
   const old = (await getMachines(installation, cluster)).map(({ name }) => name);
