@@ -7,48 +7,45 @@ const key = { keyId: '0123456789abcdef', exportedAt: now - 100 };
 const schedule = { cron: '*/10 * * * *', maxAgeMs: 30 * MINUTE, paused: false, since: now - 90 * MINUTE };
 const at = (minutes: number) => ({ id: '20261121-110000-abcdef', createdAt: now - minutes * MINUTE });
 const failure = { at: now, message: 'the disk is full' };
+const daily = { ...schedule, cron: '0 2 * * *' };
+const paused = { ...schedule, paused: true };
+const unexported = { keyId: key.keyId };
+
+/** Three scheduled backups with an exported key, the newest of them this many minutes old. */
+const aged = (minutes: number, facts: Partial<BackupFacts> = {}): BackupFacts => ({
+  count: 3,
+  newest: at(minutes),
+  schedule,
+  key,
+  ...facts,
+});
 
 describe("the health check reports a cluster's backups as", () => {
   test.for<readonly [string, BackupFacts, string, RegExp]>([
     [
       'healthy while the newest is young enough',
-      { count: 3, newest: at(29), schedule, key },
+      aged(29),
       'True/Fresh',
       /3 backups, the newest .* 29m old; the schedule is \*\/10 \* \* \* \* \(UTC\)$/,
     ],
     [
       'healthy half an hour after a daily backup, even with a limit that an earlier version stored',
-      { count: 3, newest: at(31), schedule: { ...schedule, cron: '0 2 * * *', timeZone: 'Europe/Berlin' }, key },
+      aged(31, { schedule: { ...daily, timeZone: 'Europe/Berlin' } }),
       'True/Fresh',
       /31m old; the schedule is 0 2 \* \* \* \(Europe\/Berlin\)$/,
     ],
-    [
-      'too old if the daily backup is missing',
-      { count: 3, newest: at(27 * 60), schedule: { ...schedule, cron: '0 2 * * *' }, key },
-      'False/TooOld',
-      /27h00m old, the limit is 26h00m$/,
-    ],
-    [
-      'still healthy after a failure, which is reported',
-      { count: 3, newest: at(29), schedule, key, failure },
-      'True/Fresh',
-      /the last attempt failed: the disk is full/,
-    ],
+    ['too old if the daily backup is missing', aged(27 * 60, { schedule: daily }), 'False/TooOld', /27h00m old, the limit is 26h00m$/],
+    ['still healthy after a failure, which is reported', aged(29, { failure }), 'True/Fresh', /the last attempt failed: the disk is full/],
     [
       'too old past the limit',
-      { count: 3, newest: at(31), schedule, key, failure },
+      aged(31, { failure }),
       'False/TooOld',
       /is 31m old, the limit is 30m; the last attempt failed: the disk is full$/,
     ],
-    [
-      'too old, and the unexported key is reported too',
-      { count: 3, newest: at(91), schedule, key: { keyId: key.keyId } },
-      'False/TooOld',
-      /1h31m old.*never exported/,
-    ],
+    ['too old, and the unexported key is reported too', aged(91, { key: unexported }), 'False/TooOld', /1h31m old.*never exported/],
     [
       'not healthy until the key was exported',
-      { count: 3, newest: at(1), schedule, key: { keyId: key.keyId } },
+      aged(1, { key: unexported }),
       'False/KeyNotExported',
       /0123456789abcdef was never exported.*slipway backup key export -f FILE$/,
     ],
@@ -63,26 +60,11 @@ describe("the health check reports a cluster's backups as", () => {
     ],
     ['healthy for a day without a schedule', { count: 1, newest: at(23 * 60), key }, 'True/Fresh', /23h00m old$/],
     ['too old after a day without a schedule', { count: 1, newest: at(25 * 60), key }, 'False/TooOld', /25h00m old, the limit is 24h00m/],
-    [
-      'healthy if the newest undamaged one is recent',
-      { count: 2, newest: at(29), schedule, key, damaged: ['d1'] },
-      'True/Fresh',
-      /29m old.*; damaged: d1/,
-    ],
-    [
-      'too old if all recent ones are damaged',
-      { count: 1, newest: at(31), schedule, key, damaged: ['d1'] },
-      'False/TooOld',
-      /is 31m old, the limit is 30m; damaged: d1$/,
-    ],
+    ['healthy if the newest undamaged one is recent', aged(29, { damaged: ['d1'] }), 'True/Fresh', /29m old.*; damaged: d1/],
+    ['too old if all recent ones are damaged', aged(31, { damaged: ['d1'] }), 'False/TooOld', /is 31m old, the limit is 30m; damaged: d1$/],
     ['missing if all are damaged', { count: 0, key, damaged: ['d1'] }, 'False/NoBackup', /no good backup.*damaged: d1/],
-    ['reported as paused', { count: 1, newest: at(5), schedule: { ...schedule, paused: true }, key }, 'True/SchedulePaused', /paused/],
-    [
-      'too old because they are paused',
-      { count: 1, newest: at(50), schedule: { ...schedule, paused: true }, key },
-      'False/TooOld',
-      /the schedule is paused/,
-    ],
+    ['reported as paused', aged(5, { schedule: paused }), 'True/SchedulePaused', /paused/],
+    ['too old because they are paused', aged(50, { schedule: paused }), 'False/TooOld', /the schedule is paused/],
     [
       'healthy even if older ones could not be removed',
       { count: 9, newest: at(5), key, failure: { at: 1, message: 'may not delete', isStored: true } },

@@ -21,16 +21,15 @@ import { tryCommand } from '../support/try-command.ts';
 import { applying, actor } from '../support/commands.ts';
 import { starts, withMember, endSteps } from '../support/steps.ts';
 import { mapObserved } from '../../../../domain/state/observation.ts';
+import { withControlPlane } from '../rollout/support/desired-changes.ts';
 
 const id = 'demo-patch-2';
 const minute = 60_000;
 
 function onHosts(controlPlanes = 3): ClusterState {
   const state = wholeCluster(controlPlanes);
-  const { controlPlane } = state.desired;
-  const infrastructure = { ...controlPlane.infrastructure, ssh: {} };
   const endpoint = { host: '192.0.2.100', port: 6443 };
-  const desired = { ...state.desired, endpoint, controlPlane: { ...controlPlane, infrastructure } };
+  const desired = withControlPlane({ infrastructure: { extraMounts: [], ssh: {} } })({ ...state.desired, endpoint });
   return { ...state, desired, machines: madeFrom(desired, state.machines) };
 }
 

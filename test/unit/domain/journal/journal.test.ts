@@ -10,6 +10,7 @@ import { finish } from '../support/lifecycle.ts';
 import { blockNewest, newestOperation } from '../support/newest-operation.ts';
 import { withOperation } from '../../../../domain/state/update-state.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
+import { endSteps } from '../support/steps.ts';
 
 const lines = (state: ClusterState) => journalOf(state).map(({ id, outcome }) => `${id} ${outcome}`);
 
@@ -52,9 +53,7 @@ describe('the journal of a cluster', () => {
     let state = acceptedCluster();
     const ids = new Set<string>();
     for (let generation = 1; generation <= 3; generation += 1) {
-      state = recordStarted(state, planned, now);
-      const outcome = generation === 3 ? ({ kind: 'done' } as const) : ({ kind: 'cancelled' } as const);
-      state = applyReport(state, { stepId: 'cluster/demo/machine/cp-1/provision', generation, outcome, phases: [] }, now);
+      state = endSteps(recordStarted(state, planned, now), { kind: generation === 3 ? 'done' : 'cancelled' });
       for (const { id } of journalOf(state)) ids.add(id);
     }
     expect([...ids].filter((id) => id.includes('/provision/'))).toEqual(
@@ -102,11 +101,8 @@ describe('the journal of a cluster', () => {
       message: 'exited with 3',
       attempts: 1,
     });
-    expect(journalOf(blocked).flatMap(({ kind, evidence }) => (kind === 'step' ? [evidence] : []))).toEqual([
-      expected,
-      undefined,
-      undefined,
-    ]);
+    const errors = journalOf(blocked).flatMap(({ kind, evidence }) => (kind === 'step' ? [evidence] : []));
+    expect(errors).toEqual([expected, undefined, undefined]);
   });
 
   test('the journal says who cancelled an operation and why, as well as who began it', () => {

@@ -16,31 +16,21 @@ function seen({ running = names, stopped = [] as readonly string[], nodes = name
   return { infrastructure: { known: true, value: found, at: now }, nodes: { known: true, value: nodes.map(node), at: now } };
 }
 const replace = (name: string) => `slipway delete machine ${name}   (a new Machine replaces it)`;
+const isGone = 'is gone: its container or host no longer exists';
+const unknown = { known: false, reason: 'no answer', at: now } as const;
 
 test.each([
   ['nothing is missing', seen(), []],
-  [
-    'nothing could be observed',
-    { infrastructure: { known: false, reason: 'no answer', at: now }, nodes: { known: false, reason: 'no answer', at: now } } as const,
-    [],
-  ],
-  [
-    'a worker was removed',
-    seen({ running: ['cp-1'] }),
-    [{ of: 'w-1', how: 'is gone: its container or host no longer exists', next: [replace('w-1')] }],
-  ],
+  ['nothing could be observed', { infrastructure: unknown, nodes: unknown }, []],
+  ['a worker was removed', seen({ running: ['cp-1'] }), [{ of: 'w-1', how: isGone, next: [replace('w-1')] }]],
   ['a worker is off', seen({ running: ['cp-1'], stopped: ['w-1'] }), [{ of: 'w-1', how: 'is switched off', next: [replace('w-1')] }]],
   ['a Node was deleted', seen({ nodes: ['cp-1'] }), [{ of: 'w-1', how: 'runs, and has no Node any more', next: [replace('w-1')] }]],
   [
     'all Machines are gone, so that only a backup helps',
     seen({ running: [] }),
     [
-      {
-        of: 'cp-1',
-        how: 'is gone: its container or host no longer exists',
-        next: [expect.stringContaining(`slipway recover cluster/${state.identity.name} `)],
-      },
-      { of: 'w-1', how: 'is gone: its container or host no longer exists', next: [] },
+      { of: 'cp-1', how: isGone, next: [expect.stringContaining(`slipway recover cluster/${state.identity.name} `)] },
+      { of: 'w-1', how: isGone, next: [] },
     ],
   ],
 ])('the drift report lists what is missing from a cluster when %s', (_what, facts, drift) => {

@@ -6,16 +6,12 @@ import { nothingObserved } from '../../../../domain/plan/plan-facts.ts';
 import { mayLoseMachines } from '../../../../domain/plan/cluster-plan.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { accepted, acceptedCluster, now } from '../support/clusters.ts';
-import { finish } from '../support/lifecycle.ts';
 import { projectNewest } from '../support/newest-operation.ts';
 import { restarted, scaled } from '../support/commands.ts';
 import { controlPlaneOwner, poolOwner } from '../rollout/support/rolling.ts';
+import { running } from '../recovery/recoveries.ts';
 
 const who = { actor: 'ada@laptop', onFailure: 'block' as const, changes: [], now };
-
-function running(controlPlanes: number, workers: number): ClusterState {
-  return finish(startOperation(acceptedCluster({ controlPlanes, workers }), { verb: 'create', ...who }));
-}
 
 const lines = (state: ClusterState): readonly string[] =>
   projectNewest(state, healthyFacts(state.machines)).steps.map(({ kind, machine = '', quorum }) => {

@@ -3,35 +3,24 @@ import { decideAfterFailure, passingErrors, patienceMs } from '../../../../domai
 
 const minute = 60_000;
 const failure = { error: 'ApiUnreachableError', patience: 'full', times: 1, failingForMs: 0 } as const;
+const ssh = { ...failure, error: 'SshUnreachableError' } as const;
 
 test.each([
   ['an API server that does not answer is waited for', failure, { action: 'retry', afterMs: 1000 }],
   ['the pauses between retries grow to five seconds', { ...failure, times: 9, failingForMs: minute }, { action: 'retry', afterMs: 5000 }],
   ['a permanent error stops the step at once', { ...failure, error: 'KubeadmFailedError' }, { action: 'stop' }],
   ['a step that has a fallback uses it at once', { ...failure, patience: 'none' }, { action: 'stop' }],
-  [
-    'a running Machine is waited for if SSH does not answer',
-    { ...failure, error: 'SshUnreachableError', machine: 'running' },
-    { action: 'retry' },
-  ],
+  ['a running Machine is waited for if SSH does not answer', { ...ssh, machine: 'running' }, { action: 'retry' }],
   [
     'a Machine is waited for if its provider cannot say whether it exists',
     { ...failure, error: 'SshTimeoutError', machine: undefined },
     { action: 'retry' },
   ],
-  [
-    'a Machine that is gone is not tried again',
-    { ...failure, error: 'SshUnreachableError', machine: 'absent' },
-    { action: 'stop', machine: 'absent' },
-  ],
-  [
-    'a Machine that is switched off gets time to boot',
-    { ...failure, error: 'SshUnreachableError', machine: 'stopped' },
-    { action: 'retry' },
-  ],
+  ['a Machine that is gone is not tried again', { ...ssh, machine: 'absent' }, { action: 'stop', machine: 'absent' }],
+  ['a Machine that is switched off gets time to boot', { ...ssh, machine: 'stopped' }, { action: 'retry' }],
   [
     'a Machine that is switched off is created again by the step that was creating it',
-    { ...failure, error: 'SshUnreachableError', machine: 'stopped', patience: 'whileItRuns' },
+    { ...ssh, machine: 'stopped', patience: 'whileItRuns' },
     { action: 'stop', machine: 'stopped' },
   ],
 ] as const)('after a failure within a step, %s', (_what, given, expected) => {

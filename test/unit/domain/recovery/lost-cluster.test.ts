@@ -8,6 +8,7 @@ import { stateOfLostCluster, type FoundMachine, type LostCluster } from '../../.
 import { controlPlaneTemplate, workerTemplate } from '../../../../domain/rollout/machine-template.ts';
 import { desired, machine, now, allocation } from '../support/clusters.ts';
 import { backup, recoveredAt, running } from './recoveries.ts';
+import { mapOwners } from '../../../../domain/state/owner.ts';
 
 const who = { actor: 'ada@laptop', now: recoveredAt };
 
@@ -60,13 +61,8 @@ describe('the state of a lost cluster, rebuilt from its backup', () => {
 });
 
 const withFile = (ref: string): DesiredCluster => {
-  const wanted = desired(1, 1);
   const files = [{ path: '/etc/app', owner: 'root:root', permissions: '0600', append: false, content: { ref } }];
-  return {
-    ...wanted,
-    controlPlane: { ...wanted.controlPlane, bootstrap: { ...wanted.controlPlane.bootstrap, files } },
-    machineDeployments: wanted.machineDeployments.map((owner) => ({ ...owner, bootstrap: { ...owner.bootstrap, files } })),
-  };
+  return mapOwners(desired(1, 1), (wanted) => ({ ...wanted, bootstrap: { ...wanted.bootstrap, files } }));
 };
 const hashes = (of: DesiredCluster) => ({
   'cp-1': controlPlaneTemplate(of.controlPlane, 'v1.34.4').hash,

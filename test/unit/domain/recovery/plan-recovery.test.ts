@@ -7,24 +7,17 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { planFirstMachine, planLostMachines, planStopControlPlane, strandedWorkers } from '../../../../domain/recovery/plan-recovery.ts';
 import type { StepKind } from '../../../../domain/state/step.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { desired, machine } from '../support/clusters.ts';
+import { desired, machine, machinesIn } from '../support/clusters.ts';
 import { running as runningSteps } from '../support/lifecycle.ts';
 import { recovering, recoveredAt, running } from './recoveries.ts';
 import { projectNewest } from '../support/newest-operation.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';
 import type { Recovery } from '../../../../domain/state/recovery.ts';
+import { starts } from '../support/steps.ts';
 
 const at = (state: ClusterState, progress: Partial<Recovery>): ClusterState =>
   state.recovery === undefined ? state : { ...state, recovery: { ...state.recovery, ...progress } };
 const stopped = (state: ClusterState): ClusterState => at(state, { stopped: true });
-const node = (name: string): ObservedNode => ({
-  name,
-  ready: 'True',
-  reason: 'KubeletReady',
-  message: '',
-  kubeletVersion: 'v1.34.4',
-  readySince: 0,
-});
 const restored = (state: ClusterState): ClusterState => at(state, { stopped: true, restored: true });
 
 test('a recovery stops the old control plane once, before anything else', () => {
@@ -93,18 +86,10 @@ const end = (state: ClusterState, kind: StepKind): ClusterState =>
 
 describe('removal of the old control plane', () => {
   const serving = restored(recovering(running(3, 0)));
-  const withNew = {
-    ...serving,
-    machines: [
-      ...serving.machines,
-      machine('cp-4', 'Running', { createdAt: recoveredAt }),
-      machine('cp-5', 'Provisioned', { createdAt: recoveredAt }),
-      machine('cp-6', 'Provisioned', { createdAt: recoveredAt }),
-    ],
-  };
+  const made = machinesIn({ 'cp-4': 'Running', 'cp-5': 'Provisioned', 'cp-6': 'Provisioned' });
+  const withNew = { ...serving, machines: [...serving.machines, ...made.map((each) => ({ ...each, createdAt: recoveredAt }))] };
   const facts = { ...healthyFacts([machine('cp-4', 'Running')]), infrastructure: healthyFacts(withNew.machines).infrastructure };
-  const next = (state: ClusterState): readonly string[] =>
-    planSteps(state, facts).start.map(({ kind, machine: name = '' }) => `${kind} ${name}`);
+  const next = (state: ClusterState) => starts(state, facts);
   const begin = (state: ClusterState): ClusterState =>
     planSteps(state, facts).start.reduce((before, step) => recordStarted(before, step, recoveredAt), state);
 
@@ -135,7 +120,8 @@ describe('removal of the old control plane', () => {
 });
 
 describe('workers of a restored cluster', () => {
-  const all = ['w-1', 'w-2'].map(node);
+  const seen = healthyFacts(['w-1', 'w-2'].map((name) => machine(name, 'Running'))).nodes;
+  const all = seen.known ? seen.value : [];
   const state = restored(recovering(running(3, 2)));
   const workers = state.machines.filter(({ role }) => role === 'worker');
 
@@ -164,8 +150,6 @@ describe('workers of a restored cluster', () => {
   test('workers whose Nodes are lost are replaced before the recovery ends', () => {
     const facts = { ...healthyFacts(state.machines), nodes: { known: true as const, value: all.slice(0, 1), at: 0 } };
     expect(runningSteps(state)).toEqual([]);
-    expect(
-      planSteps({ ...state, machines: workers, desired: desired(3, 2) }, facts).start.map(({ kind, machine: name }) => `${kind} ${name}`),
-    ).toContain('RemoveMachine w-2');
+    expect(starts({ ...state, machines: workers, desired: desired(3, 2) }, facts)).toContain('RemoveMachine w-2');
   });
 });

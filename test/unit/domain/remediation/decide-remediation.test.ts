@@ -12,7 +12,7 @@ import type { ControlPlaneHealth } from '../../../../domain/state/control-plane-
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
-import { accepted, machine as machineNamed, now, step, withMachine } from '../support/clusters.ts';
+import { accepted, machine as machineNamed, now, step, withMachine, without, withOperations } from '../support/clusters.ts';
 import {
   absent,
   afterReplacements,
@@ -28,6 +28,7 @@ import {
 } from './support/unhealthy.ts';
 import { defined } from '../../../../api/defined.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 const withPhases = (phases: Readonly<Record<string, MachinePhase>>): ClusterState => ({
   ...atRest,
@@ -46,28 +47,21 @@ const goneAfter = (state: ClusterState, ms: number): readonly string[] =>
     .map(({ name }) => name);
 
 describe('deciding on the remediation of a Machine', () => {
-  test.each<readonly [string, Partial<ClusterState>, string, string, RegExp]>([
-    ['starts a Machine that was switched off', { health: stopped('w-1') }, 'w-1', 'restart', /is stopped/],
-    ['restarts a Machine whose kubelet is silent', { health: tells('Ready=Unknown', 'w-1') }, 'w-1', 'restart', /Ready=Unknown/],
-    ['replaces a Machine that is gone', { health: absent('w-1') }, 'w-1', 'reprovision', /gone/],
+  test.each<readonly [string, ControlPlaneHealth | undefined, string, RegExp]>([
+    ['starts a Machine that was switched off', stopped('w-1'), 'restart', /is stopped/],
+    ['restarts a Machine whose kubelet is silent', tells('Ready=Unknown', 'w-1'), 'restart', /Ready=Unknown/],
+    ['replaces a Machine that is gone', absent('w-1'), 'reprovision', /gone/],
     [
-      'replaces a Machine whose Node was deleted, because a restart would not restore its labels',
-      { health: tells('NodeGone', 'w-1') },
-      'w-1',
+      'replaces a Machine whose Node was deleted, as a restart would not restore labels',
+      tells('NodeGone', 'w-1'),
       'reprovision',
       /NodeGone/,
     ],
-    [
-      'sets a Machine with a read-only file system aside for a person',
-      { health: tells('ReadonlyFilesystem=True', 'w-1') },
-      'w-1',
-      'breakfix',
-      /Readonly/,
-    ],
-    ['ignores a condition that passes by itself', { health: tells('MemoryPressure=True', 'w-1') }, 'w-1', 'none', /./],
-    ['does nothing for a healthy Machine', {}, 'w-1', 'none', /./],
-  ])('%s', (_what, facts, name, action, reason) => {
-    const decision = decide({ ...atRest, ...facts }, name);
+    ['sets a Machine with a read-only file system aside for a person', tells('ReadonlyFilesystem=True', 'w-1'), 'breakfix', /Readonly/],
+    ['ignores a condition that passes by itself', tells('MemoryPressure=True', 'w-1'), 'none', /./],
+    ['does nothing for a healthy Machine', undefined, 'none', /./],
+  ])('%s', (_what, health, action, reason) => {
+    const decision = decide({ ...atRest, ...defined({ health }) }, 'w-1');
     expect(decision.action).toBe(action);
     expect(decision.reasons.join()).toMatch(reason);
   });
@@ -128,13 +122,7 @@ describe('deciding on the remediation of a Machine', () => {
 describe('no Machine is remediated', () => {
   const nodeConditions = [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 60 }] as const;
   const checked = (change: Partial<MachineHealthCheck>): ClusterState => withCheck(atRest, { nodeConditions, ...change });
-  const inFlight = (maxInFlight: Amount): ClusterState => ({
-    ...atRest,
-    desired: {
-      ...atRest.desired,
-      machineDeployments: atRest.desired.machineDeployments.map((deployment) => ({ ...deployment, maxInFlight })),
-    },
-  });
+  const inFlight = (maxInFlight: Amount): ClusterState => ({ ...atRest, desired: withPools({ maxInFlight })(atRest.desired) });
   const later = now + 2 * minute;
 
   test.each<readonly [string, ClusterState, string, RegExp]>([
@@ -286,30 +274,30 @@ test('running control planes are repaired one at a time', () => {
 describe('a second unhealthy control plane', () => {
   const first = remediation('cp-1', [{ rung: 'reprovision', at: now }], { owner: controlPlaneOwner });
   const notHelped = { ...failed, machine: 'cp-2', owner: controlPlaneOwner };
-  const without = atRest.machines.filter(({ name }) => name !== 'cp-1');
+  const others = without(atRest, 'cp-1').machines;
   const newcomer = { ...machineNamed('cp-4'), phase: 'Bootstrapping' as const };
   const health = tells('Ready=Unknown', 'cp-2');
 
   test.each<readonly [string, Partial<ClusterState>]>([
     ['while the first one is being replaced', { remediations: [first, notHelped] }],
-    ['until the replacement of the first one has joined', { remediations: [notHelped], machines: [...without, newcomer] }],
+    ['until the replacement of the first one has joined', { remediations: [notHelped], machines: [...others, newcomer] }],
   ])('is not replaced %s', (_when, facts) => {
     expect(decide({ ...atRest, health, ...facts }, 'cp-2', now + 10 * minute)).toMatchObject({ action: 'wait' });
   });
 
   test('does not delay the replacement of the first one', () => {
     const steps = [step('JoinControlPlane', { machine: 'cp-4' })];
-    const state = { ...withCheck(atRest, { owners: [controlPlaneOwner] }), machines: [...without, newcomer], steps };
+    const state = { ...withCheck(atRest, { owners: [controlPlaneOwner] }), machines: [...others, newcomer], steps };
     expect(goneAfter({ ...state, remediations: [first] }, 10 * minute)).toEqual(['cp-4']);
   });
 
   test('is replaced after the replacement of the first one votes', () => {
-    const machines = [...without, { ...newcomer, phase: 'Running' as const }];
+    const machines = [...others, { ...newcomer, phase: 'Running' as const }];
     expect(decide({ ...atRest, health, machines, remediations: [notHelped] }, 'cp-2', now + 10 * minute).action).toBe('reprovision');
   });
 
   test('is replaced first if its etcd member is down, because etcd accepts no new member then', () => {
-    const state = { ...atRest, health: stopped('cp-2'), machines: [...without, newcomer], remediations: [first, notHelped] };
+    const state = { ...atRest, health: stopped('cp-2'), machines: [...others, newcomer], remediations: [first, notHelped] };
     expect(decide(state, 'cp-2', now + 10 * minute)).toMatchObject({ action: 'reprovision' });
   });
 });
@@ -330,7 +318,7 @@ describe('a repair whose restart has not helped', () => {
 
 describe('a repair that replaces a Machine', () => {
   const begun = beginRemediations({ ...atRest, health: absent('w-1') }, now);
-  const gone = { ...begun, machines: begun.machines.filter(({ name }) => name !== 'w-1') };
+  const gone = without(begun, 'w-1');
   const phaseWith = (phase: MachinePhase): string | undefined =>
     beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase, phaseSince: now + minute }] }, now + minute)
       .remediations?.[0]?.phase;
@@ -363,8 +351,8 @@ describe('a repair that replaces a Machine', () => {
   });
 
   test('is called off if a person has cancelled the operation that creates the new Machine', () => {
-    const operations = gone.operations.map((operation) => ({ ...operation, phase: 'Cancelled' as const }));
-    expect(beginRemediations({ ...gone, operations }, now + minute).remediations).toMatchObject([{ phase: 'CalledOff' }]);
+    const cancelled = withOperations(gone, { phase: 'Cancelled' });
+    expect(beginRemediations(cancelled, now + minute).remediations).toMatchObject([{ phase: 'CalledOff' }]);
   });
 });
 

@@ -33,45 +33,44 @@ function placed(...places: readonly (string | undefined)[]): readonly ControlPla
 
 describe('which control-plane Machine is removed', () => {
   test.each<readonly [string, ControlPlaneView, readonly string[]]>([
-    ['none if there are no Machines', view([]), []],
-    ['the oldest, if all else is equal', view(running(3)), ['cp-1', 'no other rule prefers a Machine', 'the oldest']],
+    ['the oldest, if all else is equal', view(running(3)), ['cp-1', 'no other rule prefers a Machine']],
     [
       "the oldest, even if it is etcd's leader",
       view(running(3), { members: [member('cp-1', { leader: true }), member('cp-2'), member('cp-3')] }),
-      ['cp-1', 'no other rule prefers a Machine', 'the oldest'],
+      ['cp-1', 'no other rule prefers a Machine'],
     ],
-    ['an outdated one', view(trio({ 'cp-2': outdated })), ['cp-2', 'it is outdated', 'the oldest']],
+    ['an outdated one', view(trio({ 'cp-2': outdated })), ['cp-2', 'it is outdated']],
     [
       'a broken one before an outdated one',
       view(trio({ 'cp-2': outdated, 'cp-3': broken })),
-      ['cp-3', 'not all its components are healthy', 'the oldest'],
+      ['cp-3', 'not all its components are healthy'],
     ],
     [
       'an outdated and broken one before a broken one',
       view(trio({ 'cp-2': broken, 'cp-3': { ...broken, ...outdated } })),
-      ['cp-3', 'it is outdated and not all its components are healthy', 'the oldest'],
+      ['cp-3', 'it is outdated and not all its components are healthy'],
     ],
     [
       'a marked one before an outdated and broken one',
       view(trio({ 'cp-1': { ...broken, ...outdated }, 'cp-3': marked })),
-      ['cp-3', 'it is marked to be removed first', 'the oldest'],
+      ['cp-3', 'it is marked to be removed first'],
     ],
     [
       'a marked and outdated one before a marked one',
       view(trio({ 'cp-1': marked, 'cp-3': { ...marked, ...outdated } })),
-      ['cp-3', 'it is outdated and marked to be removed first', 'the oldest'],
+      ['cp-3', 'it is outdated and marked to be removed first'],
     ],
     [
       'one whose member is dead before a marked one',
       view(trio({ 'cp-1': marked }), { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
-      ['cp-3', 'its etcd member is lost, and must be removed before any other change', 'the oldest'],
+      ['cp-3', 'its etcd member is lost, and must be removed before any other change'],
     ],
     [
       'one whose learner never started before one whose member is dead',
       view([...trio({}), controlPlane('cp-4', 'Bootstrapping')], {
         members: [member('cp-1'), member('cp-2'), dead('cp-3'), unstarted('cp-4')],
       }),
-      ['cp-4', 'its join has not finished and it does not vote', 'the oldest'],
+      ['cp-4', 'its join has not finished and it does not vote'],
     ],
     [
       'before all others, the newest on which kubeadm has not run',
@@ -81,10 +80,10 @@ describe('which control-plane Machine is removed', () => {
     [
       'no member counts as lost if etcd could not be observed',
       view(trio({ 'cp-2': marked }), { etcd: { known: false, reason: '', at: now } }),
-      ['cp-2', 'it is marked to be removed first', 'the oldest'],
+      ['cp-2', 'it is marked to be removed first'],
     ],
-  ])('%s', (_name, observed, expected) => {
-    expect(choose(observed)).toEqual(expected);
+  ])('%s', (_name, observed, [name, reason, age = 'the oldest']) => {
+    expect(choose(observed)).toEqual([name, reason, age]);
   });
 
   test.each<readonly [string, readonly ControlPlaneMachine[], string, string]>([
@@ -111,6 +110,8 @@ describe('which control-plane Machine is removed', () => {
     expect(choose(view(machines), domains)).toEqual([name, 'no other rule prefers a Machine', reason]);
   });
 
+  test('none if there are no Machines', () => expect(choose(view([]))).toEqual([]));
+
   test('among control planes of the same age, removes the first one by name', () => {
     const twins = [controlPlane('cp-2', 'Running', { createdAt: now }), controlPlane('cp-1', 'Running', { createdAt: now })];
     expect(choose(view(twins))[0]).toBe('cp-1');
@@ -124,26 +125,14 @@ describe('which control-plane Machine is removed', () => {
 });
 
 describe('the failure domain for the next Machine', () => {
-  test.each<readonly [string, readonly ControlPlaneMachine[], string | undefined]>([
-    [
-      'returns the domain with the fewest Machines',
-      [controlPlane('cp-1', 'Running', { failureDomain: 'a' }), controlPlane('cp-2', 'Running', { failureDomain: 'c' })],
-      'b',
-    ],
+  test.each<readonly [string, readonly ControlPlaneMachine[], string]>([
+    ['returns the domain with the fewest Machines', placed('a', 'c'), 'b'],
     [
       'does not count Machines that are being removed',
-      [
-        controlPlane('cp-1', 'Running', { failureDomain: 'a' }),
-        controlPlane('cp-2', 'Deleting', { failureDomain: 'b' }),
-        controlPlane('cp-3', 'Running', { failureDomain: 'c' }),
-      ],
+      [...placed('a', 'c'), controlPlane('cp-3', 'Deleting', { failureDomain: 'b' })],
       'b',
     ],
-    [
-      'does not count outdated Machines, and on a tie prefers an empty domain',
-      [controlPlane('cp-1', 'Running', { failureDomain: 'a', outdated: true })],
-      'b',
-    ],
+    ['does not count outdated Machines, and on a tie prefers an empty domain', placed('a').map((each) => ({ ...each, ...outdated })), 'b'],
     ['returns the first domain if all are equal', [], 'a'],
   ])('%s', (_name, machines, expected) => {
     expect(nextFailureDomain(domains, machines)).toBe(expected);

@@ -3,8 +3,9 @@ import { clusterConditions } from '../../../../domain/status/cluster-conditions.
 import { condition, summarize, type Condition } from '../../../../domain/state/conditions.ts';
 import { machineConditions } from '../../../../domain/status/machine-conditions.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';
-import { unknownObservation, type ClusterObservation } from '../../../../domain/state/observation.ts';
+import { unknownObservation, type ClusterObservation, mapObserved } from '../../../../domain/state/observation.ts';
 import { at, goodObservation, runningState, sampleMachine, sampleState } from '../../cli/support/sample-cluster.ts';
+import { withPools } from '../rollout/support/desired-changes.ts';
 
 const yes = condition('A', 'True', { reason: 'Good', since: 1 });
 const no = condition('B', 'False', { reason: 'Bad', message: 'it broke', since: 3 });
@@ -109,14 +110,9 @@ describe('the conditions of a cluster', () => {
 
   it('a pool is Available once its workers have been Ready for minReadySeconds', () => {
     const state = runningState();
-    const [pool] = state.desired.machineDeployments;
-    if (pool === undefined) throw new Error('the sample has a pool');
     // The Nodes have been Ready for 30 seconds.
     const after = (minReadySeconds: number) =>
-      clusterConditions(
-        { ...state, desired: { ...state.desired, machineDeployments: [{ ...pool, minReadySeconds }] } },
-        goodObservation(state),
-      );
+      clusterConditions({ ...state, desired: withPools({ minReadySeconds })(state.desired) }, goodObservation(state));
     expect(after(30).machineDeployments[0]?.conditions.map(({ type, status }) => `${type} ${status}`)).toEqual([
       'Available True',
       'MachinesReady True',
@@ -151,16 +147,10 @@ describe('the conditions of a cluster', () => {
   it('a Machine whose readiness is Unknown counts neither as ready nor as not ready', () => {
     const state = runningState();
     const good = goodObservation(state);
-    const nodes = good.nodes.known ? good.nodes.value : [];
-    const observation: ClusterObservation = {
-      ...good,
-      nodes: {
-        known: true,
-        at: at(60),
-        value: nodes.map((node) => (node.name.endsWith('aaaaa') ? { ...node, ready: 'Unknown' as const } : node)),
-      },
-    };
-    const [deployment] = clusterConditions(state, observation).machineDeployments;
+    const nodes = mapObserved(good.nodes, (all) =>
+      all.map((node) => (node.name.endsWith('aaaaa') ? { ...node, ready: 'Unknown' as const } : node)),
+    );
+    const [deployment] = clusterConditions(state, { ...good, nodes }).machineDeployments;
     expect(deployment).toMatchObject({
       ready: 1,
       desired: 2,

@@ -9,100 +9,67 @@ import type { Machine } from '../../../../domain/state/machine.ts';
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { sampleMachine, sampleState } from '../../cli/support/sample-cluster.ts';
+import { withMachine, withOperations } from '../support/clusters.ts';
 
-const machines = ['a', 'b', 'c'].map((letter) => sampleMachine(`demo-control-plane-${letter}`, 'Running'));
-const [a, b, c] = ['a', 'b', 'c'].map((letter) => `demo-control-plane-${letter}`);
+const [a, b, c] = ['demo-control-plane-a', 'demo-control-plane-b', 'demo-control-plane-c'];
+const machines = [a, b, c].map((name) => sampleMachine(name, 'Running'));
 const uid = 'uid-demo';
 const clusterOf = (of: readonly Machine[]) => ({ machines: of, desired: sampleState({ machines }).desired });
 const well: HealthReport = { uid, lost: [] };
 const unknown = { known: false, reason: 'no answer', at: 0 } as const;
 const seen = <T>(value: T) => ({ known: true, value, at: 0 }) as const;
-const running = (...stopped: readonly (string | undefined)[]) =>
+const running = (...stopped: readonly string[]) =>
   seen(machines.map(({ name }) => ({ name, state: stopped.includes(name) ? ('stopped' as const) : ('running' as const) })));
-const members = (...down: readonly (string | undefined)[]) => {
+const members = (...down: readonly string[]) => {
   const { etcd } = healthyFacts(machines);
   return etcd.known ? etcd.value.map((member) => (down.includes(member.name) ? { ...member, healthy: false } : member)) : [];
 };
-const stopped = (...names: readonly (string | undefined)[]) => names.map((name) => ({ name, state: 'stopped' }));
+const stopped = (...names: readonly string[]) => names.map((name) => ({ name, state: 'stopped' }));
 
 describe('judging the health of a control plane', () => {
-  const cases: readonly (readonly [string, WatchedFacts, HealthReport, object])[] = [
-    ['all Machines are healthy', { infrastructure: running(), apiServer: seen(true) }, well, { lost: [], quorumLost: undefined }],
-    [
-      'one of three is stopped, and the API still answers',
-      { infrastructure: running(b), apiServer: seen(true) },
-      well,
-      { lost: stopped(b), quorumLost: undefined },
-    ],
-    [
-      'one Machine is gone',
-      { infrastructure: seen(machines.slice(1).map(({ name }) => ({ name, state: 'running' as const }))), apiServer: seen(true) },
-      well,
-      { lost: [{ name: a, state: 'absent' }] },
-    ],
-    [
-      'etcd answers and reports its own state',
-      { infrastructure: running(), apiServer: seen(false), etcd: { members: members(b, c), refused: [] } },
-      well,
-      { quorumLost: expect.stringContaining('majority') },
-    ],
-    [
-      'the API does not answer, and etcd has its majority',
-      { infrastructure: running(), apiServer: seen(false), etcd: { members: members(c), refused: [b ?? ''] } },
-      well,
-      { quorumLost: undefined },
-    ],
-    [
-      'two of three are stopped, the third has no majority',
-      { infrastructure: running(a, b), apiServer: unknown, etcd: { refused: [c ?? ''] } },
-      well,
-      { lost: stopped(a, b), quorumLost: expect.stringContaining('2 of 3 Machines do not run') },
-    ],
-    [
-      'all run, and no etcd answers',
-      { infrastructure: running(), apiServer: seen(false), etcd: { refused: [a ?? '', b ?? '', c ?? ''] } },
-      well,
-      { lost: [], quorumLost: expect.stringContaining('3 of 3 members do not answer') },
-    ],
-    [
-      'two Machines could not be asked, so nothing is known',
-      { infrastructure: running(), apiServer: unknown, etcd: { refused: [a ?? ''] } },
-      well,
-      { quorumLost: undefined },
-    ],
-    [
-      'two Machines could not be asked, so an earlier loss still counts',
-      { infrastructure: unknown, apiServer: unknown, etcd: { refused: [] } },
-      { uid, lost: [{ name: a ?? '', state: 'absent' }], quorumLost: 'before' },
-      { lost: [{ name: a, state: 'absent' }], quorumLost: 'before' },
-    ],
-  ];
-  test.each(cases)("reports the control plane's health when %s", (_, facts, before, expected) => {
-    expect({ quorumLost: undefined, ...judgeControlPlane(clusterOf(machines), facts, before) }).toMatchObject(expected);
+  const judge = (facts: Partial<WatchedFacts>, before = well) =>
+    judgeControlPlane(clusterOf(machines), { infrastructure: running(), apiServer: seen(false), ...facts }, before);
+
+  test.each([
+    ['none', running(), []],
+    ['one that is stopped', running(b), stopped(b)],
+    ['one that is gone', seen(running().value.slice(1)), [{ name: a, state: 'absent' }]],
+  ])('while the API answers, the quorum holds, and of three Machines it reports as lost: %s', (_, infrastructure, lost) => {
+    const report = judge({ infrastructure, apiServer: seen(true) });
+    expect([report.lost, report.quorumLost]).toEqual([lost, undefined]);
   });
 
-  test('reports a worker whose machine is gone or stopped as lost', () => {
+  test("while the API does not answer, etcd's own report decides about the quorum", () => {
+    expect(judge({ etcd: { members: members(b, c), refused: [] } }).quorumLost).toContain('majority');
+    expect(judge({ etcd: { members: members(c), refused: [b] } }).quorumLost).toBeUndefined();
+  });
+
+  test('the quorum is lost if two of three are stopped and the third has no majority', () => {
+    const report = judge({ infrastructure: running(a, b), apiServer: unknown, etcd: { refused: [c] } });
+    expect(report).toMatchObject({ lost: stopped(a, b), quorumLost: expect.stringContaining('2 of 3 Machines do not run') });
+  });
+
+  test('the quorum is lost if all run, and no etcd answers', () => {
+    const report = judge({ etcd: { refused: [a, b, c] } });
+    expect(report).toMatchObject({ lost: [], quorumLost: expect.stringContaining('3 of 3 members do not answer') });
+  });
+
+  test('if Machines could not be asked, no new loss is reported, and an earlier one still counts', () => {
+    expect(judge({ apiServer: unknown, etcd: { refused: [a] } }).quorumLost).toBeUndefined();
+    const before: HealthReport = { uid, lost: [{ name: a, state: 'absent' }], quorumLost: 'before' };
+    expect(judge({ infrastructure: unknown, apiServer: unknown, etcd: { refused: [] } }, before)).toMatchObject(before);
+  });
+
+  test.each(['absent', 'stopped'] as const)('reports a worker whose machine is %s as lost', (state) => {
     const worker = sampleMachine('demo-md-0-x', 'Running');
-    const facts = (state: 'stopped' | 'absent') => ({
-      infrastructure: seen([...running().value, { name: worker.name, state }]),
-      apiServer: seen(true),
-    });
-    expect(judgeControlPlane(clusterOf([...machines, worker]), facts('absent'), well).lost).toEqual([
-      { name: worker.name, state: 'absent' },
-    ]);
-    expect(judgeControlPlane(clusterOf([...machines, worker]), facts('stopped'), well).lost).toEqual([
-      { name: worker.name, state: 'stopped' },
-    ]);
+    const facts = { infrastructure: seen([...running().value, { name: worker.name, state }]), apiServer: seen(true) };
+    expect(judgeControlPlane(clusterOf([...machines, worker]), facts, well).lost).toEqual([{ name: worker.name, state }]);
   });
 
   test('does not report Machines that are being created or deleted as lost', () => {
-    const others: readonly Machine[] = [
-      sampleMachine('demo-control-plane-new', 'Provisioned'),
-      sampleMachine('demo-control-plane-old', 'Deleting'),
-    ];
-    expect(judgeControlPlane(clusterOf([...machines, ...others]), { infrastructure: running(), apiServer: seen(true) }, well)).toEqual(
-      well,
-    );
+    const others = [sampleMachine('demo-control-plane-new', 'Provisioned'), sampleMachine('demo-control-plane-old', 'Deleting')];
+    const facts = { infrastructure: running(), apiServer: seen(true) };
+    expect(judgeControlPlane(clusterOf([...machines, ...others]), facts, well)).toEqual(well);
   });
 
   test('two health reports are the same if only their messages differ', () => {
@@ -114,13 +81,13 @@ describe('judging the health of a control plane', () => {
 describe('health reports stored by a cluster', () => {
   const state = sampleState({ machines });
   const report = (facts: Partial<HealthReport>): HealthReport => ({ ...well, uid: state.identity.uid, ...facts });
-  const lost = report({ lost: [{ name: a ?? '', state: 'stopped' }], quorumLost: 'no majority' });
+  const lost = report({ lost: [{ name: a, state: 'stopped' }], quorumLost: 'no majority' });
 
   test('the cluster stores a fault with the time of its first report, and shows a notice', () => {
     const told = recordHealth(state, lost, 1_000);
     expect(told.version).toBe(state.version + 1);
     expect(recordHealth(told, lost, 9_000)).toBe(told);
-    const more = recordHealth(told, report({ ...lost, lost: [...lost.lost, { name: b ?? '', state: 'absent' }] }), 9_000);
+    const more = recordHealth(told, report({ ...lost, lost: [...lost.lost, { name: b, state: 'absent' }] }), 9_000);
     expect(more.health).toMatchObject({
       lost: [
         { name: a, since: 1_000 },
@@ -152,11 +119,7 @@ describe('health reports stored by a cluster', () => {
 
   test('shows no notice for a Machine that is being replaced, and ignores reports of another cluster', () => {
     const told = recordHealth(state, report({ lost: lost.lost }), 1_000);
-    const replaced = {
-      ...told,
-      machines: machines.map((machine) => (machine.name === a ? { ...machine, phase: 'Deleting' as const } : machine)),
-    };
-    expect(currentNotices(replaced, 0)).toEqual([]);
+    expect(currentNotices(withMachine(told, a, { phase: 'Deleting' }), 0)).toEqual([]);
     expect(recordHealth(state, { ...lost, uid: 'another' }, 1_000)).toBe(state);
   });
 });
@@ -170,16 +133,8 @@ test('after an outage of the API server, each report names a silent Machine unti
     seen(
       machines.map(({ name }) => ({ name, labels: {}, annotations: {}, taints: [], conditions: name === a ? conditions : ready('True') })),
     );
-  const looks = [
-    unknown,
-    unknown,
-    nodes([]),
-    nodes([]),
-    nodes(ready('Unknown')),
-    nodes(ready('Unknown')),
-    nodes(ready('True')),
-    nodes(ready('True')),
-  ];
+  // Two health checks see each of these, because a change counts only when it is confirmed.
+  const looks = [unknown, nodes([]), nodes(ready('Unknown')), nodes(ready('True'))].flatMap((look) => [look, look]);
   const named: string[] = [];
   let told: HealthReport = { uid: of, lost: [] };
   let before = told;
@@ -197,11 +152,7 @@ test('after an outage of the API server, each report names a silent Machine unti
 
 describe('drift that was observed before a repair ended', () => {
   const drift = [{ part: 'nodes', reason: 'Node/a: labels differ from the manifest: team=one' }] as const;
-  const state = sampleState({ machines });
-  const repaired = {
-    ...state,
-    operations: state.operations.map((operation) => ({ ...operation, phase: 'Succeeded' as const, endedAt: 1000 })),
-  };
+  const repaired = withOperations(sampleState({ machines }), { phase: 'Succeeded', endedAt: 1000 });
   const driftAfter = (report: Partial<HealthReport>, of: ClusterState = repaired) =>
     recordHealth(of, { ...well, drift, ...report }, 2000).health?.drift;
 

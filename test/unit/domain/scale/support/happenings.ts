@@ -76,22 +76,17 @@ export function happen(world: World, event: Exclude<Happening, { kind: 'ticks' }
   }
 }
 
-function toMachine(
-  world: World,
-  { kind, pick: picked }: { readonly kind: 'kill' | 'wake' | 'vanish' | 'delete'; readonly pick: number },
-): World {
+const effects = {
+  kill: { power: 'off' },
+  wake: { power: 'on' },
+  vanish: { power: 'gone' },
+  delete: { deletion: { actor: 'ada@laptop', at: now } },
+} as const;
+
+function toMachine(world: World, { kind, pick: picked }: { readonly kind: keyof typeof effects; readonly pick: number }): World {
   const machines = world.machines.map((machine, index) => {
     if (index !== picked % world.machines.length || machine.power === 'gone') return machine;
-    switch (kind) {
-      case 'kill':
-        return { ...machine, power: 'off' as const };
-      case 'wake':
-        return { ...machine, power: 'on' as const };
-      case 'vanish':
-        return { ...machine, power: 'gone' as const };
-      case 'delete':
-        return { ...machine, deletion: { actor: 'ada@laptop', at: now } };
-    }
+    return { ...machine, ...effects[kind] };
   });
   return { ...world, machines };
 }

@@ -5,7 +5,18 @@ import { nextFailureDomains } from '../../../../../domain/scale/failure-domains.
 import { planControlPlane } from '../../../../../domain/scale/plan-control-plane.ts';
 import { planRemoval } from '../../../../../domain/scale/plan-removal.ts';
 import { now } from '../../support/clusters.ts';
-import { elect, hasMajority, isUp, observe, votersOf, changeRequestOf, type RunningStep, type World, type WorldMachine } from './world.ts';
+import {
+  elect,
+  hasMajority,
+  isUp,
+  observe,
+  votersOf,
+  changeRequestOf,
+  type RunningStep,
+  type World,
+  type WorldMachine,
+  type WorldMember,
+} from './world.ts';
 
 /** One tick of the simulation: the control plane before and after it, and the plan. */
 export type Tick = { readonly before: World; readonly after: World; readonly plan?: ControlPlanePlan };
@@ -30,10 +41,7 @@ function settle(machine: WorldMachine): WorldMachine {
 
 function freeStep(world: World, step: FreeStep): World {
   if (step.action === 'discard') return deleteMachine(world, step.machine);
-  return {
-    ...world,
-    machines: world.machines.map((machine) => (machine.name === step.machine ? { ...machine, prepared: true } : machine)),
-  };
+  return withMachine(world, step.machine, { prepared: true });
 }
 
 /** Adds missing Machines as the cluster's workflow does (name-machines.ts), whatever else is planned. */
@@ -57,7 +65,7 @@ function initialize(world: World): World {
   const first = world.machines.find(({ phase, power }) => phase === 'Provisioned' && power === 'on');
   if (first === undefined) return world;
   const member = { id: `id-${first.name}`, machine: first.name, started: true, learner: false };
-  return withPhase({ ...world, initialized: true, members: [member] }, { name: first.name, phase: 'Joined' });
+  return withMachine({ ...world, initialized: true, members: [member] }, first.name, { phase: 'Joined' });
 }
 
 function begin(world: World, next: QuorumStep): World {
@@ -90,14 +98,14 @@ function advance(world: World, { step, luck }: { readonly step: RunningStep; rea
   if (machine === undefined) return ended;
   const go = (next: RunningStep['stage'], from: World = world): World => ({ ...from, step: { ...step, stage: next } });
   if (change === 'remove') {
-    return stage === 'begin' ? go('remove', withPhase(world, { name, phase: 'Deleting' })) : removeOn(world, { machine, luck });
+    return stage === 'begin' ? go('remove', withMachine(world, name, { phase: 'Deleting' })) : removeOn(world, { machine, luck });
   }
-  if (stage === 'finish') return withPhase(ended, { name, phase: 'Joined' });
+  if (stage === 'finish') return withMachine(ended, name, { phase: 'Joined' });
   const mine = world.members.find((member) => member.machine === name);
   if (machine.power !== 'on' || !hasMajority(world)) return ended;
   switch (stage) {
     case 'begin':
-      return go('add', withPhase(world, { name, phase: 'Bootstrapping' }));
+      return go('add', withMachine(world, name, { phase: 'Bootstrapping' }));
     case 'add': {
       if (mine !== undefined) return go('start');
       // etcd's default: at most one learner, and none while a voter is down.
@@ -106,9 +114,9 @@ function advance(world: World, { step, luck }: { readonly step: RunningStep; rea
       return go('start', { ...world, members: [...world.members, member] });
     }
     case 'start':
-      return mine === undefined ? ended : go('promote', withMembers(world, { id: mine.id, started: true }));
+      return mine === undefined ? ended : go('promote', withMember(world, mine.id, { started: true }));
     case 'promote':
-      return mine === undefined ? ended : go('finish', withMembers(world, { id: mine.id, learner: false }));
+      return mine === undefined ? ended : go('finish', withMember(world, mine.id, { learner: false }));
     case 'remove':
       return ended;
   }
@@ -142,13 +150,10 @@ function withoutMember(world: World, id: string): World {
   return { ...world, members: world.members.filter((member) => member.id !== id), leader: world.leader === id ? undefined : world.leader };
 }
 
-function withMembers(
-  world: World,
-  { id, ...facts }: { readonly id: string; readonly started?: boolean; readonly learner?: boolean },
-): World {
+function withMember(world: World, id: string, facts: Partial<WorldMember>): World {
   return { ...world, members: world.members.map((member) => (member.id === id ? { ...member, ...facts } : member)) };
 }
 
-function withPhase(world: World, { name, phase }: Pick<WorldMachine, 'name' | 'phase'>): World {
-  return { ...world, machines: world.machines.map((machine) => (machine.name === name ? { ...machine, phase } : machine)) };
+function withMachine(world: World, name: string, facts: Partial<WorldMachine>): World {
+  return { ...world, machines: world.machines.map((machine) => (machine.name === name ? { ...machine, ...facts } : machine)) };
 }
