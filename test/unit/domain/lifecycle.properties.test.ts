@@ -7,6 +7,7 @@ import { stepId } from '../../../domain/state/step.ts';
 import { acceptedCluster, now } from './support/clusters.ts';
 import { finish, happen, running, settle, tell, type Happening, type Passed } from './support/lifecycle.ts';
 import { howMany } from '../../how-many.ts';
+import { testRules } from './support/properties.ts';
 
 /** Properties that hold for any order of reports, failures and commands. */
 
@@ -106,20 +107,9 @@ function findBroken(cluster: ClusterState, events: readonly Happening[]): Readon
 }
 
 describe('in random sequences of events, after each reconciliation and each change', () => {
-  // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
-  const stories = { numRuns: howMany(60, 1250) };
-  const broken = new Set<string>();
-  const told = fc.check(
-    fc.property(size, happenings, (options, events) => findBroken(acceptedCluster(options), events).forEach((name) => broken.add(name))),
-    stories,
-  );
-
-  test('no sequence throws an error', () => expect(told).toMatchObject({ failed: false }));
-
-  test.each([...Object.keys(ofEachPass), ...Object.keys(ofEachChange), oneInitializes])('%s', (name) => {
-    const check = fc.property(size, happenings, (options, events) => !findBroken(acceptedCluster(options), events).has(name));
-    expect(broken.has(name) ? fc.check(check, { ...stories, seed: told.seed }) : { failed: false }).toMatchObject({ failed: false });
-  });
+  const rules = [...Object.keys(ofEachPass), ...Object.keys(ofEachChange), oneInitializes];
+  const stories = fc.tuple(size, happenings);
+  testRules(rules, stories, ([options, events]) => findBroken(acceptedCluster(options), events), { numRuns: howMany(60, 1250) });
 });
 
 describe('at the end of every random sequence of events', () => {

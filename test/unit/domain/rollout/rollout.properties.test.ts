@@ -21,6 +21,7 @@ import {
 } from './support/desired-changes.ts';
 import { factsOf, isAvailable, worldOf, type World } from './support/world.ts';
 import { howMany, isFull } from '../../../how-many.ts';
+import { findCounterexample, testRules } from '../support/properties.ts';
 
 /** Properties of rollouts that hold for any order of events, failures and changed specifications, and that every rollout ends. */
 
@@ -63,28 +64,13 @@ function findBroken(cluster: ClusterOptions, events: readonly Happening[], luck:
   return broken;
 }
 
-function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Parameters<T>): string {
-  const details = fc.check(check, parameters);
-  return details.failed
-    ? `${JSON.stringify(details.counterexample)} seed ${details.seed} path ${details.counterexamplePath}: ${String(details.errorInstance)}`
-    : '';
-}
-
 describe('in random rollouts, after each reconciliation', () => {
-  // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
-  const luck = fc.nat({ max: 99 });
-  const broken = new Set<string>();
-  const errors = findCounterexample(
-    fc.property(clusters, happenings, luck, (...story) => findBroken(...story).forEach((name) => broken.add(name))),
+  testRules(
+    [...Object.keys(ofEachLook), itEnds],
+    fc.tuple(clusters, happenings, fc.nat({ max: 99 })),
+    (story) => findBroken(...story),
     runs,
   );
-
-  test('no rollout throws an error', () => expect(errors).toBe(''));
-
-  test.each([...Object.keys(ofEachLook), itEnds])('%s', (name) => {
-    const check = fc.property(clusters, happenings, luck, (...story) => !findBroken(...story).has(name));
-    expect(broken.has(name) ? findCounterexample(check, runs) : '').toBe('');
-  });
 });
 
 /** False for events that set a custom image for the control plane: its etcd version is unknown, so the cluster refuses it. */
@@ -95,64 +81,32 @@ const scaleTo = (replicas: number): Happening => want(`${replicas} of demo-md-0`
 const imageA = (name: string): Happening => ({ kind: 'want', what: `image a of ${name}`, desired: withPools(image('a'), name) });
 const ends = (...picks: readonly number[]): readonly Happening[] => picks.map((pick) => ({ kind: 'step', pick }));
 
-describe('regressions that random rollouts have found', () => {
-  const empty = { replicas: 0, maxSurge: 0, maxUnavailable: 0 };
+const upgrade = want('upgrade', upgraded);
 
-  test.each<readonly [name: string, cluster: ClusterOptions, events: readonly Happening[], luck: number]>([
-    [
-      'a worker whose join failed is outdated while the others have only just become Ready (seed 777000777)',
-      {
-        controlPlanes: 1,
-        pools: [
-          { ...empty, minReadySeconds: 30 },
-          { ...empty, minReadySeconds: 0 },
-        ],
-        surge: 0,
-      },
-      [
-        scaleTo(3),
-        ...ends(0, 0, 4),
-        imageA('demo-md-0'),
-        { kind: 'blocked', pick: 10 },
-        ...ends(0, 0),
-        imageA('demo-md-1'),
-        { kind: 'retry' },
-        ...ends(0),
-      ],
-      0,
-    ],
-    [
-      'a control plane that a user removes waits for an outdated one whose join has failed (seed 1259088311)',
-      { controlPlanes: 3, pools: [{ ...empty, replicas: 1, minReadySeconds: 0 }], surge: 1 },
-      [
-        { kind: 'replace', pick: 0 },
-        ...ends(0, 0, 0),
-        { kind: 'blocked', pick: 0 },
-        { kind: 'want', what: 'image a of the control plane', desired: withControlPlane(image('a')) },
-      ],
-      0,
-    ],
-    [
-      'one requested replacement resumes a cancelled upgrade, and a second one that of its control plane (seed 534454540)',
-      { controlPlanes: 1, pools: [{ ...empty, replicas: 1, minReadySeconds: 0 }], surge: 0 },
-      [
-        { kind: 'want', what: 'upgrade', desired: upgraded },
-        { kind: 'cancel', pick: 0 },
-        { kind: 'replace', pick: 1 },
-        { kind: 'pause', owner: controlPlane },
-        { kind: 'want', what: 'image a of the control plane', desired: withControlPlane(image('a')) },
-        ...ends(0, 0, 0, 0, 0),
-      ],
-      0,
-    ],
-  ])('%s', (_name, cluster, events, luck) => {
-    expect(isWhole(finish(play(cluster, events), luck))).toBe(true);
+describe('regressions that random rollouts have found', () => {
+  const empty = { replicas: 0, maxSurge: 0, maxUnavailable: 0, minReadySeconds: 0 };
+  const newImage = want('image a of the control plane', withControlPlane(image('a')));
+  const endsWhole = (cluster: ClusterOptions, ...events: readonly Happening[]) => isWhole(finish(play(cluster, events), 0));
+
+  test('a worker whose join failed is outdated while the others have only just become Ready (seed 777000777)', () => {
+    const cluster = { controlPlanes: 1, pools: [{ ...empty, minReadySeconds: 30 }, empty], surge: 0 } as const;
+    const untilFailure = [scaleTo(3), ...ends(0, 0, 4), imageA('demo-md-0'), { kind: 'blocked', pick: 10 }] as const;
+    expect(endsWhole(cluster, ...untilFailure, ...ends(0, 0), imageA('demo-md-1'), { kind: 'retry' }, ...ends(0))).toBe(true);
+  });
+
+  test('a control plane that a user removes waits for an outdated one whose join has failed (seed 1259088311)', () => {
+    const cluster = { controlPlanes: 3, pools: [{ ...empty, replicas: 1 }], surge: 1 } as const;
+    expect(endsWhole(cluster, { kind: 'replace', pick: 0 }, ...ends(0, 0, 0), { kind: 'blocked', pick: 0 }, newImage)).toBe(true);
+  });
+
+  test('one requested replacement resumes a cancelled upgrade, and a second one that of its control plane (seed 534454540)', () => {
+    const cluster = { controlPlanes: 1, pools: [{ ...empty, replicas: 1 }], surge: 0 } as const;
+    const resumed = [upgrade, { kind: 'cancel', pick: 0 }, { kind: 'replace', pick: 1 }] as const;
+    expect(endsWhole(cluster, ...resumed, { kind: 'pause', owner: controlPlane }, newImage, ...ends(0, 0, 0, 0, 0))).toBe(true);
   });
 });
 
 describe('a control plane whose etcd is too old for the next version', () => {
-  const upgrade: Happening = { kind: 'want', what: 'upgrade', desired: upgraded };
-
   test('first gets a newer etcd 3.5 and then the wanted version, whatever else happens', () => {
     const check = fc.property(
       clusters,

@@ -4,16 +4,11 @@ import { happenings, isDone, play, ticks, untilDone, wakeAll, worlds, type Happe
 import type { Tick } from './support/run-world.ts';
 import { hasMajority, isUp, votersOf, type World } from './support/world.ts';
 import { howMany } from '../../../how-many.ts';
+import { findCounterexample, testRules } from '../support/properties.ts';
 
 /** Properties that hold after each action of Slipway, whatever fails and however often the wanted size changes. */
 
 const runs = { numRuns: howMany(100) };
-
-/** Returns the counterexample that fast-check found, with its seed; an empty text if there is none. */
-function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Parameters<T>): string {
-  const details = fc.check(check, parameters);
-  return details.failed ? (fc.defaultReportMessage(details) ?? 'failed') : '';
-}
 
 const idsOf = (members: World['members']) => new Set(members.map(({ id }) => id));
 
@@ -69,18 +64,7 @@ function findBroken(start: World, events: readonly Happening[]): ReadonlySet<str
 }
 
 describe('in random scaling of the control plane, after each simulated tick', () => {
-  const seed = Date.now() % 2 ** 31;
-  // All invariants are checked on the same event sequences. If one is broken, fast-check searches again for a short example.
-  const broken = new Set<string>();
-  fc.check(
-    fc.property(worlds, happenings, (start, events) => findBroken(start, events).forEach((name) => broken.add(name))),
-    { ...runs, seed },
-  );
-
-  test.each(Object.keys(ofEachTick))('%s', (name) => {
-    const check = fc.property(worlds, happenings, (start, events) => !findBroken(start, events).has(name));
-    expect(broken.has(name) ? findCounterexample(check, { ...runs, seed }) : '').toBe('');
-  });
+  testRules(Object.keys(ofEachTick), fc.tuple(worlds, happenings), (story) => findBroken(...story), runs);
 });
 
 /** True if a joined Machine is running and a majority of the voters answers. */

@@ -12,12 +12,13 @@ import type { Operation } from '../../../../domain/state/operation.ts';
 import { findWaits } from '../../../../domain/status/waits.ts';
 import { gateReasons } from '../../../../domain/rollout/hold-rollout.ts';
 import { asking, controlPlaneOwner, poolOwner, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
-import { accepted, acceptedCluster, machine, now, step } from '../support/clusters.ts';
+import { accepted, acceptedCluster, machine, now, step, withMachine } from '../support/clusters.ts';
 import { tryCommand } from '../support/try-command.ts';
-import { blockNewest } from '../support/newest-operation.ts';
+import { blockNewest, newestOperation } from '../support/newest-operation.ts';
 import { absent, afterReplacements, minute, reportSilent, tells } from '../remediation/support/unhealthy.ts';
 import { backup as restorable } from '../recovery/recoveries.ts';
 import { replaced, scaled } from '../support/commands.ts';
+import { withOperation } from '../../../../domain/state/update-state.ts';
 
 const later = now + 10 * minute;
 const whole = wholeCluster(3, 5);
@@ -26,10 +27,7 @@ const evidence = { at: 'step: join', step: 'step', phase: 'join', error: 'Kubead
 
 const silent = (...names: readonly string[]): ClusterState => ({ ...whole, health: tells('Ready=Unknown', ...names) });
 const upgrading = rollTo(whole, withVersion(whole.desired, 'v1.34.5'));
-const ended = (state: ClusterState, change: Partial<Operation>): ClusterState => ({
-  ...state,
-  operations: state.operations.map((operation, index) => (index === state.operations.length - 1 ? { ...operation, ...change } : operation)),
-});
+const ended = (state: ClusterState, change: Partial<Operation>) => withOperation(state, { ...newestOperation(state), ...change });
 const cancelled = { phase: 'Cancelled', endedAt: now, cancelled: { actor: 'bob@desk', at: now, reason: 'it is Friday' } } as const;
 const backup = { ...restorable({ desired: whole.desired }), cluster: whole.identity };
 const quorumLost = { message: '2 of 3 members of etcd do not answer', since: now };
@@ -37,7 +35,8 @@ const storm = reportSilent(reportSilent(whole, now, 'w-1', 'w-2', 'w-3'), later 
 const paused = { actor: 'ada@laptop', at: now };
 const twoBlocked = blockNewest(replaced(blockNewest(scaled(whole, poolOwner, 6), evidence), 'cp-1'), evidence);
 const off = { ...whole.desired, remediation: { off: true as const } };
-const inBreakfix = (name: string): Partial<ClusterState> => ({
+const inBreakfix = (name: string): ClusterState => ({
+  ...whole,
   breakfix: [{ machine: machine(name, 'Running'), since: now, actor: 'slipway', reason: 'its file system takes no writes' }],
 });
 const gated = (() => {
@@ -57,6 +56,10 @@ const memberSilent = {
   since: now,
 };
 
+const [ofW1, ofControlPlane] = [/remediation of Machine w-1/, /change of kubeadmcontrolplane/];
+const blockedRepair = (state: ClusterState) =>
+  blockNewest(startOperation(state, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }), evidence);
+
 /**
  * Test cases for each way in which a cluster can wait: title, cluster state, expected subject and reason, and the result of the first
  * suggested command.
@@ -66,13 +69,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ['a Blocked create', blockNewest(acceptedCluster(), evidence), /operation demo-create-1/, /at step: join/, 'resumed resume'],
   ['a Blocked scale', blockNewest(scaled(whole, poolOwner, 6), evidence), /operation demo-scale-2/, /at step: join/, 'resumed resume'],
   ['one of two Blocked operations', twoBlocked, /operation demo-scale-2/, /./, 'resumed resume'],
-  [
-    'a Blocked repair, which has nothing to go back to',
-    blockNewest(startOperation(whole, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }), evidence),
-    /operation demo-repair-2/,
-    /./,
-    'resumed resume',
-  ],
+  ['a Blocked repair, which has nothing to go back to', blockedRepair(whole), /operation demo-repair-2/, /./, 'resumed resume'],
   [
     'a Blocked drain',
     blockNewest(replaced(whole, 'w-1'), { ...evidence, phase: 'drain' }),
@@ -84,19 +81,13 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
   ['a cancelled scale', ended(scaled(whole, poolOwner, 6), cancelled), /demo-scale-2/, /still asks for the rest/, 'resumed scale'],
   ['a cancelled replacement', ended(replaced(whole, 'w-1'), cancelled), /demo-replace-2/, /still asks for the rest/, 'started replace'],
   ['a cancelled rollout', ended(upgrading, cancelled), /operation demo-undo-2/, /still asks for the rest/, 'resumed apply'],
-  ['an approval gate', gated, /change of kubeadmcontrolplane/, /approval: control-plane/, 'resumed approve'],
+  ['an approval gate', gated, ofControlPlane, /approval: control-plane/, 'resumed approve'],
   ['a paused rollout', pausedRollout, /change of machinedeployment/, /paused by ada/, 'resumed pauseRollout'],
-  [
-    'a check that a control plane does not pass',
-    { ...upgrading, holdUps: [memberSilent] },
-    /change of kubeadmcontrolplane/,
-    /EtcdMemberHealthy/,
-    'show',
-  ],
+  ['a check that a control plane does not pass', { ...upgrading, holdUps: [memberSilent] }, ofControlPlane, /EtcdMemberHealthy/, 'show'],
   [
     'a failed check of a control plane whose Machine does not run',
     { ...upgrading, holdUps: [memberSilent], health: absent('cp-1') },
-    /change of kubeadmcontrolplane/,
+    ofControlPlane,
     /EtcdMemberHealthy/,
     'started replace',
   ],
@@ -122,44 +113,23 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     /3 of 5 Machines of machinedeployment\/demo-md-0 are unhealthy, but remediation requires at most 2$/,
     'started remediate',
   ],
-  [
-    'the remediation of a Machine that stays unhealthy after a mass failure',
-    storm,
-    /remediation of Machine w-1/,
-    /unhealthy a moment ago/,
-    'started remediate',
-  ],
+  ['the remediation of a Machine that stays unhealthy after a mass failure', storm, ofW1, /unhealthy a moment ago/, 'started remediate'],
   [
     'a remediation after four failed replacements',
     afterReplacements(whole, 4),
-    /remediation of Machine w-1/,
+    ofW1,
     /4 Machines .* were replaced one after another/,
     'started remediate',
   ],
-  [
-    'a repair of a paused cluster',
-    { ...silent('w-1'), paused },
-    /remediation of Machine w-1/,
-    /the cluster is paused by ada/,
-    'resumed pause',
-  ],
+  ['a repair of a paused cluster', { ...silent('w-1'), paused }, ofW1, /the cluster is paused by ada/, 'resumed pause'],
   [
     'the remediation of a Machine that is annotated',
-    {
-      ...silent('w-1'),
-      machines: whole.machines.map((each) => ({ ...each, annotations: { 'cluster.x-k8s.io/skip-remediation': '' } })),
-    },
-    /remediation of Machine w-1/,
+    withMachine(silent('w-1'), 'w-1', { annotations: { 'cluster.x-k8s.io/skip-remediation': '' } }),
+    ofW1,
     /skips remediation/,
     'started replace',
   ],
-  [
-    'repairs that the manifest turns off',
-    { ...silent('w-1'), desired: off },
-    /remediation of Machine w-1/,
-    /turns remediation off/,
-    'started replace',
-  ],
+  ['repairs that the manifest turns off', { ...silent('w-1'), desired: off }, ofW1, /turns remediation off/, 'started replace'],
   [
     'drift that waits for a Blocked operation',
     {
@@ -180,16 +150,10 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     /could not be seen/,
     'show',
   ],
-  [
-    'a worker that is set aside for manual repair',
-    { ...whole, ...inBreakfix('w-9') },
-    /Machine w-9, in breakfix/,
-    /takes no writes/,
-    'started breakfix',
-  ],
+  ['a worker that is set aside for manual repair', inBreakfix('w-9'), /Machine w-9, in breakfix/, /takes no writes/, 'started breakfix'],
   [
     'a control plane that is set aside for manual repair',
-    { ...whole, ...inBreakfix('cp-9') },
+    inBreakfix('cp-9'),
     /Machine cp-9, in breakfix/,
     /takes no writes/,
     'started breakfix',
@@ -254,10 +218,7 @@ describe('the explanation of what a cluster waits for', () => {
 });
 
 describe('commands that refusals and errors suggest', () => {
-  const blockedRemediation = blockNewest(
-    startOperation(silent('w-1'), { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }),
-    evidence,
-  );
+  const blockedRemediation = blockedRepair(silent('w-1'));
   const blockedRecovery = blockNewest(accepted(recover(whole, { backup, actor: who.actor }, now)), evidence);
 
   test.each([

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
+import type { Machine } from '../../../../domain/state/machine.ts';
 import { decideClusterVersions } from '../../../../domain/version/decide-cluster-versions.ts';
 import { decideVersionChange, type VersionChange } from '../../../../domain/version/decide-version-change.ts';
 import { isKnown, newestOf, type KnownVersions } from '../../../../domain/version/known-versions.ts';
@@ -99,87 +100,66 @@ const cluster = (
     version: role === 'worker' ? workers : controlPlane,
   }));
 };
-const machines = (versions: Readonly<Record<string, string>>) =>
-  Object.entries(versions).map(([name, version]) => machine(name, 'Running', { version }));
+const machines = (controlPlanes: readonly string[], workers: readonly string[] = []) => [
+  ...controlPlanes.map((version, index) => machine(`cp-${index + 1}`, 'Running', { version })),
+  ...workers.map((version, index) => machine(`w-${index + 1}`, 'Running', { version })),
+];
 const DEPLOYMENT = 'MachineDeployment/demo-md-0 spec.template.spec.version';
 const CONTROL_PLANE = 'KubeadmControlPlane/demo-control-plane spec.version';
 
+const [old, next] = REAL;
+const decide = (wanted: DesiredCluster, had: readonly Machine[] = []) =>
+  decideClusterVersions({ desired: wanted, machines: had, known: REAL });
+
 describe('validating the Kubernetes versions of a cluster', () => {
-  type Row = readonly [
-    name: string,
-    wanted: DesiredCluster,
-    machines: Readonly<Record<string, string>>,
-    action: VersionChange['action'],
-    reasons?: readonly unknown[],
-  ];
-  test.for<Row>([
-    ['a new cluster', cluster('v1.33.13', 'v1.33.13'), {}, 'keep'],
-    ['a new cluster of a release that set-up can build', cluster('v1.34.1', 'v1.33.2'), {}, 'keep'],
-    [
-      'a new cluster of an unknown version',
-      cluster('v1.40.0', 'v1.40.0'),
-      {},
-      'refuse',
-      [says(/^KubeadmControlPlane.*does not know Kubernetes v1\.40\.0/), says(/^MachineDeployment.*does not know Kubernetes v1\.40\.0/)],
-    ],
-    ['a cluster with a custom image', cluster('v1.40.0', 'v1.40.0', { customImage: 'mine/node:v1.40.0' }), {}, 'keep'],
-    ['a simulated cluster', cluster('v1.40.0', 'v1.40.0', { inMemory: {} }), {}, 'keep'],
-    ['an upgrade', cluster('v1.34.4', 'v1.34.4'), { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' }, 'upgrade'],
-    ['a half-done upgrade that is applied again', cluster('v1.34.4', 'v1.34.4'), { 'cp-1': 'v1.33.13', 'cp-2': 'v1.34.4' }, 'upgrade'],
-    ['workers that stay behind', cluster('v1.34.4', 'v1.33.13'), { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' }, 'upgrade'],
-    [
-      'a simulated upgrade over several minor versions',
-      cluster('v1.36.0', 'v1.36.0', { inMemory: {} }),
-      { 'cp-1': 'v1.33.13', 'w-1': 'v1.33.13' },
-      'chain',
-    ],
-    [
-      'an upgrade over several minor versions with one custom image',
-      cluster('v1.36.0', 'v1.36.0', { customImage: 'mine/node:1' }),
-      { 'cp-1': 'v1.33.13' },
-      'refuse',
-      [says(/customImage mine\/node:1 has only one version: apply each minor version/)],
-    ],
-    [
-      'workers newer than the control plane',
-      cluster('v1.33.13', 'v1.34.4'),
-      { 'cp-1': 'v1.33.13' },
-      'refuse',
-      [
-        `${DEPLOYMENT}: v1.34.4 must not be newer than the control plane, which is v1.33.13; use v1.33.13 or older, or raise the KubeadmControlPlane's spec.version`,
-      ],
-    ],
-    [
-      'a downgrade of workers',
-      cluster('v1.34.4', 'v1.33.13'),
-      { 'cp-1': 'v1.34.4', 'w-1': 'v1.34.4' },
-      'refuse',
-      [`${DEPLOYMENT}: v1.33.13 is older than v1.34.4: to downgrade workers, use slipway rollout undo machinedeployment/demo-md-0`],
-    ],
-    [
-      'a half-done upgrade that an apply takes back',
-      cluster('v1.33.13', 'v1.33.13'),
-      { 'cp-1': 'v1.33.13', 'cp-2': 'v1.34.4' },
-      'refuse',
-      [says(/^KubeadmControlPlane.*v1\.33\.13 is older than v1\.34\.4.*rollout undo/)],
-    ],
-    [
-      'an unchanged cluster whose version is no longer built',
-      cluster('v1.30.1', 'v1.30.1'),
-      { 'cp-1': 'v1.30.1', 'w-1': 'v1.30.1' },
-      'keep',
-    ],
-  ])('accepts or refuses the versions of %s', ([, wanted, versions, action, reasons]) => {
-    const change = decideClusterVersions({ desired: wanted, machines: machines(versions), known: REAL });
-    expect(change).toMatchObject({ action, reasons: reasons ?? change.reasons });
+  const allOld = machines([old], [old]);
+
+  test.for<readonly [name: string, wanted: DesiredCluster, had: readonly Machine[], action: VersionChange['action']]>([
+    ['a new cluster', cluster(old, old), [], 'keep'],
+    ['a new cluster of a release that set-up can build', cluster('v1.34.1', 'v1.33.2'), [], 'keep'],
+    ['a cluster with a custom image', cluster('v1.40.0', 'v1.40.0', { customImage: 'mine/node:v1.40.0' }), [], 'keep'],
+    ['a simulated cluster', cluster('v1.40.0', 'v1.40.0', { inMemory: {} }), [], 'keep'],
+    ['an upgrade', cluster(next, next), allOld, 'upgrade'],
+    ['a half-done upgrade that is applied again', cluster(next, next), machines([old, next]), 'upgrade'],
+    ['workers that stay behind', cluster(next, old), allOld, 'upgrade'],
+    ['a simulated upgrade over several minor versions', cluster('v1.36.0', 'v1.36.0', { inMemory: {} }), allOld, 'chain'],
+    ['an unchanged cluster whose version is no longer built', cluster('v1.30.1', 'v1.30.1'), machines(['v1.30.1'], ['v1.30.1']), 'keep'],
+  ])('accepts %s', ([, wanted, had, action]) => {
+    expect(decide(wanted, had).action).toBe(action);
+  });
+
+  test('refuses a new cluster of an unknown version', () => {
+    const reasons = ['KubeadmControlPlane', 'MachineDeployment'].map((kind) =>
+      says(new RegExp(`^${kind}.*does not know Kubernetes v1.40.0`)),
+    );
+    expect(decide(cluster('v1.40.0', 'v1.40.0'))).toMatchObject({ action: 'refuse', reasons });
+  });
+
+  test('refuses an upgrade over several minor versions with one custom image', () => {
+    const reasons = [says(/customImage mine\/node:1 has only one version: apply each minor version/)];
+    expect(decide(cluster('v1.36.0', 'v1.36.0', { customImage: 'mine/node:1' }), machines([old]))).toMatchObject({
+      action: 'refuse',
+      reasons,
+    });
+  });
+
+  test('refuses workers newer than the control plane', () => {
+    const reason = `${DEPLOYMENT}: v1.34.4 must not be newer than the control plane, which is v1.33.13; use v1.33.13 or older, or raise the KubeadmControlPlane's spec.version`;
+    expect(decide(cluster(old, next), machines([old]))).toMatchObject({ action: 'refuse', reasons: [reason] });
+  });
+
+  test('refuses a downgrade of workers', () => {
+    const reason = `${DEPLOYMENT}: v1.33.13 is older than v1.34.4: to downgrade workers, use slipway rollout undo machinedeployment/demo-md-0`;
+    expect(decide(cluster(next, old), machines([next], [next]))).toMatchObject({ action: 'refuse', reasons: [reason] });
+  });
+
+  test('refuses a half-done upgrade that an apply takes back', () => {
+    const reasons = [says(/^KubeadmControlPlane.*v1\.33\.13 is older than v1\.34\.4.*rollout undo/)];
+    expect(decide(cluster(old, old), machines([old, next]))).toMatchObject({ action: 'refuse', reasons });
   });
 
   test('lists all problems at once, each with its object', () => {
-    const { reasons } = decideClusterVersions({
-      desired: cluster('v1.33.13', 'v1.34.4'),
-      machines: machines({ 'cp-1': 'v1.34.4', 'w-1': 'v1.34.4' }),
-      known: REAL,
-    });
+    const { reasons } = decide(cluster(old, next), machines([next], [next]));
     expect(reasons.map((reason) => reason.split(':')[0])).toEqual([CONTROL_PLANE, DEPLOYMENT]);
   });
 });

@@ -100,66 +100,52 @@ describe('the Kubernetes version of new Machines', () => {
   });
 
   describe('the next version of a control plane whose etcd is too old', () => {
+    const [v133, v134] = [cluster('v1.33.13'), cluster('v1.34.4')];
     type EtcdRow = readonly [name: string, wanted: DesiredCluster, controlPlanes: string, etcd: string, answer: string];
     test.for<EtcdRow>([
-      ['has a newer etcd 3.5 first', cluster('v1.34.4'), '1.33.13 1.33.13', '3.5.24 3.5.35', 'v1.33.13 olderEtcd'],
-      [
-        'has a newer etcd 3.5 first, at the newest known patch release',
-        cluster('v1.34.4'),
-        '1.33.9 1.33.13',
-        '3.5.24 3.5.24',
-        'v1.33.13 olderEtcd',
-      ],
-      ['is the wanted one if the members were not checked', cluster('v1.34.4'), '1.33.13', '-', 'v1.34.4'],
-      ['is the wanted one if all members are new enough', cluster('v1.34.4'), '1.33.13 1.33.13', '3.5.26 3.5.35', 'v1.34.4'],
-      ['is the wanted one once a newer etcd has joined', cluster('v1.34.4'), '1.33.13 1.34.4', '3.5.24 -', 'v1.34.4'],
-      ['is the wanted one if the next minor version still has etcd 3.5', cluster('v1.34.4'), '1.32.0', '3.5.16', 'v1.33.13'],
+      ['has a newer etcd 3.5 first', v134, '1.33.13 1.33.13', '3.5.24 3.5.35', 'v1.33.13 olderEtcd'],
+      ['has a newer etcd 3.5 first, at the newest known patch release', v134, '1.33.9 1.33.13', '3.5.24 3.5.24', 'v1.33.13 olderEtcd'],
+      ['is the wanted one if the members were not checked', v134, '1.33.13', '-', 'v1.34.4'],
+      ['is the wanted one if all members are new enough', v134, '1.33.13 1.33.13', '3.5.26 3.5.35', 'v1.34.4'],
+      ['is the wanted one once a newer etcd has joined', v134, '1.33.13 1.34.4', '3.5.24 -', 'v1.34.4'],
+      ['is the wanted one if the next minor version still has etcd 3.5', v134, '1.32.0', '3.5.16', 'v1.33.13'],
       ['has a newer etcd 3.6 before 3.7', cluster('v1.37.3'), '1.36.8 1.36.8', '3.6.10 3.6.17', 'v1.36.8 olderEtcd'],
       ['is the wanted one if every 3.6 member is new enough for 3.7', cluster('v1.37.3'), '1.36.8 1.36.8', '3.6.11 3.6.17', 'v1.37.3'],
-      [
-        'is unchanged if the manifest keeps the version',
-        withEtcd(cluster('v1.34.4'), { imageTag: '3.5.24-0' }),
-        '1.33.13',
-        '3.5.24',
-        'v1.34.4',
-      ],
+      ['is unchanged if the manifest keeps the version', withEtcd(v134, { imageTag: '3.5.24-0' }), '1.33.13', '3.5.24', 'v1.34.4'],
       [
         'has a newer etcd 3.5 first if only the tag changes',
-        withEtcd(cluster('v1.33.13'), { imageTag: '3.6.5-0' }),
+        withEtcd(v133, { imageTag: '3.6.5-0' }),
         '1.33.13',
         '3.5.24',
         'v1.33.13 olderEtcd',
       ],
-      ["is refused if that version's image has no newer etcd", cluster('v1.34.4'), '1.34.4', '3.5.24', 'v1.34.4 held refused'],
+      ["is refused if that version's image has no newer etcd", v134, '1.34.4', '3.5.24', 'v1.34.4 held refused'],
       [
         'is refused with images of another repository',
-        withEtcd(cluster('v1.34.4'), { imageRepository: 'registry.example.com' }),
+        withEtcd(v134, { imageRepository: 'registry.example.com' }),
         '1.33.13',
         '3.5.24',
         'v1.33.13 held refused',
       ],
-      ['is refused with a custom image', withImage(cluster('v1.34.4'), 'mine:1'), '1.33.13', '3.5.24', 'v1.33.13 held refused'],
+      ['is refused with a custom image', withImage(v134, 'mine:1'), '1.33.13', '3.5.24', 'v1.33.13 held refused'],
     ])('%s', ([, wanted, controlPlanes, etcd, answer]) => {
       const versions = etcd.split(' ');
       const machines = list('cp', controlPlanes).map((each, index) => ({
         ...each,
         ...(versions[index] === '-' ? {} : { etcd: versions[index] }),
       }));
-      const { version, held, refused, olderEtcd } = controlPlaneVersion({ desired: wanted, machines, known: 'any' });
-      expect(
-        [version, ...(held ? ['held'] : []), ...(refused === true ? ['refused'] : []), ...(olderEtcd === true ? ['olderEtcd'] : [])].join(
-          ' ',
-        ),
-      ).toBe(answer);
+      const found = controlPlaneVersion({ desired: wanted, machines, known: 'any' });
+      const flags = (['held', 'refused', 'olderEtcd'] as const).filter((flag) => found[flag] === true);
+      expect([found.version, ...flags].join(' ')).toBe(answer);
     });
 
     test('the reason names the member with the old etcd, and says what to do if the upgrade is refused', () => {
       const machines = list('cp', '1.33.13').map((each) => ({ ...each, etcd: '3.5.24' }));
       const reasonsOf = (wanted: DesiredCluster) => controlPlaneVersion({ desired: wanted, machines, known: 'any' }).reasons.join();
-      expect(reasonsOf(cluster('v1.34.4'))).toBe(
+      expect(reasonsOf(v134)).toBe(
         'etcd of cp-1 (3.5.24) is too old to be upgraded to 3.6: 3.5.26 or a later 3.5 has to come first, with new control planes of v1.33.13',
       );
-      expect(reasonsOf(withImage(cluster('v1.34.4'), 'mine:1'))).toContain(
+      expect(reasonsOf(withImage(v134, 'mine:1'))).toContain(
         'customImage mine:1 is an image of a later version: apply an etcd.local.imageTag of 3.5.26 or a later 3.5 with v1.33.13',
       );
     });

@@ -1,0 +1,31 @@
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+
+/** Returns the counterexample that fast-check found, with its seed; an empty text if there is none. */
+export function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Parameters<T>): string {
+  return fc.defaultReportMessage(fc.check(check, parameters)) ?? '';
+}
+
+/**
+ * Defines one test for each rule. All rules are checked on the same random stories. If one is broken, fast-check searches again for a
+ * short example.
+ * @param findBroken returns the rules that a story breaks
+ */
+export function testRules<Story>(
+  rules: readonly string[],
+  stories: fc.Arbitrary<Story>,
+  findBroken: (story: Story) => ReadonlySet<string>,
+  runs: { readonly numRuns: number; readonly seed?: number },
+): void {
+  const parameters = { seed: Date.now() % 2 ** 31, ...runs };
+  const broken = new Set<string>();
+  const collect = fc.property(stories, (story) => findBroken(story).forEach((rule) => broken.add(rule)));
+  const error = findCounterexample(collect, parameters);
+
+  test('no sequence of events throws an error', () => expect(error).toBe(''));
+
+  test.each(rules)('%s', (rule) => {
+    const check = fc.property(stories, (story) => !findBroken(story).has(rule));
+    expect(broken.has(rule) ? findCounterexample(check, parameters) : '').toBe('');
+  });
+}
