@@ -34,8 +34,9 @@ type HostActivities = ReturnType<typeof createBackupActivities>;
  */
 export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   const id = input.id ?? makeBackupId({ at: Date.now(), random: uuid4() });
-  if (!isBackupId(id))
+  if (!isBackupId(id)) {
     throw ApplicationFailure.nonRetryable('the backup ID is not valid: an ID looks like 20260131-120000-3fa9c1', 'Invalid');
+  }
   let phases: readonly PhaseRecord[] = [];
   setHandler(backupQuery, () => ({ id, phases }));
   const phase = async <T>(name: string, work: (summary: string) => Promise<T>): Promise<T> => {

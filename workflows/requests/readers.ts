@@ -18,11 +18,12 @@ export async function acceptReaders(): Promise<void> {
 
 /** Runs a request that only reads, and refuses all others. */
 export async function answerReader({ type, input }: Read): Promise<unknown> {
-  if (!isRead(type))
+  if (!isRead(type)) {
     throw ApplicationFailure.nonRetryable(
       "this request needs Temporal's role write, and you may only read. Nothing was changed.",
       'NotAllowed',
     );
+  }
   return Reflect.apply({ ...requests, ...withOwnAddresses }[type], undefined, [input]);
 }
 
@@ -45,7 +46,8 @@ const withOwnAddresses = {
 
 async function findCluster(name: string) {
   const { state } = await lookUpCluster({ name });
-  if (state?.allocation === undefined)
+  if (state?.allocation === undefined) {
     throw ApplicationFailure.nonRetryable(`cluster ${name} does not exist, or has no network addresses yet`, 'NotFound');
+  }
   return { cluster: { identity: state.identity, allocation: state.allocation }, machines: state.machines };
 }

@@ -81,12 +81,12 @@ const scaleTo = (replicas: number): Happening => want(`${replicas} of demo-md-0`
 const imageA = (name: string): Happening => ({ kind: 'want', what: `image a of ${name}`, desired: withPools(image('a'), name) });
 const ends = (...picks: readonly number[]): readonly Happening[] => picks.map((pick) => ({ kind: 'step', pick }));
 
+const endsWhole = (cluster: ClusterOptions, ...events: readonly Happening[]) => isWhole(finish(play(cluster, events), 0));
 const upgrade = want('upgrade', upgraded);
 
 describe('regressions that random rollouts have found', () => {
   const empty = { replicas: 0, maxSurge: 0, maxUnavailable: 0, minReadySeconds: 0 };
   const newImage = want('image a of the control plane', withControlPlane(image('a')));
-  const endsWhole = (cluster: ClusterOptions, ...events: readonly Happening[]) => isWhole(finish(play(cluster, events), 0));
 
   test('a worker whose join failed is outdated while the others have only just become Ready (seed 777000777)', () => {
     const cluster = { controlPlanes: 1, pools: [{ ...empty, minReadySeconds: 30 }, empty], surge: 0 } as const;
