@@ -6,28 +6,34 @@ import { decideCordon, decideUncordon } from '../../domain/node/cordon.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { ApiClients, createApiClients } from './api-client.ts';
-import { goneOrChanged, ifThere } from './errors.ts';
+import { goneOrChanged, ifThere, statusOf } from './errors.ts';
 import { readEvictionRefusal } from './eviction-answer.ts';
 import { listAll } from './list-all.ts';
 import { nameOf } from './object-api.ts';
 
 const outOfService = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
+/** Number of times that a patch is sent while other writers keep changing the Node. */
+const patchAttempts = 5;
 
 /** Cordons, drains and deletes Nodes through a cluster's API. */
 export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClients>): NodeMaintenance {
   /** Patches the Node with what `change` returns for it. Returns false if there is no such Node. */
   const changeNode = async (access: ApiAccess, name: string, signal: AbortSignal, change: NodeChange): Promise<boolean> => {
     const { core, objects } = await clientsOf(access);
-    const node = await ifThere(core(signal).readNode({ name }));
-    const patch = node && change(node);
-    if (patch === undefined) return node !== undefined;
-    const sent = objects(signal).send({ apiVersion: 'v1', kind: 'Node', metadata: { name, ...patch.metadata }, spec: patch.spec }, 'merge');
-    return (
-      (await ifThere(
-        sent.then(() => true),
-        goneOrChanged,
-      )) ?? false
-    );
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        const node = await core(signal).readNode({ name });
+        const patch = change(node);
+        if (patch === undefined) return true;
+        // A patch replaces the whole list of taints. With resourceVersion the API server answers 409 if the Node has changed meanwhile.
+        const metadata = { name, ...patch.metadata, ...defined({ resourceVersion: node.metadata?.resourceVersion }) };
+        await objects(signal).send({ apiVersion: 'v1', kind: 'Node', metadata, spec: patch.spec }, 'merge');
+        return true;
+      } catch (error) {
+        if (statusOf(error) === 404) return false;
+        if (statusOf(error) !== 409 || attempt === patchAttempts) throw error;
+      }
+    }
   };
 
   return {

@@ -1,0 +1,68 @@
+import type { IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { expect, test } from 'vitest';
+import { createNodeMaintenance } from '../../../activities/kubernetes/node-maintenance.ts';
+import { breakfixTaint } from '../../../domain/node/breakfix-taint.ts';
+import { startApiServer } from './api-server.ts';
+
+const { signal } = new AbortController();
+
+async function serve(answer: (request: IncomingMessage) => Promise<readonly [status: number, body: object]>) {
+  const { access, clientsOf } = await startApiServer((request, response) => {
+    answer(request)
+      .then(([status, body]) => response.writeHead(status).end(JSON.stringify(body)))
+      .catch(() => response.destroy());
+  });
+  return { access, maintenance: createNodeMaintenance(clientsOf) };
+}
+
+const release = { metadata: { name: 'kube-controller-manager', resourceVersion: '7' }, spec: { holderIdentity: '' } };
+
+test.each([
+  ['releases a Lease that it holds', 'cp-a_1f', 200, [release]],
+  ['keeps the Lease of a Node whose name begins the same', 'cp-ab_1f', 200, []],
+  ['succeeds if another process takes the Lease meanwhile', 'cp-a_1f', 409, [release]],
+])('deleting a Node %s', async (_rule, holderIdentity, patchStatus, expected) => {
+  const patches: unknown[] = [];
+  const { access, maintenance } = await serve(async (request) => {
+    if (request.method === 'PATCH') {
+      patches.push(await json(request));
+      return [patchStatus, {}];
+    }
+    if (request.url === '/apis/coordination.k8s.io/v1') return [200, { resources: [{ name: 'leases', kind: 'Lease', namespaced: true }] }];
+    return request.url?.endsWith('/leases/kube-controller-manager') === true ? [200, { ...release, spec: { holderIdentity } }] : [404, {}];
+  });
+  await maintenance.deleteNode(access, 'cp-a', signal);
+  expect(patches).toMatchObject(expected);
+});
+
+const foreign = { key: 'example.com/foreign', effect: 'NoSchedule' };
+
+/** Serves Node "a". Another writer adds its taint just before each of the first `conflicts` patches arrives. */
+async function serveNode(taints: readonly object[], conflicts: number) {
+  const node = { version: 0, taints };
+  const served = await serve(async (request) => {
+    if (request.url === '/api/v1') return [200, { resources: [{ name: 'nodes', kind: 'Node', namespaced: false }] }];
+    if (request.method === 'GET') return [200, { metadata: { resourceVersion: String(node.version) }, spec: { taints: node.taints } }];
+    if (node.version < conflicts) Object.assign(node, { version: node.version + 1, taints: [...node.taints, foreign] });
+    const { metadata, spec } = Object(await json(request));
+    if (![undefined, String(node.version)].includes(metadata.resourceVersion)) return [409, {}];
+    node.taints = spec.taints;
+    return [200, {}];
+  });
+  return { ...served, node };
+}
+
+test.each([
+  ['taintBreakfix', [], [foreign, breakfixTaint]],
+  ['uncordon', [breakfixTaint], [foreign]],
+] as const)('%s keeps a taint that another writer sets at the same time', async (call, before, after) => {
+  const { access, maintenance, node } = await serveNode(before, 1);
+  await maintenance[call](access, 'a', signal);
+  expect(node.taints).toEqual(after);
+});
+
+test('tainting a Node fails if every patch meets a conflict, instead of leaving the taint out', async () => {
+  const { access, maintenance } = await serveNode([], Infinity);
+  await expect(maintenance.taintOutOfService(access, 'a', signal)).rejects.toMatchObject({ code: 409 });
+});
