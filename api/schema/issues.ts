@@ -37,7 +37,7 @@ const OTHER_FORMS: Readonly<Record<string, { readonly record: string; readonly a
     array: 'write "- name:" and "value:" for each: only v1beta1 takes a map',
   },
   failureDomains: {
-    record: 'write each as "name:" and its fields below: a list is v1beta2\'s',
+    record: 'write each as "name:" and its fields below: only v1beta2 takes a list',
     array: 'write each as "- name:" and its fields: only v1beta1 takes a map',
   },
 };

@@ -22,7 +22,7 @@ const kindField = (kinds: readonly Kind[]) =>
 const groupOf = ([kind]: readonly [Kind, ...Kind[]]): string => KINDS[kind].group;
 
 /**
- * v1beta1: schema of Kubernetes' ObjectReference to an object of one of these kinds. checkReferences checks that the
+ * v1beta1: schema of Kubernetes' ObjectReference to an object of one of these kinds. checkTargets checks that the
  * object exists.
  */
 export const referenceTo = (...kinds: readonly [Kind, ...Kind[]]) => {

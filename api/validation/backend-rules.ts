@@ -41,6 +41,8 @@ export const checkBackends = (resources: readonly Resource[]): readonly Manifest
 };
 
 const backendOf = ({ kind, document }: Resource, path: Path): keyof typeof BACKENDS => {
-  const isInMemory = (valueAt(document, [...path, 'inMemory']) ?? undefined) !== undefined;
-  return WITH_OWN_KINDS.find((backend) => kind.startsWith(backend)) ?? (isInMemory ? 'inMemory' : 'docker');
+  const inMemory = valueAt(document, [...path, 'inMemory']);
+  return (
+    WITH_OWN_KINDS.find((backend) => kind.startsWith(backend)) ?? (inMemory === undefined || inMemory === null ? 'docker' : 'inMemory')
+  );
 };
