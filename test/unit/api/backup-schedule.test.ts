@@ -98,12 +98,6 @@ describe('BackupSchedule', () => {
   ])('%s is refused, naming %s', ([, path, spec, message]) => {
     expect(problemsIn(writeManifest(schedule(spec)))).toMatchObject([{ path, message: expect.stringContaining(message) }]);
   });
-
-  test('refuses a second BackupSchedule for one cluster', () => {
-    const text = writeManifest(schedule({}));
-    const second = text.split('---\n').at(-1)?.replace('nightly', 'other');
-    expect(problemsIn(`${text}---\n${second}`)).toMatchObject([{ document: 8, path: 'kind', message: 'a cluster has one BackupSchedule' }]);
-  });
 });
 
 describe('cron expressions', () => {

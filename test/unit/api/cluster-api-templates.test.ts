@@ -1,6 +1,5 @@
-import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readExample, readFixture } from './support/edit-manifest.ts';
+import { listClusterExamples, readExample, readFixture } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 
 describe('manifests like those that Cluster API publishes for Docker', () => {
@@ -35,10 +34,7 @@ describe('manifests like those that Cluster API publishes for Docker', () => {
 });
 
 describe('manifests in examples/', () => {
-  // Examples without a Cluster are workloads, not cluster manifests.
-  const examples = readdirSync(new URL('../../../examples/', import.meta.url)).filter(
-    (name) => name.endsWith('.yaml') && readExample(name).includes('kind: Cluster\n'),
-  );
+  const examples = listClusterExamples();
 
   test('the main examples exist', () => {
     expect(examples).toEqual(expect.arrayContaining(['demo.yaml', 'ha.yaml', 'node-options.yaml', 'v1beta2.yaml']));

@@ -1,39 +1,21 @@
 import { expect, test } from 'vitest';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { edit, FULL } from './support/edit-manifest.ts';
-import { problemsIn } from './support/parse-good.ts';
+import { parseGood, problemsIn } from './support/parse-good.ts';
 
 const SPACE = '\u00A0';
 
 test.for([
-  [
-    'after a colon',
-    'kind: DockerCluster\nmeta',
-    `kind:«${SPACE}DockerCluster\nmeta`,
-    'this character is a no-break space (U+00A0)',
-    'replace it with an ordinary space',
-  ],
-  [
-    'as indentation',
-    '  name: full-infra\n  namespace',
-    `«${SPACE}${SPACE}name: full-infra\n  namespace`,
-    'this character is a no-break space (U+00A0)',
-    'replace it with an ordinary space',
-  ],
-  [
-    'before a number',
-    'replicas: 4',
-    `replicas: «${SPACE}4`,
-    'must be a number, and holds a no-break space (U+00A0)',
-    'replace it with an ordinary space',
-  ],
-  [
-    'at the end of a name',
-    '  replicas: 4',
-    `  «replicas${SPACE}: 4`,
-    'its name holds a no-break space (U+00A0)',
-    'replace it with an ordinary space',
-  ],
+  ['after a colon', 'kind: DockerCluster\nmeta', `kind:«${SPACE}DockerCluster\nmeta`, 'this character is'],
+  ['as indentation', '  name: full-infra\n  namespace', `«${SPACE}${SPACE}name: full-infra\n  namespace`, 'this character is'],
+  ['before a number', 'replicas: 4', `replicas: «${SPACE}4`, 'must be a number, and holds'],
+  ['at the end of a name', '  replicas: 4', `  «replicas${SPACE}: 4`, 'its name holds'],
+] as const)('the error names a no-break space in a manifest: %s', ([, find, replace, beginning]) => {
+  const { text, line, column } = edit(FULL, find, replace);
+  const message = `${beginning} a no-break space (U+00A0)`;
+  expect(problemsIn(text)).toMatchObject([{ line, column, message, expected: 'replace it with an ordinary space' }]);
+});
+
+test.for([
   [
     'in place of a dash',
     'name: full-infra\n  namespace',
@@ -69,6 +51,6 @@ test('the errors for a manifest pasted from Markdown report both code fences', (
 });
 
 test("typographic characters inside a manifest's string values stay as they are", () => {
-  const result = parseManifest(FULL.replace('"any text"', `"“Größe”${SPACE}–${SPACE}ein Text"`));
-  expect(result.ok && result.cluster.metadata.annotations).toEqual({ 'example.com/note': `“Größe”${SPACE}–${SPACE}ein Text` });
+  const { cluster } = parseGood(FULL.replace('"any text"', `"“Größe”${SPACE}–${SPACE}ein Text"`));
+  expect(cluster.metadata.annotations).toEqual({ 'example.com/note': `“Größe”${SPACE}–${SPACE}ein Text` });
 });

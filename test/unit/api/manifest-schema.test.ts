@@ -1,13 +1,10 @@
-import { readdirSync } from 'node:fs';
 import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { makeManifestSchema, printManifestSchema } from '../../../api/generate/manifest-schema.ts';
-import { FULL, readExample, readFixture } from './support/edit-manifest.ts';
+import { FULL, listClusterExamples, readExample, readFixture } from './support/edit-manifest.ts';
 import { isEverywhere, listFields } from './support/field-examples.ts';
 import { makeManifest, set, withSettings, type Fields, type Setting } from './support/small-manifest.ts';
 import { asDevKind, asV1Beta2, readValues } from './support/to-v1beta2.ts';
-
-const EXAMPLES = new URL('../../../examples/', import.meta.url);
 
 // Only editors use the keyword doNotSuggest, so the validator must accept it.
 const ajv = new Ajv({
@@ -47,10 +44,7 @@ test('the published JSON schema of manifests equals the generated one, and each 
 });
 
 describe('the JSON schema accepts valid manifests', () => {
-  const examples = readdirSync(EXAMPLES)
-    .filter((name) => name.endsWith('.yaml'))
-    .map((name) => [name, readExample(name)] as const)
-    .filter(([, text]) => text.includes('kind: Cluster\n'));
+  const examples = listClusterExamples().map((name) => [name, readExample(name)] as const);
   const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml', 'full.yaml', 'full-v1beta2.yaml'];
 
   test.for([...examples, ...fixtures.map((name) => [name, readFixture(name)] as const)])('%s', ([, text]) => {

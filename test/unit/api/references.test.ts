@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { FULL } from './support/edit-manifest.ts';
 import { problemsIn } from './support/parse-good.ts';
+import { bare, makeManifest, writeDocuments } from './support/small-manifest.ts';
 
-const findingsOf = (text: string) => {
-  const problems = problemsIn(text);
-  return problems.map(({ document, path, reason, value, expected }) => [document, path, reason, value, expected]);
-};
+const findingsOf = (text: string) =>
+  problemsIn(text).map(({ document, path, reason, value, expected }) => [document, path, reason, value, expected]);
 
 describe('manifest errors that only follow from another error are not reported', () => {
   test('an object in the wrong namespace causes no second error at the reference to it', () => {
@@ -70,6 +69,12 @@ describe('references between documents', () => {
     expect(findingsOf(`${FULL}---\n${controlPlane}`)).toEqual([
       [9, 'metadata.name', 'Unused document', '"more-cp"', 'refer to it, or remove the document'],
     ]);
+  });
+
+  test.for(['BackupSchedule', 'RemediationPolicy', 'ClusterAutoscaler'])('refuses a second %s for one cluster', (kind) => {
+    const documents = makeManifest(bare(kind));
+    const text = writeDocuments([...documents, { ...documents.at(-1), metadata: { name: 'other' } }]);
+    expect(problemsIn(text)).toMatchObject([{ document: 8, path: 'kind', message: `a cluster has one ${kind}` }]);
   });
 
   test('several MachineDeployments may use the same templates', () => {

@@ -18,33 +18,21 @@ describe('RemediationPolicy', () => {
     for (const { signal } of BUILT_IN_RULES) expect(text).toContain(`signal: ${signal},`);
   });
 
-  test.for<readonly [rule: object, expected: object]>([
-    [
-      { signal: 'Ready=Unknown', action: 'reprovision' },
-      { signal: 'Ready=Unknown', rung: 'reprovision', afterSeconds: 0 },
-    ],
-    [
-      { signal: 'example.com/GpuLost', action: 'breakfix', after: '1m30s' },
-      { signal: 'example.com/GpuLost=True', rung: 'breakfix', afterSeconds: 90 },
-    ],
-    [
-      { signal: 'MachineGone', action: 'ignore' },
-      { signal: 'MachineGone', rung: 'ignore', afterSeconds: 0 },
-    ],
-    [
-      { signal: 'alert/Disk is slow', action: 'breakfix' },
-      { signal: 'alert/Disk is slow', rung: 'breakfix', afterSeconds: 0 },
-    ],
-    [
-      { signal: 'NodeGood=True', action: 'restart' },
-      { signal: 'NodeGood=True', rung: 'restart', afterSeconds: 0 },
-    ],
-    [
-      { signal: 'DiskPressure', action: 'breakfix', after: '30m', taint: { key: 'example.com/disk', value: '', effect: 'NoSchedule' } },
-      { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: 1800, taint: { key: 'example.com/disk', effect: 'NoSchedule' } },
-    ],
-  ])('reads the rule %j', ([rule, expected]) => {
-    expect(withRule(rule)).toEqual([expected]);
+  test.for<readonly [written: string, action: string, signal: string]>([
+    ['Ready=Unknown', 'reprovision', 'Ready=Unknown'],
+    ['MachineGone', 'ignore', 'MachineGone'],
+    ['alert/Disk is slow', 'breakfix', 'alert/Disk is slow'],
+    ['NodeGood=True', 'restart', 'NodeGood=True'],
+    ['example.com/GpuLost', 'breakfix', 'example.com/GpuLost=True'],
+  ])('reads a rule for the signal %s', ([written, action, signal]) => {
+    expect(withRule({ signal: written, action })).toEqual([{ signal, rung: action, afterSeconds: 0 }]);
+  });
+
+  test('reads the delay and the taint of a rule', () => {
+    const taint = { key: 'example.com/disk', effect: 'NoSchedule' };
+    expect(withRule({ signal: 'DiskPressure', action: 'breakfix', after: '1m30s', taint: { ...taint, value: '' } })).toEqual([
+      { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: 90, taint },
+    ]);
   });
 
   test.for(['restart', 'reprovision', 'breakfix', 'ignore'])('accepts "rung: %s" as the older spelling of the field "action"', (action) => {
@@ -72,14 +60,11 @@ describe('RemediationPolicy', () => {
   });
 
   const rule = { signal: 'Ready=Unknown', action: 'restart' };
+  const anyAction = '"restart", "reprovision", "breakfix" or "ignore"';
+  const noRestart = 'use "reprovision", "breakfix" or "ignore"';
   test.for<readonly [what: string, rule: object, field: string, expected: string]>([
-    [
-      'a restart of a Machine that is gone',
-      { signal: 'MachineGone', action: 'restart' },
-      'action',
-      'use "reprovision", "breakfix" or "ignore"',
-    ],
-    ['a restart for a Node that is gone', { signal: 'NodeGone', action: 'restart' }, 'action', 'use "reprovision", "breakfix" or "ignore"'],
+    ['a restart of a Machine that is gone', { signal: 'MachineGone', action: 'restart' }, 'action', noRestart],
+    ['a restart for a Node that is gone', { signal: 'NodeGone', action: 'restart' }, 'action', noRestart],
     ['a rule that matches every healthy Node', { ...rule, signal: 'Ready' }, 'signal', 'use the status "False" or "Unknown"'],
     ['a signal in the wrong letter case', { ...rule, signal: 'ready=Unknown' }, 'signal', 'use "Ready"'],
     [
@@ -98,20 +83,10 @@ describe('RemediationPolicy', () => {
     ['a status for a signal that has none', { ...rule, signal: 'MachineStopped=True' }, 'signal', 'use "MachineStopped"'],
     ['an unknown status', { ...rule, signal: 'Ready=Maybe' }, 'signal', 'write "Ready=Unknown", with True, False or Unknown'],
     ['a rule without a signal', { ...rule, signal: '' }, 'signal', 'write one such as "Ready" or "KernelDeadlock"'],
-    ['a rule without an action', { signal: 'Ready=Unknown' }, 'action', 'add it: "restart", "reprovision", "breakfix" or "ignore"'],
-    ['an action that does not exist', { ...rule, action: 'pray' }, 'action', 'use "restart", "reprovision", "breakfix" or "ignore"'],
-    [
-      'a wrong action under the older name rung',
-      { signal: 'Own', rung: 'pray' },
-      'rung',
-      'use "restart", "reprovision", "breakfix" or "ignore"',
-    ],
-    [
-      'a restart of a Machine that is gone, under the older name rung',
-      { signal: 'MachineGone', rung: 'restart' },
-      'rung',
-      'use "reprovision", "breakfix" or "ignore"',
-    ],
+    ['a rule without an action', { signal: 'Ready=Unknown' }, 'action', `add it: ${anyAction}`],
+    ['an action that does not exist', { ...rule, action: 'pray' }, 'action', `use ${anyAction}`],
+    ['a wrong action under the older name rung', { signal: 'Own', rung: 'pray' }, 'rung', `use ${anyAction}`],
+    ['a restart of a Machine that is gone, under the older name rung', { signal: 'MachineGone', rung: 'restart' }, 'rung', noRestart],
     ['a rule with both action and rung', { ...rule, rung: 'ignore' }, 'rung', 'leave it out'],
     ['an unknown field', { ...rule, colour: 'red' }, 'colour', 'use one of signal, action, after, taint'],
     ['a duration with an unknown unit', { ...rule, after: '5 parsecs' }, 'after', 'write a duration such as "90s", "10m" or "1h30m"'],
@@ -153,13 +128,6 @@ describe('RemediationPolicy', () => {
     ['the name of another cluster', { clusterName: 'other' }, 'spec.clusterName', 'use "demo"'],
   ])('%s is refused', ([, spec, path, expected]) => {
     expect(problemsIn(policy(spec))).toMatchObject([{ path, expected }]);
-  });
-
-  test('refuses a second RemediationPolicy for one cluster', () => {
-    const second = policy({}).split('---\n').at(-1)?.replace('demo-policy', 'other');
-    expect(problemsIn(`${policy({})}---\n${second}`)).toMatchObject([
-      { document: 8, path: 'kind', message: 'a cluster has one RemediationPolicy' },
-    ]);
   });
 
   test('adding, changing or removing a policy replaces no Machine, and the plan lists its changed rules', () => {

@@ -13,35 +13,19 @@ const base64 = (content: string | Uint8Array): string => Buffer.from(content).to
 const bytes = new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xff, 0xfe]);
 
 describe('an entry of "files" in a kubeadm configuration', () => {
-  test.for<readonly [string, Fields, object, object]>([
-    [
-      "takes its content from a Secret's stringData",
-      { stringData: { k: 'text' } },
-      { contentFrom: from('k') },
-      { content: { plain: 'text' } },
-    ],
-    ["takes its content from a Secret's data", { data: { k: base64('text') } }, { contentFrom: from('k') }, { content: { plain: 'text' } }],
-    [
-      "takes compressed content from a Secret's data",
-      { data: { k: base64(gzipSync('text')) } },
-      { contentFrom: from('k'), encoding: 'gzip' },
-      { content: { plain: 'text' } },
-    ],
-    [
-      'takes content that is base64-encoded twice',
-      { data: { k: base64(base64('text')) } },
-      { contentFrom: from('k'), encoding: 'base64' },
-      { content: { plain: 'text' } },
-    ],
-    [
-      'takes binary content',
-      { data: { k: base64(bytes) } },
-      { contentFrom: from('k') },
-      { content: { plain: base64(bytes) }, binary: true },
-    ],
-  ])('%s', ([, data, source, expected]) => {
-    const { cluster } = parseGood(writeWith([secret('mine', data)], file(source)));
-    expect(cluster.controlPlane.bootstrap.files).toMatchObject([expected]);
+  test.for<readonly [title: string, data: Fields, encoding?: string]>([
+    ["takes its content from a Secret's stringData", { stringData: { k: 'text' } }],
+    ["takes its content from a Secret's data", { data: { k: base64('text') } }],
+    ["takes compressed content from a Secret's data", { data: { k: base64(gzipSync('text')) } }, 'gzip'],
+    ['takes content that is base64-encoded twice', { data: { k: base64(base64('text')) } }, 'base64'],
+  ])('%s', ([, data, encoding]) => {
+    const { cluster } = parseGood(writeWith([secret('mine', data)], file({ contentFrom: from('k'), encoding })));
+    expect(cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: 'text' } }]);
+  });
+
+  test('takes binary content', () => {
+    const { cluster } = parseGood(writeWith([secret('mine', { data: { k: base64(bytes) } })], file({ contentFrom: from('k') })));
+    expect(cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: base64(bytes) }, binary: true }]);
   });
 
   test.for<readonly [string, object]>([

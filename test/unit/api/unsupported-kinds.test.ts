@@ -121,17 +121,9 @@ describe('refuses an unsupported apiVersion', () => {
     ['v1beta2', 'is not the API group of Cluster'],
   ])('%s', ([apiVersion = '', message = '']) => {
     const text = FULL.replace('apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\n', `apiVersion: ${apiVersion}\nkind: Cluster\n`);
+    const place = { document: 1, path: 'apiVersion', line: 2, column: 13 };
     expect(problemsIn(text)).toMatchObject([
-      {
-        document: 1,
-        path: 'apiVersion',
-        line: 2,
-        column: 13,
-        reason: 'Unsupported value',
-        value: `"${apiVersion}"`,
-        message,
-        expected: SERVED,
-      },
+      { ...place, reason: 'Unsupported value', value: `"${apiVersion}"`, message, expected: SERVED },
     ]);
   });
 

@@ -1,8 +1,14 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 export const readFixture = (name: string): string => readFileSync(new URL(`../../../fixtures/manifests/${name}`, import.meta.url), 'utf8');
 
-export const readExample = (name: string): string => readFileSync(new URL(`../../../../examples/${name}`, import.meta.url), 'utf8');
+const EXAMPLES = new URL('../../../../examples/', import.meta.url);
+
+export const readExample = (name: string): string => readFileSync(new URL(name, EXAMPLES), 'utf8');
+
+/** Returns the names of the examples that describe a cluster. The others are workloads. */
+export const listClusterExamples = (): readonly string[] =>
+  readdirSync(EXAMPLES).filter((name) => name.endsWith('.yaml') && readExample(name).includes('kind: Cluster\n'));
 
 /** A valid manifest that sets every field that Slipway supports. */
 export const FULL = readFixture('full.yaml');
