@@ -1,33 +1,27 @@
+import { findMachine } from './machines.ts';
 import { isConnected, memberOf } from './members.ts';
 import { kubeletReports } from './nodes.ts';
-import type { SimulatedCluster, SimulatedMachine, SimulatedNode } from './state.ts';
+import type { SimulatedCluster, SimulatedNode } from './state.ts';
 
 /** Returns the health of the control planes' static Pods, with Cluster API's names for the conditions. */
 export function observeComponents(cluster: SimulatedCluster) {
-  return cluster.nodes.flatMap((node) => {
-    const machine = cluster.machines.find(({ name }) => name === node.name);
-    if (!('node-role.kubernetes.io/control-plane' in node.labels)) return [];
-    return health(cluster, node, machine).map(([type, healthy]) => ({
-      machine: node.name,
-      type,
-      healthy,
-      message: healthy ? '' : 'its Pod is not Ready',
-    }));
-  });
+  return cluster.nodes.filter(({ labels }) => 'node-role.kubernetes.io/control-plane' in labels).flatMap((node) => podsOf(cluster, node));
 }
 
-function health(cluster: SimulatedCluster, node: SimulatedNode, machine: SimulatedMachine | undefined) {
-  const member = machine === undefined ? undefined : memberOf(cluster, machine);
-  const etcd = member !== undefined && isConnected(cluster, member);
+function podsOf(cluster: SimulatedCluster, node: SimulatedNode) {
+  const machine = findMachine(cluster, node.name);
+  const member = machine && memberOf(cluster, machine);
   const apiServer = machine?.readyz.ok === true;
-  // While the kubelet does not report, the API shows its last report, until the Node is Unknown.
-  const isStale = !kubeletReports(cluster, node);
-  const say = (actual: boolean): boolean => (isStale ? node.ready !== 'Unknown' : actual);
-  return [
-    ['EtcdPodHealthy', say(etcd)],
-    ['APIServerPodHealthy', say(apiServer)],
+  const pods = [
+    ['EtcdPodHealthy', member !== undefined && isConnected(cluster, member)],
+    ['APIServerPodHealthy', apiServer],
     // Controller manager and scheduler only depend on the API server on the same Machine.
-    ['ControllerManagerPodHealthy', say(apiServer)],
-    ['SchedulerPodHealthy', say(apiServer)],
+    ['ControllerManagerPodHealthy', apiServer],
+    ['SchedulerPodHealthy', apiServer],
   ] as const;
+  return pods.map(([type, works]) => {
+    // While the kubelet does not report, the API shows its last report, until the Node is Unknown.
+    const healthy = kubeletReports(cluster, node) ? works : node.ready !== 'Unknown';
+    return { machine: node.name, type, healthy, message: healthy ? '' : 'its Pod is not Ready' };
+  });
 }

@@ -41,22 +41,12 @@ export function isHealthy(cluster: SimulatedCluster, member: EtcdMemberState): b
   return !member.learner && serves(cluster) && isConnected(cluster, member);
 }
 
-/**
- * Returns since when all voting members have been connected, or undefined if one is not. A single member always counts
- * as connected.
- */
-export function allConnectedSince(cluster: SimulatedCluster): number | undefined {
+/** Returns from when on etcd accepts another member, or undefined while a voting member is disconnected. A single one need not wait. */
+export function addableFrom(cluster: SimulatedCluster): number | undefined {
   const all = voters(cluster);
   if (all.length === 1) return all.some((member) => isConnected(cluster, member)) ? -Infinity : undefined;
-  const times = all.map(({ activeSince }) => activeSince ?? Infinity);
-  const latest = Math.max(...times);
-  return latest === Infinity ? undefined : latest;
-}
-
-/** Returns from when on etcd accepts another member, or undefined while a voting member is disconnected. */
-export function addableFrom(cluster: SimulatedCluster): number | undefined {
-  const since = allConnectedSince(cluster);
-  return since === undefined ? undefined : since + protocolTimes.memberHealth;
+  const connectedSince = Math.max(...all.map(({ activeSince }) => activeSince ?? Infinity));
+  return connectedSince === Infinity ? undefined : connectedSince + protocolTimes.memberHealth;
 }
 
 /** Returns from when on etcd promotes this learner, or undefined if it has not started. */

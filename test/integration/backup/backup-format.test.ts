@@ -5,10 +5,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { createBackupKey, parseExportedKeys } from '../../../activities/backup/backup-key.ts';
 import { openBackup, type OpenRequest } from '../../../activities/backup/open-backup.ts';
-import { packBackup } from '../../../activities/backup/pack-backup.ts';
+import { packBackup, type PartSource } from '../../../activities/backup/pack-backup.ts';
 import { describeSample, sampleId, sampleObject, sampleParts, sourcesOf, streamOf, type SampleParts } from './sample-backup.ts';
 
 const key = createBackupKey(0);
+/** Size of an encrypted chunk with its authentication tag. */
+const chunkBytes = 65_552;
 const where = `backup ${sampleId}`;
 
 const readAll = async (object: Buffer, more: Partial<OpenRequest> = {}): Promise<Record<string, Buffer>> => {
@@ -23,11 +25,9 @@ const split = (object: Buffer) => {
   return { header: object.subarray(0, at), content: object.subarray(at) };
 };
 
-/** Packs a backup whose etcd snapshot comes from `source`, and returns the outcomes of its stream and of its `done` promise. */
-const broken = (parts: SampleParts, source: (onChunk: (chunk: Uint8Array) => Promise<void>) => Promise<void>) => {
-  const packed = packBackup({ ...describeSample(parts), recipient: key, sources: { ...sourcesOf(parts), 'etcd-snapshot.db': source } });
-  return Promise.allSettled([buffer(packed.body), packed.done]);
-};
+/** Packs a backup whose etcd snapshot comes from `source`. */
+const packWith = (parts: SampleParts, source: PartSource) =>
+  packBackup({ ...describeSample(parts), recipient: key, sources: { ...sourcesOf(parts), 'etcd-snapshot.db': source } });
 
 describe('the format of backups', () => {
   test.for([0, 1, 65_535, 65_536, 65_537, 200_000, 3_000_000])('restores a backup with a snapshot of %i bytes unchanged', async (bytes) => {
@@ -84,18 +84,17 @@ describe('the format of backups', () => {
       }),
       { numRuns: 40 },
     );
-    const headerBytes = 12 + object.readUInt32BE(8);
-    await expect(readAll(object.subarray(0, headerBytes + 2 * 65_552))).rejects.toMatchObject({ name: 'BackupTruncatedError' });
+    const twoChunks = object.subarray(0, split(object).header.length + 2 * chunkBytes);
+    await expect(readAll(twoChunks)).rejects.toMatchObject({ name: 'BackupTruncatedError' });
     await expect(readAll(Buffer.concat([object, randomBytes(1)]))).rejects.toMatchObject({ name: 'BackupDamagedError' });
     await expect(readAll(Buffer.alloc(0))).rejects.toMatchObject({ name: 'BackupTruncatedError' });
     await expect(readAll(randomBytes(50_000))).rejects.toMatchObject({ name: 'BackupDamagedError' });
   });
 
   test('refuses a backup whose chunks were exchanged', async () => {
-    const object = await sampleObject(key, sampleParts(400_000));
-    const start = 12 + object.readUInt32BE(8);
-    const chunk = (index: number) => object.subarray(start + index * 65_552, start + (index + 1) * 65_552);
-    const swapped = Buffer.concat([object.subarray(0, start), chunk(1), chunk(0), object.subarray(start + 2 * 65_552)]);
+    const { header, content } = split(await sampleObject(key, sampleParts(400_000)));
+    const chunk = (index: number) => content.subarray(index * chunkBytes, (index + 1) * chunkBytes);
+    const swapped = Buffer.concat([header, chunk(1), chunk(0), content.subarray(2 * chunkBytes)]);
     await expect(readAll(swapped)).rejects.toMatchObject({
       name: 'BackupDamagedError',
       message: expect.stringContaining('chunk 0 was altered'),
@@ -114,11 +113,9 @@ describe('the format of backups', () => {
       name: 'BackupKeyError',
       message: expect.stringMatching(new RegExp(`${key.keyId}.*${stranger.keyId}`)),
     });
-    await expect(readAll(object, { expected: { name: 'other' } })).rejects.toMatchObject({ name: 'ForeignBackupError' });
-    await expect(readAll(object, { expected: { name: 'demo', uid: 'uid-other' } })).rejects.toMatchObject({ name: 'ForeignBackupError' });
-    await expect(readAll(object, { expected: { name: 'demo', id: '20261121-144055-aaaaaa' } })).rejects.toMatchObject({
-      name: 'ForeignBackupError',
-    });
+    for (const expected of [{ name: 'other' }, { name: 'demo', uid: 'uid-other' }, { name: 'demo', id: '20261121-144055-aaaaaa' }]) {
+      await expect(readAll(object, { expected })).rejects.toMatchObject({ name: 'ForeignBackupError' });
+    }
     await expect(readAll(object, { expected: { name: 'demo', uid: 'uid-demo', id: sampleId } })).resolves.toBeDefined();
   });
 
@@ -142,7 +139,8 @@ describe('writing a backup', () => {
     ['not the announced one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
   ])('fails without a complete file if the snapshot is %s', async ([, source, message]) => {
     const parts = sampleParts();
-    const [body, done] = await broken(parts, (onChunk) => source(parts['etcd-snapshot.db'], onChunk));
+    const packed = packWith(parts, (onChunk) => source(parts['etcd-snapshot.db'], onChunk));
+    const [body, done] = await Promise.allSettled([buffer(packed.body), packed.done]);
     expect(body.status).toBe('rejected');
     expect(done).toMatchObject({ status: 'rejected', reason: { message: expect.stringMatching(message) } });
   });
@@ -150,17 +148,9 @@ describe('writing a backup', () => {
   test('stops reading its sources when the consumer stops, and slows them down for a slow consumer', async () => {
     const parts = sampleParts(60_000_000);
     let given = 0;
-    const packed = packBackup({
-      ...describeSample(parts),
-      recipient: key,
-      sources: {
-        ...sourcesOf(parts),
-        'etcd-snapshot.db': async (onChunk) => {
-          for (let at = 0; at < parts['etcd-snapshot.db'].length; at += 100_000, given += 100_000) {
-            await onChunk(parts['etcd-snapshot.db'].subarray(at, at + 100_000));
-          }
-        },
-      },
+    const snapshot = parts['etcd-snapshot.db'];
+    const packed = packWith(parts, async (onChunk) => {
+      for (; given < snapshot.length; given += 100_000) await onChunk(snapshot.subarray(given, given + 100_000));
     });
     packed.done.catch(() => undefined);
     const reader = packed.body[Symbol.asyncIterator]();

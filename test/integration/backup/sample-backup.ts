@@ -12,6 +12,7 @@ import {
 } from '../../../domain/backup/backup-manifest.ts';
 import { parseGood } from '../../unit/api/support/parse-good.ts';
 import { writeManifest } from '../../unit/api/support/small-manifest.ts';
+import { allocation } from '../../unit/domain/support/clusters.ts';
 
 export const sampleId = '20261121-144055-x7k2p9';
 
@@ -60,20 +61,13 @@ export function describeSample(parts: SampleParts, changes: Partial<Pick<BackupH
       bytes: snapshot.length,
       sha256: sha256(snapshot),
     },
-    ...changes,
   } as const;
   const { origin = 'manual', ...common } = { ...shared, ...changes };
   const header: Omit<BackupHeader, 'recipient'> = { ...common, origin, writtenBy: '0.0.0-test', compression: 'zstd' };
   const manifest: BackupManifest = {
     ...common,
     host: 'local',
-    allocation: {
-      host: 'local',
-      subnet: '172.30.4.0/24',
-      gateway: '172.30.4.1',
-      loadBalancerAddress: '172.30.4.2',
-      apiServerHostPort: 20_001,
-    },
+    allocation,
     endpoint: 'https://172.30.4.2:6443',
     machines: [],
     desired: parseGood(writeManifest()).cluster,

@@ -63,30 +63,18 @@ describe('the upgrade of kube-proxy', () => {
 });
 
 describe('the upgrade of CoreDNS', () => {
-  type Status = V1Deployment['status'];
-  test.each<readonly [name: string, status: Status, toCome: readonly string[]]>([
-    ['has not begun', { observedGeneration: 1, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, ['coredns 0/2 updated']],
-    [
-      'has updated one of two Pods',
-      { observedGeneration: 2, replicas: 3, updatedReplicas: 1, availableReplicas: 3 },
-      ['coredns 1/2 updated'],
-    ],
-    [
-      'has an old Pod left',
-      { observedGeneration: 2, replicas: 3, updatedReplicas: 2, availableReplicas: 2 },
-      ['coredns: 1 old Pod to end'],
-    ],
-    [
-      'has a Pod that is starting',
-      { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 1 },
-      ['coredns 1/2 available'],
-    ],
-    ['is complete', { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2 }, []],
-  ])('reports the progress of a rollout that %s', (_name, status, toCome) => {
+  test.each<readonly [name: string, observed: number, pods: number, updated: number, available: number, toCome: readonly string[]]>([
+    ['has not begun', 1, 2, 2, 2, ['coredns 0/2 updated']],
+    ['has updated one of two Pods', 2, 3, 1, 3, ['coredns 1/2 updated']],
+    ['has an old Pod left', 2, 3, 2, 2, ['coredns: 1 old Pod to end']],
+    ['has a Pod that is starting', 2, 2, 2, 1, ['coredns 1/2 available']],
+    ['is complete', 2, 2, 2, 2, []],
+  ])('reports the progress of a rollout that %s', (...row) => {
+    const [, observedGeneration, replicas, updatedReplicas, availableReplicas, toCome] = row;
     const deployment: V1Deployment = {
       metadata: { name: 'coredns', generation: 2 },
       spec: { replicas: 2, selector: {}, template: {} },
-      ...(status === undefined ? {} : { status }),
+      status: { observedGeneration, replicas, updatedReplicas, availableReplicas },
     };
     expect(addonsToCome([deploymentRollout(deployment)])).toEqual(toCome);
   });

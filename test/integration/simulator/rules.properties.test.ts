@@ -84,20 +84,15 @@ test('no membership change that the simulated etcd accepts loses its majority', 
 });
 
 test("advancing the simulator's clock in one long step has the same result as several short steps", () => {
+  const shortSteps = fc.array(fc.integer({ min: 1, max: 30_000 }), { minLength: 1, maxLength: 8 });
   fc.assert(
-    fc.property(
-      history,
-      fc.array(fc.integer({ min: 1, max: 30_000 }), { minLength: 1, maxLength: 8 }),
-      ({ voters: count, happenings }, steps) => {
-        const drive = runningCluster(count, 1);
-        for (const event of happenings) happen(drive, event);
-        const until = drive.now + steps.reduce((sum, step) => sum + step, 0);
-        const atOnce = settle(drive.cluster, until);
-        let now = drive.now;
-        const bitByBit = steps.reduce((current, step) => settle(current, (now += step)), drive.cluster);
-        expect(bitByBit).toEqual(atOnce);
-      },
-    ),
+    fc.property(history, shortSteps, ({ voters: count, happenings }, steps) => {
+      const drive = runningCluster(count, 1);
+      for (const event of happenings) happen(drive, event);
+      const atOnce = settle(drive.cluster, drive.now + steps.reduce((sum, step) => sum + step, 0));
+      for (const step of steps) drive.wait(step);
+      expect(drive.cluster).toEqual(atOnce);
+    }),
     { numRuns: howMany(30) },
   );
 });

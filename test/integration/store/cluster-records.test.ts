@@ -2,21 +2,13 @@ import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
 import { PlainSecretError, RecordConflictError, StoreKeyError, StoreVersionError } from '../../../activities/store/errors.ts';
-import { openFileStore } from '../../../activities/store/file-store.ts';
-import { scratchOfTest } from '../../scratch.ts';
+import { openTestStore } from './open-store.ts';
 import { sampleDesired, sampleEntry, sampleMachine, sampleRecord } from './sample-records.ts';
 
-async function openRecords() {
-  const directory = scratchOfTest();
-  const store = await openFileStore(directory);
-  return { directory, store, records: createClusterRecords(store), installation: store.id };
-}
-
 test('a saved cluster record can be loaded unchanged', async () => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   expect(await records.load('uid-1')).toBeUndefined();
   const record = sampleRecord({ installation, version: 3, machines: ['demo-cp-a'] });
   expect(await records.save(record)).toBe('saved');
@@ -24,7 +16,7 @@ test('a saved cluster record can be loaded unchanged', async () => {
 });
 
 test('saving an older version of a cluster record changes nothing', async () => {
-  const { records, store, installation } = await openRecords();
+  const { records, store, installation } = await openTestStore();
   const newer = sampleRecord({ installation, version: 12, machines: ['a', 'b'] });
   await records.save(newer);
   expect(await records.save(sampleRecord({ installation, version: 9, machines: ['a'] }))).toBe('superseded');
@@ -36,7 +28,7 @@ test('the highest version of a cluster record wins, whatever the order of writes
   const versions = fc.array(fc.integer({ min: 0, max: 2_000_000 }), { minLength: 1, maxLength: 12 });
   await fc.assert(
     fc.asyncProperty(versions, fc.boolean(), async (arrivals, together) => {
-      const { records, store, installation } = await openRecords();
+      const { records, store, installation } = await openTestStore();
       const save = (version: number) => records.save(sampleRecord({ installation, version, machines: [`m-${version}`] }));
       if (together) await Promise.all(arrivals.map(save));
       else for (const version of arrivals) await save(version);
@@ -52,7 +44,7 @@ test('the highest version of a cluster record wins, whatever the order of writes
 });
 
 test('readers always find a cluster record while it is being replaced', async () => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   await records.save(sampleRecord({ installation, version: 0 }));
   let highest = 0;
   for (let version = 1; version < 40; version += 1) {
@@ -65,7 +57,7 @@ test('readers always find a cluster record while it is being replaced', async ()
 });
 
 test('the store refuses a different cluster record under the same version, because it comes from a second writer', async () => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   const first = sampleRecord({ installation, version: 4, machines: ['a'] });
   await records.save(first);
   expect(await records.save(structuredClone(first))).toBe('saved');
@@ -74,7 +66,7 @@ test('the store refuses a different cluster record under the same version, becau
 });
 
 test('refuses the record of a cluster that belongs to another store', async () => {
-  const { records, store } = await openRecords();
+  const { records, store } = await openTestStore();
   await expect(records.save(sampleRecord({ installation: 'other', version: 1 }))).rejects.toThrow(
     `cluster demo (UID uid-1) belongs to store other, this is store ${store.id}`,
   );
@@ -82,14 +74,14 @@ test('refuses the record of a cluster that belongs to another store', async () =
 });
 
 test.each(['', 'a/b', '../x', 'A', 'x'.repeat(64)])("refuses %j as a cluster's UID", async (uid) => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   await expect(records.load(uid)).rejects.toThrow(StoreKeyError);
   await expect(records.save(sampleRecord({ installation, version: 1, uid }))).rejects.toThrow(StoreKeyError);
   await expect(records.markDeleted(uid, 1)).rejects.toThrow(StoreKeyError);
 });
 
 test('looking a cluster up by name finds the existing one, not deleted ones', async () => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   const create = async (uid: string, name = 'demo') => {
     await records.takeName(name, uid);
     await records.save(sampleRecord({ installation, version: 1, uid, name }));
@@ -106,7 +98,7 @@ test('looking a cluster up by name finds the existing one, not deleted ones', as
 });
 
 test('listing clusters reads no unchanged record again, and listing clusters with alerts reads only their records', async () => {
-  const { records, store, installation } = await openRecords();
+  const { records, store, installation } = await openTestStore();
   const alerts = [{ machine: 'a', signal: 'alert/Down', id: '1', message: 'down', since: 0 }] as const;
   await records.save(sampleRecord({ installation, version: 1, uid: 'quiet' }));
   await records.save({ ...sampleRecord({ installation, version: 1, uid: 'alerted' }), standing: { alerts } });
@@ -122,7 +114,7 @@ test('listing clusters reads no unchanged record again, and listing clusters wit
 });
 
 test('a cluster made from a backup is found by name once its record is saved, even before the name is reserved', async () => {
-  const { records, store, installation } = await openRecords();
+  const { records, store, installation } = await openTestStore();
   await createClusterSeeds(store).begin({ uid: 'uid-1', name: 'demo', attempt: { workflowId: 'w', runId: 'r' } });
   expect(await records.findByName('demo')).toBeUndefined();
   await records.save(sampleRecord({ installation, version: 1 }));
@@ -130,7 +122,7 @@ test('a cluster made from a backup is found by name once its record is saved, ev
 });
 
 test('finding a cluster by its name reads no record of another cluster', async () => {
-  const { records, store, installation } = await openRecords();
+  const { records, store, installation } = await openTestStore();
   const uid = await records.reserveUid('demo');
   await records.save(sampleRecord({ installation, version: 1, uid }));
   await store.put(`clusters/${await records.reserveUid('other')}/records/000000000001.json`, Buffer.from('reading this fails'));
@@ -138,7 +130,7 @@ test('finding a cluster by its name reads no record of another cluster', async (
 });
 
 test('appending to a long journal reads only its end, and an old entry that is appended again is returned only once', async () => {
-  const { records, store } = await openRecords();
+  const { records, store } = await openTestStore();
   const old = Array.from({ length: 3000 }, (_, index) => sampleEntry(`old-${index}`));
   await store.put('clusters/uid-1/journal.jsonl', Buffer.from(old.map((entry) => `${JSON.stringify(entry)}\n`).join('')));
   const [get, getEnd] = [vi.spyOn(store, 'get'), vi.spyOn(store, 'getEnd')];
@@ -149,7 +141,7 @@ test('appending to a long journal reads only its end, and an old entry that is a
 });
 
 test('a cluster name keeps its reserved UID until the cluster is deleted, also for simultaneous requests', async () => {
-  const { records } = await openRecords();
+  const { records } = await openTestStore();
   const uids = new Set(await Promise.all(Array.from({ length: 20 }, () => records.reserveUid('demo'))));
   expect(uids.size).toBe(1);
   const [uid = ''] = uids;
@@ -162,7 +154,7 @@ test('a cluster name keeps its reserved UID until the cluster is deleted, also f
 });
 
 test('the recorded deletion of a cluster is final, and keeps the time of the first request, the record and the journal', async () => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   await records.save(sampleRecord({ installation, version: 1 }));
   await records.appendJournal('uid-1', sampleEntry('1'));
   expect(await records.isDeleted('uid-1')).toBe(false);
@@ -177,20 +169,20 @@ test('the recorded deletion of a cluster is final, and keeps the time of the fir
 });
 
 test('a record that contains a deletion time counts as deleted only with a tombstone', async () => {
-  const { records, installation } = await openRecords();
+  const { records, installation } = await openTestStore();
   await records.save({ ...sampleRecord({ installation, version: 1 }), deletedAt: 4_000 });
   expect((await records.load('uid-1'))?.deletedAt).toBeUndefined();
 });
 
 test('the store refuses a cluster record with another schema version', async () => {
-  const { records, store, installation } = await openRecords();
+  const { records, store, installation } = await openTestStore();
   const newer = { ...sampleRecord({ installation, version: 1 }), schemaVersion: 2 };
   await store.put('clusters/uid-1/records/000000000001.json', Buffer.from(JSON.stringify(newer)));
   await expect(records.load('uid-1')).rejects.toThrow(StoreVersionError);
 });
 
 test('refuses a record or revision with a secret in clear text instead of a reference', async () => {
-  const { records, store, installation } = await openRecords();
+  const { records, store, installation } = await openTestStore();
   const file = { path: '/etc/x', owner: 'root:root', permissions: '0600', append: false };
   const user = { name: 'u', sshAuthorizedKeys: [] };
   const bootstraps = [
@@ -216,7 +208,7 @@ test('refuses a record or revision with a secret in clear text instead of a refe
 });
 
 test("a revision of a cluster's specification cannot be changed after it was saved", async () => {
-  const { records } = await openRecords();
+  const { records } = await openTestStore();
   await records.saveRevision('uid-1', 2, scaledTo(3));
   await records.saveRevision('uid-1', 10, scaledTo(4));
   await records.saveRevision('uid-1', 1, scaledTo(2));
@@ -230,7 +222,7 @@ test("a revision of a cluster's specification cannot be changed after it was sav
 });
 
 test('the journal stores each entry once, in order', async () => {
-  const { records, store } = await openRecords();
+  const { records, store } = await openTestStore();
   expect(await records.readJournal('uid-1')).toEqual([]);
   const [one, two, three] = [sampleEntry('1'), sampleEntry('2', { actor: 'me', attempts: 3 }), sampleEntry('3')];
   await records.appendJournal('uid-1', one);
@@ -244,21 +236,21 @@ test('the journal stores each entry once, in order', async () => {
 });
 
 test('a journal entry that two Temporal workers have written at the same time is read once, in its first version', async () => {
-  const { records, store } = await openRecords();
+  const { records, store } = await openTestStore();
   const entries = [sampleEntry('1'), sampleEntry('1', { at: 9 }), sampleEntry('2')];
   for (const entry of entries) await store.appendLine('clusters/uid-1/journal.jsonl', JSON.stringify(entry));
   expect(await records.readJournal('uid-1')).toEqual([sampleEntry('1'), sampleEntry('2')]);
 });
 
 test('unknown fields of later versions are kept in journal entries', async () => {
-  const { records } = await openRecords();
+  const { records } = await openTestStore();
   const entry = { ...sampleEntry('1'), more: 'than is known here' };
   await records.appendJournal('uid-1', entry);
   expect(await records.readJournal('uid-1')).toEqual([entry]);
 });
 
 test('simultaneous writers lose no journal entry, and add none twice', async () => {
-  const { records } = await openRecords();
+  const { records } = await openTestStore();
   const ids = Array.from({ length: 30 }, (_, index) => `entry-${index}`);
   await Promise.all([...ids, ...ids].map((id) => records.appendJournal('uid-1', sampleEntry(id))));
   const read = await records.readJournal('uid-1');
@@ -267,7 +259,7 @@ test('simultaneous writers lose no journal entry, and add none twice', async () 
 });
 
 test('an incomplete line in the journal affects no other entry', async () => {
-  const { records, directory } = await openRecords();
+  const { records, directory } = await openTestStore();
   await records.appendJournal('uid-1', sampleEntry('1'));
   await appendFile(join(directory, 'data', 'clusters', 'uid-1', 'journal.jsonl'), '{"id":"2","at":1');
   await records.appendJournal('uid-1', sampleEntry('2'), sampleEntry('3'));

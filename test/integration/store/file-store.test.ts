@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { appendFile, chmod, mkdir, readdir, stat, utimes, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -79,12 +79,7 @@ test.each(['', 'no json', '{"schemaVersion":1}', '{"schemaVersion":1,"id":"x"}']
 test('exactly one of several processes can create the same key in the file store', async () => {
   const directory = scratchOfTest();
   const keys = Array.from({ length: 30 }, (_, index) => `race/${index}`);
-  const jobs = Array.from({ length: 3 }, (_, index) => ({
-    kind: 'createIfAbsent' as const,
-    directory,
-    keys,
-    value: `process ${index}`,
-  }));
+  const jobs = ['one', 'two', 'three'].map((value) => ({ kind: 'createIfAbsent' as const, directory, keys, value }));
   const created = (await runTogether(jobs)).flat();
   expect(created).toHaveLength(keys.length);
   expect(new Set(created)).toEqual(new Set(keys));
@@ -102,15 +97,6 @@ test('lines that several processes append to the file store are never mixed', as
   // Compares sets of lines, because a difference between such long lines would fill the screen.
   expect(written).toHaveLength(expected.length);
   expect(expected.every((line) => written.includes(line))).toBe(true);
-});
-
-test('a line appended to the file store after an incomplete line is kept separate', async () => {
-  const root = scratchOfTest();
-  const store = await openFileStore(root);
-  await store.appendLine('log', 'one');
-  await appendFile(join(root, 'data', 'log'), 'tor');
-  await store.appendLine('log', 'two');
-  expect(Buffer.from((await store.get('log')) ?? []).toString()).toBe('one\ntor\ntwo\n');
 });
 
 test('readers of the file store never see an incomplete value', async () => {

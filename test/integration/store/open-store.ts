@@ -19,6 +19,7 @@ export async function openTestStore(folder = scratchOfTest()) {
     store,
     box,
     identity,
+    installation: store.id,
     records: createClusterRecords(store),
     secrets: createClusterSecrets({ store, box }),
   };

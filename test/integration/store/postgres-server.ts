@@ -15,17 +15,10 @@ export const postgresPassword = 'canary/5e1b@x';
 /** PostgreSQL refuses to run as root, so root runs it as "nobody". */
 const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
-export type PostgresServer = {
-  /** Returns the address of an empty schema, with the password. A schema is made much faster than a database. */
-  readonly newPlace: () => Promise<string>;
-  readonly query: (text: string) => Promise<readonly unknown[]>;
-  /** Stops the server, runs `meanwhile`, and starts it on the same port. */
-  readonly restart: (meanwhile?: () => Promise<void>) => Promise<void>;
-  readonly remove: () => Promise<void>;
-};
+export type PostgresServer = Awaited<ReturnType<typeof startPostgres>>;
 
 /** Starts a PostgreSQL server on loopback, with its data in a temporary directory. */
-export async function startPostgres(): Promise<PostgresServer> {
+export async function startPostgres() {
   const programs = findPostgresql();
   if (programs === undefined) throw new Error('PostgreSQL is not installed. Run: npm run setup -- --only postgresql');
   const folder = await mkdtemp(join(tmpdir(), 'slipway-postgres-'));
@@ -70,12 +63,14 @@ export async function startPostgres(): Promise<PostgresServer> {
   };
   return {
     query,
-    async newPlace() {
+    /** Returns the address of an empty schema, with the password. A schema is made much faster than a database. */
+    newPlace: async () => {
       const schema = `s${randomUUID().replaceAll('-', '')}`;
       await query(`create schema ${schema}`);
       return `${url}?options=-csearch_path%3D${schema}`;
     },
-    async restart(meanwhile) {
+    /** Stops the server, runs `meanwhile`, and starts it on the same port. */
+    restart: async (meanwhile?: () => Promise<void>) => {
       await stop();
       try {
         await meanwhile?.();
@@ -83,7 +78,7 @@ export async function startPostgres(): Promise<PostgresServer> {
         while (server === undefined) server = await start(port);
       }
     },
-    async remove() {
+    remove: async () => {
       await stop();
       await rm(folder, { recursive: true, force: true });
     },

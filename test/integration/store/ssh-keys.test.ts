@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createSshKey } from '../../../activities/store/ssh-keys.ts';
 import { sshFingerprint } from '../../../domain/hosts/ssh-fingerprint.ts';
 import { howMany } from '../../how-many.ts';
+import { listen } from '../../listen.ts';
 
 test('every generated SSH key can be parsed, for any bytes and comments', () => {
   const leadingZeros: string[] = [];
@@ -48,13 +49,8 @@ test('an SSH server works with the generated host key, and accepts the generated
     });
     connection.on('error', () => undefined);
   });
-  server.listen(0, '127.0.0.1');
-  onTestFinished(() => {
-    server.close();
-  });
-  await once(server, 'listening');
-  const address = server.address();
-  const port = typeof address === 'object' ? (address?.port ?? 0) : 0;
+  onTestFinished(() => void server.close());
+  const port = await listen(server);
 
   const connect = async (privateKey: string): Promise<string> => {
     let seen = '';
