@@ -40,10 +40,10 @@ test('SSH hosts become a cluster, and are free again after it is deleted', async
     const cluster = installation.clusterName(short);
     const create = ['create', 'cluster', cluster, '--infrastructure', 'ssh'];
     await installation.succeed([...create, '--worker-machine-count', String(workers)]);
-    if (workers > 0) {
-      const withoutWorkers = await installation.run(create);
-      expect([withoutWorkers.code, withoutWorkers.stderr]).toEqual([2, expect.stringContaining('already exists and may lose Machines')]);
-    }
+    const withoutWorkers = await installation.run(create);
+    expect([withoutWorkers.code, withoutWorkers.stderr.includes('already exists and may lose Machines')]).toEqual(
+      workers > 0 ? [2, true] : [0, false],
+    );
     const kubectl = await kubectlFor(installation, cluster);
     const nodes = await getNodes(kubectl);
     const settings = await kubectl('get', '--raw', `/api/v1/nodes/${nodes[0]?.metadata.name}/proxy/configz`);

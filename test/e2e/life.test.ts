@@ -220,8 +220,8 @@ test('a cluster that has lost its control plane is recovered from its backup, an
   const recovered = await installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'its machine is gone']);
   expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
   note(`recovered 1 + 1 in ${Math.round((performance.now() - startedAt) / 1000)} s`);
-  const sound = await expectSound(installation, cluster);
-  expect(sound.machines.map(({ name }) => name)).not.toContain(lost);
+  const restored = await expectSound(installation, cluster);
+  expect(restored.machines.map(({ name }) => name)).not.toContain(lost);
   expect(atob(await kubectl('get', 'secret', 'before', '-o', 'jsonpath={.data.word}'))).toBe('here');
   expect(await kubectl('-n', 'kube-system', 'logs', '-l', 'component=etcd')).not.toBe('');
   await expect(kubectl('get', 'configmap', 'after')).rejects.toThrow(/NotFound/);
