@@ -79,15 +79,15 @@ export function refuseNotBlocked({ identity }: ClusterState, operation: Operatio
   return refuse('Conflict', `cluster ${identity.name} is not Blocked${instead}`);
 }
 
-/** Names of the Machines that other unfinished operations replace one by one. */
+/** Returns the names of the single Machines that other unfinished operations restart or replace. */
 function machinesAskedToGo(state: ClusterState, { id }: Operation): ReadonlySet<string> {
   const others = unfinishedOperations(state).filter((other) => other.id !== id);
   return new Set(others.flatMap(({ scope = [] }) => scope.flatMap(({ machine }) => machine ?? [])));
 }
 
 /**
- * Restores the settings that CLI commands had made before the aborted operation. Later settings stay if they concern a control plane or
- * MachineDeployment outside of that operation.
+ * Restores the overrides and the backup schedule that CLI commands had set before the aborted operation. A later override stays if it
+ * concerns a control plane or MachineDeployment outside of that operation.
  */
 function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since: number, scope: Scope): ClusterState {
   const { previousSettings = {} } = state;

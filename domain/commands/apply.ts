@@ -21,7 +21,7 @@ import { checkEncryption, settleSafeguards } from './settle-safeguards.ts';
 export type ApplyRequest = Caller & {
   /** Specification as the admission workflow returned it. It contains references instead of secrets. */
   readonly desired: DesiredCluster;
-  /** Placement as the admission workflow returned it. Used only if the cluster is new. */
+  /** UID and provider host that the admission workflow chose for the cluster. Used only if the cluster is new. */
   readonly placement: ClusterPlacement;
   readonly onFailure: OnFailure;
   /** True if the user did not set --on-failure. A create that is resumed then keeps the value of its first apply. */
@@ -134,8 +134,8 @@ function scopeOfAll(operations: readonly Operation[]): Scope {
 }
 
 /**
- * Returns the user-confirmed plan that a resumed operation must keep to. Undefined unless the operation is Blocked, and also if it blocked
- * because its steps deviated from that plan: resuming accepts the new steps.
+ * Returns the user-confirmed plan that a resumed Blocked operation must keep to. Undefined if the operation is not Blocked, or if it
+ * blocked because its steps deviated from that plan: by resuming, the user accepts the new steps.
  */
 export function agreedOnResume(operation: Operation | undefined): AgreedPlan | undefined {
   return operation?.phase === 'Blocked' && operation.evidence?.error !== planChangedError ? operation.plan : undefined;

@@ -60,8 +60,7 @@ function isSettled(state: ClusterState, owner: Owner): boolean {
 }
 
 /**
- * Applies the changes of the autoscaler's request that are possible now. The autoscaler decides again about the others
- * in its next round.
+ * Applies those replica changes of the autoscaler's request that are possible now. The autoscaler reconsiders the rest in its next round.
  */
 export function autoscale(state: ClusterState, { uid, changes }: AutoscalerRequest, now: number): ClusterState {
   if (uid !== state.identity.uid) return state;
@@ -84,8 +83,7 @@ export function autoscaleGroup(state: ClusterState, { group, from, to, machines 
   if (other !== undefined) return refuse('Conflict', `operation ${other.id} is changing ${describeOwner(owner)}`);
   const decision = scale(letGoFirst(state, machines), { owner, replicas: to, actor: autoscaler, reason }, now);
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return refuse('Conflict', ...decision.reasons);
-  // Remembers the replicas that a person asked for last. A manifest that still has this number does not reset the
-  // autoscaler's.
+  // Remembers the replicas that a person asked for last. Applying a manifest that still has this number keeps the autoscaler's replicas.
   const field = replicasField(owner);
   const instead = state.overrides?.find((override) => override.field === field)?.instead ?? from;
   const overrides = (decision.state.overrides ?? []).map((override) => (override.field === field ? { ...override, instead } : override));

@@ -28,8 +28,8 @@ export type ChangeRequest = {
 };
 
 /**
- * Refuses a change of these owners while a recovery, a create, a cancel or an undo runs there. A newer change
- * supersedes any other operation, so that a user can correct a mistake within seconds.
+ * Refuses a change to these control planes or MachineDeployments during a recovery, or while an operation on them creates or adopts the
+ * cluster or is Cancelling or Undoing. Other operations do not stop a change, so that a user can correct a mistake within seconds.
  */
 export function mayChange(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
   const recovery = pendingRecovery(state);
@@ -121,8 +121,7 @@ export function changeDesired(
 }
 
 /**
- * True if operations may have a limited scope. While the cluster is created or recovered, one operation covers all of
- * it.
+ * True if operations may be limited to single owners. While the cluster is created or recovered, one operation covers the whole cluster.
  */
 export function mayBeSideBySide(state: ClusterState): boolean {
   return state.phase === 'Provisioned' && pendingRecovery(state) === undefined;
@@ -139,7 +138,7 @@ export function agreedBefore(state: ClusterState, scope: Scope): AgreedPlan | un
   return superseded?.plan ?? (hasRolloutLeft(state) ? currentChange(state)?.plan : undefined);
 }
 
-/** True if all operations have ended and a held rollout is still to be finished. */
+/** True if all operations have ended, but a rollout that was paused or waited for approval is not finished. */
 export function hasRolloutLeft(state: ClusterState): boolean {
   return unfinishedOperations(state).length === 0 && (state.holdUps ?? []).some(({ recheck }) => recheck !== true);
 }
@@ -148,7 +147,8 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
   // Keeps the hashes of the configuration and add-ons that the cluster has now. The planner compares them with the new specification.
   const before = publishedBefore(state);
-  // A rotation that is taken back half-way must run again, although the manifest then names the key that was published last.
+  // A rotation of the Secrets' encryption key that is reverted half-way must run again, although the manifest then names the key with which
+  // all Secrets were last written.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
   const published = isOtherKey ? { ...before, secretsKey: 'changing' } : before;
   const words = wordsThatCount({ ...state, desired });

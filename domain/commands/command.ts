@@ -106,8 +106,8 @@ export function refuseStale({ identity, revision }: ClusterState, { seenRevision
 }
 
 /**
- * Returns the values for a new operation on an existing cluster. If a step fails, the operation blocks and a person
- * decides, because a change is never undone automatically.
+ * Returns the actor, reason, changes and on-failure setting for a new operation on an existing cluster. If a step fails, the operation
+ * blocks and waits for a person, because a change is never undone automatically.
  */
 export function operationFor({ actor, reason }: Caller, changes: readonly string[], now: number) {
   return { actor, onFailure: 'block' as const, changes, now, ...defined({ reason }) };
@@ -119,8 +119,8 @@ export function noSuchOwner({ identity, desired }: Pick<ClusterState, 'identity'
 }
 
 /**
- * Records a person's decision for the journal, and its effect on rollouts. It starts no operation: the current one
- * continues with the decision.
+ * Records a user's pause, resume, approval or annotation for the journal, and updates the paused rollouts and the approvals. Starts no
+ * operation.
  */
 export function recordRolloutControl(
   state: ClusterState,

@@ -20,7 +20,7 @@ export function continueOperation(
   return skipped.length === 0 ? resumed : bump({ ...resumed, skipped: [...(state.skipped ?? []), ...skipped] });
 }
 
-/** Adds a person's decision to the operation's history. */
+/** Adds a user's retry, skip or abort to the operation's history. */
 export function withDecision<O extends Pick<Operation, 'decisions'>>(operation: O, decision: OperationDecision): O {
   return { ...operation, decisions: [...(operation.decisions ?? []), decision] };
 }

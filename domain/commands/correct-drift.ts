@@ -16,7 +16,10 @@ export function correctDrift(state: ClusterState, now: number): ClusterState {
   return uncordonPatched(applyMissingSettings(restoreSettings(state, now), now), now);
 }
 
-/** Uncordons a Node that a patch has left cordoned. If an operation changes the Machine's owner, that operation does it. */
+/**
+ * Starts a repair that uncordons a Node which a patch has left cordoned. If an operation is changing the Machine's owner, that operation
+ * uncordons the Node instead.
+ */
 function uncordonPatched(state: ClusterState, now: number): ClusterState {
   const machine = leftCordoned(state).find((each) => operationOfOwner(state, ownerOf(each)) === undefined);
   if (machine === undefined) return state;
@@ -48,8 +51,8 @@ const missing: Partial<Readonly<Record<StepKind, string>>> = {
 const changedByHand = 'changed by hand';
 
 /**
- * Restores settings that were changed outside of Slipway by repeating the steps that made them. These steps look first
- * and restore only what is missing. Waits while another operation changes the control plane.
+ * Starts a repair of cluster settings that were changed outside of Slipway, such as the endpoint or the labels of Nodes. It repeats the
+ * steps that made them, which restore only what is missing. Starts nothing while another operation changes the control plane.
  */
 function restoreSettings(state: ClusterState, now: number): ClusterState {
   const drift = state.health?.drift ?? [];

@@ -19,8 +19,8 @@ export function goOn(state: ClusterState, changeRequest: ChangeRequest): Cluster
 }
 
 /**
- * Returns the owners with a held rollout that no operation covers any more. If the control plane is among them,
- * includes the pools that wait for it.
+ * Returns the control plane and MachineDeployments whose rollout was paused or waited for approval, and that no operation covers any more.
+ * If the control plane's rollout is held, includes the pools that wait for it.
  */
 function rolloutsLeft(state: ClusterState): readonly Owner[] {
   const { holdUps = [], desired } = state;

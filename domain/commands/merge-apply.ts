@@ -94,8 +94,8 @@ function keepRestarts(current: DesiredCluster, manifest: DesiredCluster, overrid
 }
 
 /**
- * Returns the name under which an override of a field of `compareDesired` is stored. These are the names of v1beta1,
- * because records and backups of released versions have them.
+ * Converts a field's name from `compareDesired` to the name under which its override is stored. Stored names are those of v1beta1, because
+ * the records and backups of released versions use them.
  */
 export function storedName(field: string): string {
   const [renamed] = RENAMED_FIELDS.filter(

@@ -73,7 +73,7 @@ export function schedulePatches(state: ClusterState, { schedule, actor }: PatchS
   return accept(bump(next), 'changed', { message });
 }
 
-/** How late a scheduled patch may still start. Later, reboots could fall into the hours that the schedule avoids. */
+/** How late a scheduled patch may still start. If it started later, hosts could reboot in the hours that the schedule avoids. */
 const catchUpMs = 60 * 60_000;
 
 /**

@@ -61,11 +61,13 @@ type Attempt = {
   readonly rung: RemediationAction;
   readonly signal: SeenSignal;
   readonly reasons: readonly string[];
-  /** Undefined: Slipway acts by itself. */
+  /** The person who asked for the remediation. Undefined: Slipway started it by itself. */
   readonly asked?: Asked;
 };
 
-/** Starts the next action for a Machine, as part of its current remediation or as a new operation. */
+/**
+ * Starts a remediation action (restart, reprovision or breakfix) on a Machine, as part of its current remediation or as a new operation.
+ */
 function startAction(state: ClusterState, { machine, rung, signal, reasons, asked }: Attempt, now: number): ClusterState {
   const { name } = machine;
   const { actor, reason: said }: Asked = asked ?? { actor: automatic };
@@ -139,7 +141,10 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
   return accept(next, 'started', { reasons: [`${rung} of Machine ${name}`] });
 }
 
-/** Starts the replacement of a Machine. Undefined: a person has to decide about a Blocked operation on its owner first. */
+/**
+ * Starts the replacement of a Machine. Undefined if `replace` starts no operation, for example because a Blocked operation on the Machine's
+ * owner waits for a person.
+ */
 function beginReplacement(
   state: ClusterState,
   machine: string,

@@ -20,7 +20,7 @@ export type ResumeHow = 'retry' | 'skip' | 'abort';
 
 export type ResumeRequest = Caller & {
   readonly how: ResumeHow;
-  /** ID of the operation. May be undefined if only one operation waits for this decision. */
+  /** ID of the operation to retry, skip or abort. May be undefined if only one operation qualifies. */
   readonly operationId?: string;
   /** Phases of running removals in which the user wants to stop waiting. */
   readonly running?: readonly SkippedPhase[];
@@ -29,7 +29,7 @@ export type ResumeRequest = Caller & {
 /** Phases of a removal in which a person may stop waiting. */
 const waits: readonly string[] = ['drain', 'volumes detached'];
 
-/** Handles a person's decision about an operation that is Blocked or whose removals are waiting. */
+/** Handles `slipway resume`: retries, skips or aborts a stopped operation, or ends the waits of running Machine removals. */
 export function resume(state: ClusterState, request: ResumeRequest, now: number): Decision {
   const { how, running = [], actor, reason } = request;
   const chosen = chooseOperation(state, request);
@@ -70,7 +70,7 @@ const decidable: Readonly<Record<ResumeHow, readonly OperationPhase[]>> = {
 
 /**
  * Returns the operation that `slipway resume` applies to: the one named by ID, else the one whose Machine removal is waiting, else the only
- * one that waits for this decision. Undefined: there is none.
+ * Blocked one, else (for an abort) the newest Cancelled one. Undefined: there is none.
  */
 export function chooseOperation(state: ClusterState, { how, operationId, running = [] }: ResumeRequest): Operation | Refusal | undefined {
   const { identity, operations, steps } = state;
@@ -95,7 +95,8 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
 }
 
 /**
- * Makes running Machine removals stop waiting for Pods or volumes. They belong to this operation or to a replacement that runs beside it.
+ * Makes running Machine removals stop waiting for Pods or volumes. The removals may belong to this operation or to a Machine replacement
+ * that runs at the same time.
  */
 function endWaits(state: ClusterState, operation: Operation, running: readonly SkippedPhase[], decision: OperationDecision): Decision {
   const { id, phase: phaseOfOperation } = operation;
@@ -122,7 +123,10 @@ function skippedPhase({ evidence }: Operation): SkippedPhase | undefined {
   return step !== undefined && phase !== undefined && isSkippable(phase) ? { step, phase } : undefined;
 }
 
-/** Returns the Machine that `--skip` leaves out of a Blocked patch. Undefined if it stopped at a drain, which is skipped instead. */
+/**
+ * Returns the Machine that `--skip` leaves out of a Blocked patch. Undefined if the patch stopped at a drain: then only the drain is
+ * skipped.
+ */
 export function hostToSkip({ steps }: ClusterState, operation: Operation): string | undefined {
   if (operation.verb !== 'patch' || skippedPhase(operation) !== undefined) return undefined;
   return steps.find(({ id }) => id === operation.evidence?.step)?.machine;

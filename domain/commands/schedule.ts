@@ -51,7 +51,8 @@ export function scheduleConflicts({ desired, backupSchedule: kept }: ClusterStat
 }
 
 /**
- * Removes a command's backup schedule when the manifest has one. It does not come back when the manifest drops its own.
+ * Removes the backup schedule that a CLI command has set, once the manifest has a schedule too. The removed schedule does not come back
+ * when the manifest drops its own.
  */
 export function withoutTakenOver(state: ClusterState): ClusterState {
   if (state.desired.backupSchedule === undefined || state.backupSchedule === undefined) return state;

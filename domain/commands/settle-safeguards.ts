@@ -5,7 +5,10 @@ import { templateHash } from '../rollout/machine-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 
-/** Safeguards that a worker gets when it is made. networkPolicies is one, because the Machine brings the program's image. */
+/**
+ * Safeguards that a worker Machine gets when it is created. They include networkPolicies, because the Machine holds the image of the
+ * program that enforces NetworkPolicies.
+ */
 const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'privateFiles', 'nodeLimits', 'networkPolicies'];
 
 /**

@@ -23,7 +23,7 @@ export type UndoRequest = Caller & {
   readonly plan?: PlanOrder;
 };
 
-/** Restores an earlier template with a normal rollout, as far as Kubernetes allows the older version. */
+/** Rolls Machines back to the template of an earlier revision with a normal rollout. Refuses a downgrade that Kubernetes does not allow. */
 export function undo(state: ClusterState, request: UndoRequest, now: number): Decision {
   const { owner, target, plan, actor, reason } = request;
   const conflict = mayRoll(state, owner === undefined ? ownersIn(state.desired) : [owner]);

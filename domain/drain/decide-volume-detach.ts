@@ -15,7 +15,7 @@ export type VolumeDetachFacts = {
   readonly timeoutMs?: number;
 };
 
-/** Whether a removal waits any longer. `giveUp`: the Machine is removed although `left` remains. */
+/** Whether a Machine's removal keeps waiting for Pods or volumes. `giveUp`: it continues although those in `left` remain. */
 export type WaitDecision =
   | { readonly action: 'done' }
   | { readonly action: 'wait'; readonly waitingFor: readonly string[] }

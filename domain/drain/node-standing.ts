@@ -8,8 +8,8 @@ import type { ObservedNode } from '../state/observation.ts';
 export type NodeStanding = 'answers' | 'silent' | 'lost';
 
 /**
- * How long a silent Node may return before it counts as lost. Kubernetes leaves Pods on such a Node for as long (their
- * toleration of node.kubernetes.io/unreachable).
+ * How long a Node's kubelet may stop reporting before the Node counts as lost. Kubernetes leaves Pods on such a Node for the same time
+ * (their toleration of node.kubernetes.io/unreachable).
  */
 const patienceMs = 300_000;
 

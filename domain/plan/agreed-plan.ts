@@ -122,8 +122,8 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   const asIfKept = { ...state, machines: state.machines.map((each) => (each.name === machine.name ? kept : each)) };
   const outdated = machine.role === 'control-plane' ? outdatedControlPlanes(asIfKept) : outdatedWorkers(asIfKept, deployment);
   const like = comesBack(state, machine);
-  // The removal is not checked against the confirmed plan if the Machine is up to date, or if its replacement will be outdated too: the
-  // plan's entry is then left for the removal of that replacement.
+  // The removal is not checked against the confirmed plan if the Machine is up to date, or if its replacement will be outdated too. In the
+  // second case, the plan's entry is kept for the removal of that replacement.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
   // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';
@@ -167,8 +167,8 @@ function hasBegun(state: ClusterState, operation: string, { kind, brings }: Plan
 const unordered: readonly StepKind[] = ['ProvisionMachine', 'PrepareControlPlane'];
 
 /**
- * Returns the order that a person confirms. It contains no names, times or reasons, so that another Machine of the same
- * template in the same place gives the same plan. Lanes run in parallel and have no order among each other.
+ * Returns the order of steps that a person confirms, separately for the control plane and each MachineDeployment. It contains no Machine
+ * names, times or reasons, so that removing another Machine of the same template gives the same plan.
  */
 export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[]): PlanOrder {
   const lanes: Record<string, AgreedStep[]> = {};

@@ -15,9 +15,9 @@ import type { PlanFacts } from './plan-facts.ts';
 import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
 
 /**
- * Decides which owners get replacements for Machines while an operation is Blocked, and up to how many replicas. These changes wait for a
- * person: additional replicas, a rollout none of whose new Machines is Running yet, and every change of a control plane that has a Blocked
- * step.
+ * Decides which control planes and MachineDeployments still get replacement Machines while an operation is Blocked. These changes wait
+ * until a person resumes the operation: additional replicas, a rollout none of whose new Machines is Running yet, and every change of a
+ * control plane that has a Blocked step.
  */
 
 /**
@@ -30,8 +30,8 @@ const allowReplacements: readonly OperationVerb[] = ['apply', 'scale', 'replace'
 export const noSafeStepError = 'NoSafeStep';
 
 /**
- * Returns the number of replicas that replacements may restore. Undefined: nothing is created or removed for this owner
- * until a person decides.
+ * Returns up to how many replicas an owner gets replacement Machines while the operation is Blocked. Undefined: none of its Machines is
+ * created or removed until a person resumes the operation.
  */
 function replicasToRestore(state: ClusterState, operation: Operation, { role, name }: Owner): number | undefined {
   if (operation.phase !== 'Blocked' || !allowReplacements.includes(operation.verb)) return undefined;
@@ -41,7 +41,7 @@ function replicasToRestore(state: ClusterState, operation: Operation, { role, na
   return role === 'control-plane' ? controlPlaneReplicas(state, operation) : poolReplicas(state, operation, name);
 }
 
-/** True if a user can have the Machine replaced now, without a decision about the Blocked operation. */
+/** True if a user can have the Machine replaced while this operation stays Blocked, without first retrying or aborting the operation. */
 export function isReplaceableBeside(state: ClusterState, operation: Operation, machine: Machine): boolean {
   return replicasToRestore(state, operation, ownerOf(machine)) !== undefined && !isStuck(state, operation, machine);
 }

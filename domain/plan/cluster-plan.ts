@@ -53,7 +53,7 @@ export function mayLoseMachines({ steps, waiting }: Pick<ClusterPlan, 'steps' | 
   return waiting.length > 0 || [...owners].some((owner) => count('RemoveMachine', owner) > count('ProvisionMachine', owner));
 }
 
-/** True if the manifest asks for no change, but parts of the cluster are missing. */
+/** True if the plan found Machines that were stopped or removed outside of Slipway. It looks for them only if the manifest is unchanged. */
 export function hasDrifted({ drift = [] }: ClusterPlan): boolean {
   return drift.length > 0;
 }

@@ -14,7 +14,7 @@ import type { ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { noSafeStepError } from './beside-blocked.ts';
 
-/** Updates the phase of each operation according to its part of the plan. Returns the same state if nothing changes. */
+/** Updates the phase of each operation according to the planner's result for it. Returns the same cluster state if nothing changes. */
 export function concludeOperations(
   state: ClusterState,
   { operations, surge }: Pick<ClusterStepPlan, 'operations' | 'surge'>,
@@ -52,7 +52,7 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   if (phase === 'Undoing') return end('Undone');
   if (phase !== 'Running') return state;
   if (verb === 'delete' || verb === 'patch') return end('Succeeded');
-  // The operation must not succeed while Machines are missing, which a command that arrived after planning can cause.
+  // The operation must not succeed while Machines are missing. That can happen if a command arrived after the plan was made.
   if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
   return succeed(end('Succeeded', forgetDrift(state)), operation, plan);
 }

@@ -46,8 +46,8 @@ export function planControlPlaneLane(state: ClusterState, operation: Operation, 
 }
 
 /**
- * Returns why the rollout waits. If the preflight fails too, returns its checks, because they describe an unreachable
- * etcd member in more detail.
+ * Returns why the control plane's rollout waits. If the preflight fails too, returns the preflight's checks instead, because they describe
+ * an unreachable etcd member in more detail.
  */
 function unseen(state: ClusterState, facts: PlanFacts, { heldUp }: ControlPlaneRollout): Wait {
   const result = preflight(viewControlPlane(state, facts), { kind: 'scaleUp' });
@@ -139,7 +139,7 @@ function mustPrepare(state: ClusterState, machine: Machine): boolean {
 }
 
 /**
- * Starts the next control-plane Machine, unless another one is changing etcd's membership.
+ * Plans the bootstrap of the next control-plane Machine, unless another one is changing etcd's membership.
  * @param unprepared Machines that another step still prepares for their join
  */
 export function bootstrapNext(
@@ -199,7 +199,7 @@ export function waitFor(machines: readonly Machine[], reason: string): readonly 
   return machines.map(({ name }) => ({ subject: name, reasons: [reason] }));
 }
 
-/** Translates a decision about the quorum into steps of the cluster. */
+/** Converts the control plane's next action (join, remove a Machine or etcd member, wait, stop) into steps to start or reasons to wait. */
 function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): LanePlan {
   const expectedMembers = facts.etcd.known ? facts.etcd.value.map(({ id }) => id) : [];
   switch (next.action) {

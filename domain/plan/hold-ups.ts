@@ -29,7 +29,10 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
   return bump(holdUps.length === 0 ? rest : { ...rest, holdUps });
 }
 
-/** Returns the plan with waits for ordered hosts. The cluster workflow then shows them, and asks for the hosts again. */
+/**
+ * Adds to the plan the waits of new Machines whose hosts are ordered but not available yet. The cluster workflow then shows these waits and
+ * polls for the hosts.
+ */
 export function withWaits<Plan extends StepPlan>(plan: Plan, waits: readonly Wait[]): Plan {
   return waits.length === 0 ? plan : { ...plan, waiting: [...plan.waiting, ...waits], recheckMs: plan.recheckMs ?? recheckEveryMs };
 }
@@ -40,7 +43,7 @@ const settlingMs = 15_000;
 
 /**
  * Returns the milliseconds until the cluster workflow checks again what holds up its plan: half a second for the first 15 seconds after the
- * reasons changed, else `recheckMs`. Running steps also mean `recheckMs`, because their reports cause a check anyway.
+ * reasons changed, else `recheckMs`. While steps run it is always `recheckMs`, because their reports cause a check anyway.
  */
 export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan, 'recheckMs'>, now: number): number | undefined {
   if (recheckMs === undefined || runningSteps(state).length > 0) return recheckMs;

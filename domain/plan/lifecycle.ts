@@ -145,7 +145,7 @@ function installAddons({ addonsReady, desired }: ClusterState): readonly LanePla
   return addonsReady ? [] : [startAll([{ kind: 'InstallAddons', brings: addonsHash(desired), reasons: ['the API server answers'] }])];
 }
 
-/** Changes what needs no new Machine: cordons, the version of the add-ons, labels and taints of Nodes. */
+/** Plans the changes that need no new Machine: uncordons, the upgrade of the add-ons, and labels and taints of Nodes. */
 function updateRunningCluster(state: ClusterState, operation: Operation): readonly LanePlan[] {
   const addons = planUpgradeAddons(state);
   return [

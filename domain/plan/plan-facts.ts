@@ -38,8 +38,8 @@ export type ObservedCertificates = {
 };
 
 /**
- * Facts from the running cluster that are needed to select Machines or to change etcd's membership. Each says why it is
- * unknown if it could not be read.
+ * What the planner reads from the running cluster to select Machines or to change etcd's membership: Nodes, infrastructure, etcd members
+ * and static Pods. A field that could not be read holds the reason.
  */
 export type PlanFacts = {
   readonly nodes: Observed<readonly ObservedNode[]>;
@@ -53,8 +53,8 @@ export type PlanFacts = {
 };
 
 /**
- * Adds Machines that were created while the facts were being read. Otherwise they would look like Machines that no
- * longer exist.
+ * Lists Machines as running that were created while the cluster's infrastructure was being read. Otherwise the planner would take them for
+ * Machines that no longer exist.
  */
 export function withNewcomers(facts: PlanFacts, lookedFor: readonly Machine[], now: readonly Machine[]): PlanFacts {
   const { infrastructure } = facts;
@@ -66,7 +66,7 @@ export function withNewcomers(facts: PlanFacts, lookedFor: readonly Machine[], n
   return { ...facts, infrastructure: { ...infrastructure, value } };
 }
 
-/** Returns the control plane in the form that the decisions in `domain/quorum/` take. */
+/** Combines the control-plane Machines with their observed health and etcd's members, as input for the checks in `domain/quorum/`. */
 export function viewControlPlane(state: ClusterState, facts: PlanFacts): ControlPlaneView {
   const machines = controlPlanesOf(state.machines);
   const { outdated, heldUp } = controlPlaneRollout(state);
@@ -89,7 +89,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
   };
 }
 
-/** Returns the control plane as `domain/quorum/` takes it, for a check by a running step, which has the Machines but no cluster state. */
+/** Builds the input for the quorum checks from the Machines alone, because a running step does not have the cluster state. */
 export function viewMachines(machines: readonly Machine[], facts: PlanFacts): ControlPlaneView {
   return {
     machines: controlPlanesOf(machines).map((machine) => ({
@@ -159,7 +159,7 @@ export function mustLookFirst({ verb }: Pick<Operation, 'verb'>): boolean {
   return verb !== 'create' && verb !== 'adopt';
 }
 
-/** Facts for a cluster that does not exist yet. */
+/** The observation of a cluster that does not exist yet: no Nodes, infrastructure, etcd members or static Pods. */
 export const nothingObserved: PlanFacts = {
   nodes: { known: true, value: [], at: 0 },
   infrastructure: { known: true, value: [], at: 0 },

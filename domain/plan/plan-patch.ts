@@ -10,8 +10,8 @@ import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
 
 /**
- * Plans the next host of a patch. A host begins only while no other step or operation runs and the whole control plane
- * is healthy. The last host is followed by the same check, so that a patch never succeeds with a broken control plane.
+ * Plans the system update of the next host. It starts only while no other step or operation runs and the whole control plane is healthy.
+ * The same health check follows the last host, so that a patch never succeeds with a broken control plane.
  */
 export function planPatch(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps are under way');

@@ -77,9 +77,8 @@ function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
 }
 
 /**
- * Plans the next steps of one operation for the owners that it decides about. Steps that do not touch the
- * quorum run at the same time. Control-plane membership changes run one at a time, because etcd allows a single
- * learner.
+ * Plans the next steps of one operation. Steps that do not affect etcd's quorum run in parallel. Changes of etcd's membership run one at a
+ * time, because etcd allows a single learner.
  */
 function planOperation(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   switch (operation.phase) {
@@ -107,9 +106,7 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
   }
 }
 
-/**
- * Plans restarts and replacements while the operation is Blocked. They do not have to wait for the person's decision about the operation.
- */
+/** Plans the restarts and replacements of Machines that continue while the operation is Blocked and waits for a person. */
 function planWhileBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   const replacements = planBesideBlocked(state, operation, facts);
   const uncordons = planUncordons(state).filter(
@@ -182,7 +179,7 @@ function isRestartOver(state: ClusterState, operation: Operation): boolean {
 }
 
 function waitForAnother(state: ClusterState, machine: string, owner: Owner, other: Operation): readonly Wait[] {
-  // Waits until the other operation, a Machine restart whose work is done, has ended. If both ended together, neither would remove a
+  // The other operation is a finished Machine restart, and must end first. If both operations ended together, neither would remove a
   // surplus Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
     return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];

@@ -9,12 +9,12 @@ import { olderEtcdTemplate } from '../rollout/machine-template.ts';
 import { etcdOf } from '../version/etcd-upgrade.ts';
 
 /**
- * Predicts the facts after some steps of a plan: the current facts without removed Machines, and with new Machines in
- * good health. What is unknown now remains unknown.
+ * Predicts what the planner would read from the cluster after some steps of a plan: the current observation without removed Machines, and
+ * with new Machines in good health. What could not be read now remains unknown.
  */
 export function projectFacts(facts: PlanFacts, states: { readonly before: ClusterState; readonly now: ClusterState }): PlanFacts {
   const { machines } = states.now;
-  // A Machine that was upgraded in place counts as removed and new, so that its facts have the new versions.
+  // A Machine that was upgraded in place counts as removed and added again, so that its predicted Node has the new version.
   const left = new Map(machines.map(({ name, version }) => [name, version]));
   const gone = states.before.machines.filter(({ name, version }) => left.get(name) !== version);
   const goneNames = new Set(gone.map(({ name }) => name));
@@ -84,9 +84,9 @@ function withNew<Fact, Wanted>(
 }
 
 /**
- * Predicts the facts after everything has started up: static Pods on running Machines are Ready, and their Nodes have
- * been Ready for long enough. `projectSteps` uses it to plan beyond such a wait. Stopped Machines, etcd members and
- * unknown facts stay unchanged, because waiting does not improve them.
+ * Predicts what the planner would read from the cluster after everything has started up: static Pods on running Machines are Ready, and
+ * their Nodes have been Ready for long enough. `projectSteps` uses this to plan beyond such a wait. Stopped Machines, etcd members and
+ * whatever could not be read stay unchanged, because waiting does not improve them.
  */
 export function settleFacts(facts: PlanFacts): PlanFacts {
   const { nodes, components, infrastructure } = facts;

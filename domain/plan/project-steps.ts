@@ -77,7 +77,9 @@ function endOf(kind: StepKind, facts: PlanFacts): number {
   return kind === 'UpgradeMachine' ? facts.nodes.at : 0;
 }
 
-/** Plans the next round with facts that are predicted from those read in the state `before`. */
+/**
+ * Plans the next simulated round. It predicts Nodes and etcd members from `facts`, which were read when the cluster's state was `before`.
+ */
 function lookAhead(state: ClusterState, before: ClusterState, facts: PlanFacts) {
   const seen = projectFacts(facts, { before, now: state });
   const known = recordEtcdVersions(state, seen.etcd);

@@ -110,8 +110,8 @@ function isRollingOut({ verb, scope }: Operation): boolean {
 type Wanted = { readonly start: readonly PlannedStep[]; readonly waiting: readonly Wait[]; readonly lanes: readonly LanePlan[] };
 
 /**
- * Returns the part of the plan that concerns the operation: its own steps, what it waits for, and running
- * steps for owners in its scope. If another operation is changing one of these owners, the operation waits for it.
+ * Filters the steps and waits of the whole cluster for one operation: its own steps, what it waits for, and running steps for owners in its
+ * scope. If another operation is changing one of these owners, this operation waits for the other one.
  */
 function ownShare(
   state: ClusterState,

@@ -100,7 +100,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   return { start: [...start, ...removals.start], waiting: [...waiting, ...removals.waiting] };
 }
 
-/** Returns how many Machines beyond the replicas a held rollout may keep until a person decides. */
+/** Returns how many surge Machines a MachineDeployment may keep while its rollout is paused or waits for approval. */
 function begunSurge(staying: readonly Machine[], deployment: DesiredMachineDeployment | undefined, outdated: Outdated): number {
   if (deployment === undefined || outdated.size === staying.length) return 0;
   return resolveAmounts(deployment.replicas, deployment.rollout ?? {}).maxSurge;

@@ -29,7 +29,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
   const reported = { ...step, phases, ...defined({ attempts }) };
   const ended = (result: Step['state']): Step => ({ ...reported, state: result, endedAt: now });
   const advanced = (phase: MachinePhase | undefined) => advanceMachine(state.machines, { name: step.machine, phase, now });
-  // A restart changes neither the phase of its Machine nor its operation.
+  // The result of a RestartMachine step changes neither the Machine's phase nor the operation's phase.
   if (step.kind === 'RestartMachine') {
     return recordRestart(withStep(state, ended(outcome.kind === 'cancelled' ? 'Cancelled' : 'Done')), step, outcome, now);
   }
@@ -99,7 +99,7 @@ function recordServing(state: ClusterState, { kind }: Step): ClusterState {
   return kind === 'RestoreControlPlane' && recovery !== undefined ? { ...state, recovery: { ...recovery, restored: true } } : state;
 }
 
-/** Stores the ID of the backup in the operation. When an undo is no longer possible, its message names this backup. */
+/** Stores the backup's ID in the operation, so that the error message can name the backup when an undo is no longer possible. */
 function recordBackup(state: ClusterState, step: Step, backup: string | undefined): ClusterState {
   const operation = state.operations.find(({ id }) => id === step.operation);
   return step.kind !== 'TakeBackup' || backup === undefined || operation === undefined
@@ -112,7 +112,8 @@ function recordFact(state: ClusterState, step: Step): ClusterState {
   if (step.kind === 'RestoreControlPlane') return recordServing(state, step);
   if (step.kind === 'EnsureInfrastructure') return { ...state, infrastructureReady: true };
   if (step.kind === 'UncordonNode') return recordUncordoned(state, step.machine);
-  // The manifest may have changed while the step ran. Steps that an older release began have no hash.
+  // The add-ons count as installed only if the manifest has not changed them while the step ran. Steps that an older release began have no
+  // hash and always count.
   if (step.kind === 'InstallAddons') return { ...state, addonsReady: [undefined, addonsHash(state.desired)].includes(step.brings) };
   // The Machine is forgotten only now that its etcd member, Node and infrastructure are gone, so that its address is not reused earlier.
   if (step.kind === 'RemoveMachine') return { ...state, machines: state.machines.filter(({ name }) => name !== step.machine) };

@@ -40,7 +40,7 @@ const longestPauseMs = 5_000;
 
 export type AfterFailure =
   | { readonly action: 'retry'; readonly afterMs: number }
-  /** `machine`: state of the Machine, if it caused the failure. `waitedMs`: how long the phase has waited in vain. */
+  /** `machine`: set if the phase failed because the Machine is stopped or gone. `waitedMs`: how long the phase has waited in vain. */
   | { readonly action: 'stop'; readonly machine?: 'stopped' | 'absent'; readonly waitedMs?: number };
 
 /** Decides whether a failed phase is retried or stops its step. A stopped step waits for a person. */

@@ -30,7 +30,7 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
   ];
 }
 
-/** False if the patch was cancelled or superseded, or if its Machine is to be removed and must not hold up that removal. */
+/** True if a PatchMachine step may continue: its patch is still Running, and its Machine is not about to be removed. */
 function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
   const patch = openPatch(state);
   return patch?.phase === 'Running' && machinesToPatch(state, patch).some(({ name }) => name === machine);

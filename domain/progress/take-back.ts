@@ -30,8 +30,8 @@ export function rememberWhereFrom(machines: readonly Machine[], name: string | u
 }
 
 /**
- * Called when a removal has ended early. If it went beyond the harmless phases, or its report has no phases, the
- * Machine can no longer return to service.
+ * Makes a Machine's removal final if its step ended early but after more than cordon, drain and checks, or reported no phases. The Machine
+ * can then no longer return to service.
  */
 export function forgetIfTooFar(machines: readonly Machine[], step: Step, { phases }: StepReport): readonly Machine[] {
   const isHarmless = phases.length > 0 && phases.every(({ name }) => harmless.includes(name));
@@ -75,8 +75,8 @@ export function takeBack(
 }
 
 /**
- * Ends the replacement of a Machine that has recovered. Its operation continues even if it was Blocked: it uncordons the
- * Node, and removes a new Machine that is one too many now.
+ * Calls off the replacement of a Machine that has recovered. The remediation's operation continues even if it was Blocked: it uncordons the
+ * Node and removes the new Machine that is now surplus.
  */
 export function keepMachine(state: ClusterState, name: string, now: number): ClusterState {
   const remediation = revocableReplacement(state, name);

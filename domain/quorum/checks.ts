@@ -38,7 +38,7 @@ export function oneChangeAtATime(view: ControlPlaneView, own?: string): Conditio
   return answer('NoChangeInFlight', 'ChangeInFlight', problems);
 }
 
-/** Returns one check for each component, over all these Machines. */
+/** Returns one condition for each control-plane component, such as the API server, that combines its health on all these Machines. */
 export function componentsHealthy(machines: readonly ControlPlaneMachine[]): readonly Condition[] {
   return componentConditions.map((type) => gather(type, machines, (machine) => componentOf(machine, type)));
 }

@@ -19,7 +19,7 @@ export const componentConditions = [
 
 export type ComponentCondition = (typeof componentConditions)[number];
 
-/** A control-plane Machine with the facts that were read about it. */
+/** A control-plane Machine with its observed health and its progress in a join or rollout. */
 export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | 'createdAt' | 'deletion' | 'takenBack' | 'madeInVain'> & {
   readonly failureDomain?: string;
   /** True once the Machine's PrepareControlPlane step is done: the part of a join that does not change etcd's membership. */
@@ -48,7 +48,7 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
 /** A change of etcd's membership that a running step is making. A restart of an API server is not one. */
 export type ChangeInFlight = { readonly machine: string; readonly change: 'add' | 'remove' };
 
-/** Everything that decisions about the quorum are based on, as one plain JSON value. */
+/** Input of all quorum checks, as one plain JSON value: the control-plane Machines, etcd's members and running membership changes. */
 export type ControlPlaneView = {
   /** All control-plane Machines of the cluster. Workers are not included. */
   readonly machines: readonly ControlPlaneMachine[];

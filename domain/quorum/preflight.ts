@@ -134,7 +134,7 @@ function etcdChecks(view: ControlPlaneView, more: (members: readonly EtcdMember[
   return quorum.status === 'True' ? [known, quorum, ...more(view.etcd.value)] : [known, quorum];
 }
 
-/** Checks etcd's membership after the removal. A Machine without a member needs no check. */
+/** Checks that etcd stays safe without this Machine's member. A Machine without a member needs no check. */
 function removalChecks(members: readonly EtcdMember[], machine: ControlPlaneMachine): readonly Condition[] {
   const own = members.find((member) => isMemberOf(member, machine));
   return own === undefined ? [] : [etcdTargetHealthy(members, { kind: 'remove', memberId: own.id })];

@@ -2,15 +2,15 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { isMemberOf, isSound, type EtcdMember } from './etcd-member.ts';
 import { targetMembershipSafe } from './target-membership.ts';
 
-/** A Machine to remove. An activity decides about it from etcd's current member list, immediately before it changes the membership. */
+/** The Machine whose etcd member is to be removed, and the Machines that etcd's members are matched with. */
 type Leaving = { readonly machine: Pick<Machine, 'name' | 'address'>; readonly machines: readonly Machine[] };
 
 export type LeaderMove = { readonly action: 'stay' } | { readonly action: 'move'; readonly memberId: string; readonly name: string };
 
 /**
- * Decides which member takes over the leadership before a Machine is removed. As in Cluster API (scale.go,
- * ForwardEtcdLeadership), it is the newest Machine's, which will stay longest. Machines that are to be removed are left
- * out, because they would have to pass it on again.
+ * Decides which etcd member becomes the leader before the leader's Machine is removed. As in Cluster API (scale.go, ForwardEtcdLeadership),
+ * it is the member of the newest Machine, which will stay longest. Machines that are to be removed are left out, because they would have to
+ * pass the leadership on again.
  */
 export function decideLeaderMove(members: readonly EtcdMember[], { machine, machines }: Leaving): LeaderMove {
   const leads = members.some((member) => member.leader === true && isMemberOf(member, machine));
@@ -45,8 +45,8 @@ export function decideMemberRemoval(
 type Stray = { readonly memberId: string; readonly machines: readonly Leaving['machine'][]; readonly expected: readonly string[] };
 
 /**
- * Decides about a member that belongs to no Machine, or about a learner whose Machine has stopped joining
- * (removeLearner). Refuses to remove a voter that belongs to a Machine by now.
+ * Decides whether an etcd member may be removed that belongs to no Machine, or is the learner of a Machine that has stopped joining.
+ * Refuses to remove a voter that belongs to a Machine by now.
  */
 export function decideStrayRemoval(members: readonly EtcdMember[], { memberId, machines, expected }: Stray): MemberRemoval {
   const own = members.find(({ id }) => id === memberId);

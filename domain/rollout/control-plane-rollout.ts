@@ -11,7 +11,7 @@ import { outdatedControlPlanes, type Outdated } from './rollout-turn.ts';
 import { nextVersion, wantedTemplates } from './wanted-templates.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
 
-/** State of the control plane's rollout. */
+/** What the control plane's rollout may replace or upgrade now, or why it cannot continue. */
 export type ControlPlaneRollout = {
   /** Machines that may be replaced now, with the reasons. Empty while the rollout is held. */
   readonly outdated: Outdated;
@@ -20,7 +20,7 @@ export type ControlPlaneRollout = {
   readonly heldUp?: Wait;
   /** True if the rollout needs etcd's current versions or the number of free hosts before it can begin. */
   readonly needsFacts?: true;
-  /** Why no step leads to the desired state. */
+  /** Why the control plane cannot reach its desired version or template. */
   readonly stuck?: readonly string[];
 };
 
@@ -71,8 +71,8 @@ export function planBackup(
 export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: ControlPlaneRollout): PlannedStep | undefined {
   if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;
   const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
-  // A running upload may write a configuration that is outdated by now. Planning another one keeps Machines from
-  // joining until it has ended.
+  // A running upload may write a kubeadm configuration that is outdated by now. Planning another upload keeps Machines from joining until
+  // the running one has ended.
   const isUnderWay = runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
   if (publishedBefore(state).config === config && !isUnderWay) return undefined;
   if (heldUp !== undefined && controlPlanesOf(state.machines).every(hasJoined)) return undefined;

@@ -7,7 +7,7 @@ import { etcdMinorOf, isAfterFirst, isTooOld, type JoiningEtcd } from '../versio
 import { nextVersion, wantedTemplates } from './wanted-templates.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 
-/** Returns the etcd version that a joining control-plane Machine brings. Undefined: the same as the current members. */
+/** Returns the etcd version of a joining control-plane Machine. Undefined: the same as that of the current members. */
 export function joiningEtcd(state: ClusterState): JoiningEtcd | undefined {
   const { version, olderEtcd } = wantedTemplates(state).controlPlane;
   const { imageTag } = state.desired.controlPlane.clusterConfiguration.etcd;

@@ -10,7 +10,7 @@ const dayMs = 24 * 60 * 60 * 1000;
 export type OutdatedBy = {
   readonly template: MachineTemplate;
   readonly infrastructure: Machine['infrastructure'];
-  /** spec.rollout.after (epoch milliseconds) and spec.rolloutBefore of the owner, if set. */
+  /** The owner's spec.rollout.after (epoch milliseconds) and spec.rollout.before.certificatesExpiryDays, if set. */
   readonly rollout?: { readonly after?: number; readonly certificatesExpiryDays?: number };
   /** Validity of the Machine's certificates in days. Undefined: a year. */
   readonly certificateDays?: number;

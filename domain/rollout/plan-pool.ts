@@ -45,10 +45,7 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
   return paused.length === 0 ? undefined : { subject, role: 'worker', reasons: paused, person: true };
 }
 
-/**
- * Returns why the pool is not finished although its Machines are as new as currently possible: its version needs a
- * newer control plane. Undefined: it does not wait for one.
- */
+/** Returns the wait of a pool whose desired Kubernetes version needs a newer control plane first. Undefined: it does not wait for one. */
 export function poolToComeLater(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
   const reasons = laterReasons(state, deployment);
   return reasons.length === 0 ? undefined : { subject: deployment.name, role: 'worker', reasons, turn: true };
@@ -124,8 +121,8 @@ function viewMachine(machine: Machine, { nodes, outdated, deployment, seenAt, si
 }
 
 /**
- * Returns what the rollout waits for. If it makes no progress within progressDeadlineSeconds it is stuck: the remaining
- * Machines keep running, and a person decides.
+ * Returns what a pool's rollout waits for. Without progress within progressDeadlineSeconds the rollout is stuck: the remaining Machines
+ * keep running, and the operation waits for a person.
  */
 function waitFor({ operation, deployment, machines, seenAt }: Pool, reasons: readonly string[]): Pick<LanePlan, 'waiting' | 'stuck'> {
   const { name: subject, progressDeadlineSeconds = DEFAULT_ROLLOUT.progressDeadlineSeconds } = deployment;

@@ -33,8 +33,8 @@ export function waysBack(state: ClusterState): ReadonlySet<string> {
 }
 
 /**
- * Returns why the control plane cannot have the wanted version after an upgrade in place. Empty: it can. kubeadm does
- * not downgrade, so the upgraded Machines must be replaced, beside an etcd member of the wanted minor version.
+ * Returns why the control plane cannot go back to the wanted version after an upgrade in place. Empty: it can. kubeadm does not downgrade,
+ * so the upgraded Machines must be replaced, which needs a remaining etcd member of the wanted minor version.
  */
 export function noWayBackInPlace(state: ClusterState, wanted: Pick<DesiredCluster, 'controlPlane'>): readonly string[] {
   const { version } = wanted.controlPlane;

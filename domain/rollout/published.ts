@@ -6,7 +6,9 @@ import type { MachineTemplate } from './machine-template.ts';
 import type { Published } from '../state/published-hashes.ts';
 import { remember } from '../state/once.ts';
 
-/** Returns the hashes of the configuration and add-ons that the cluster should have for the next control-plane Machines' template. */
+/**
+ * Returns the hashes of the kubeadm configuration and add-ons that the cluster should have for the next control-plane Machines' version.
+ */
 export function wantedPublished(
   desired: DesiredCluster,
   { version, olderEtcd }: Pick<MachineTemplate, 'version' | 'olderEtcd'>,
@@ -49,7 +51,7 @@ const published: Partial<Readonly<Record<StepKind, keyof Published>>> = {
   RotateSecretsKey: 'secretsKey',
 };
 
-/** Records that a step has written its content into the cluster. */
+/** Stores the hash of the configuration, add-ons or Node settings that a finished step has written into the cluster. */
 export function recordPublished(state: ClusterState, step: { readonly kind: StepKind; readonly brings?: string }): ClusterState {
   const part = published[step.kind];
   if (part === undefined || step.brings === undefined) return state;

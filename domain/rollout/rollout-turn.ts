@@ -88,10 +88,7 @@ function goesBesidePaused(state: ClusterState, deployment: DesiredMachineDeploym
   return isPaused && !needsNewer(state, deployment);
 }
 
-/**
- * Returns why a pool is not finished although its Machines are as new as currently possible: its version needs a
- * control plane that is not replaced yet. Empty: it is finished.
- */
+/** Returns why a pool cannot get its desired Kubernetes version yet: the control plane must be upgraded first. Empty: it need not wait. */
 export function laterReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   return needsNewer(state, deployment) && behindTemplate(state, deployment).size > 0 ? [controlPlaneFirst(state)] : [];
 }

@@ -30,7 +30,7 @@ export function withEarlierTemplate(
   return { ...current, machineDeployments };
 }
 
-/** Returns `earlier` with these fields of `current`. */
+/** Returns a copy of `earlier` in which the listed fields have their values from `current`. */
 function keeping<Wanted extends object>(earlier: Wanted, current: Wanted, fields: readonly (keyof Wanted)[]): Wanted {
   const kept = { ...earlier };
   for (const field of fields) {

@@ -26,7 +26,7 @@ export type UpgradeWay =
 /** Number of free hosts that each control plane or MachineDeployment could use, by a key such as "machinedeployment/demo-md-0". */
 export type FreeHosts = Readonly<Record<string, number>>;
 
-/** Returns how an outdated Machine reaches its next version. It is replaced if a host is free for that. */
+/** Decides whether an outdated Machine is replaced or upgraded in place. Normally it is replaced if a host is free for the new Machine. */
 export function decideUpgradeWay(state: ClusterState, machine: Machine): UpgradeWay {
   const { controlPlane, workers } = wantedTemplates(state);
   const { version } = (machine.role === 'worker' ? workers.get(machine.owner) : controlPlane) ?? machine;

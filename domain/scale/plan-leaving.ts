@@ -59,7 +59,7 @@ function whyLeaving({ gone, deletion }: ControlPlaneMachine): string {
 }
 
 function remove(view: ControlPlaneView, { machine, reasons }: Leaver): QuorumStep {
-  // A member without a Machine may belong to this Machine under another name, so the removal waits.
+  // An etcd member that matches no Machine may be this Machine's member under another name, so the removal waits.
   if (hasJoined(machine) && memberOf(view, machine) === undefined && strayMembers(view).length > 0) {
     return waitForChecks(membersMatchMachines(view));
   }

@@ -68,7 +68,7 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
   };
 }
 
-/** Starts an operation that no person has asked for. Its reason is also its only listed change, unless `changes` has others. */
+/** Starts an operation that no person has asked for. Without `changes`, the operation lists its reason as its only change. */
 export function startAutomatic(
   state: ClusterState,
   start: Pick<OperationStart, 'verb' | 'scope' | 'changes' | 'now'> & { readonly reason: string },
@@ -103,7 +103,9 @@ function phaseAtStart({ phase }: ClusterState, verb: OperationVerb): ClusterStat
   return phase === 'Failed' ? 'Provisioning' : phase;
 }
 
-/** Removes the marks for replicas that the manifest has left out. A new cluster needs none, because it gets Cluster API's default. */
+/**
+ * Removes the `replicasLeftOut` flags from a manifest. A new cluster does not need them, because it gets Cluster API's default replicas.
+ */
 export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
   const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
   const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);

@@ -80,7 +80,7 @@ export type ClusterState = {
    */
   readonly paused?: {
     readonly actor: string;
-    /** Time of the command in epoch milliseconds, by the workflow's clock. */ readonly at: number;
+    /** When the cluster was paused (epoch milliseconds, workflow time). */ readonly at: number;
     readonly reason?: string;
   };
   /** Phases of steps that a person chose to skip in the current operation. */

@@ -20,9 +20,8 @@ export function condition(
 }
 
 /**
- * Combines conditions into one with the worst of their statuses, as Cluster API does.
- * `since` is the newest date among the conditions that decide the status. The message names them and says the same text
- * only once.
+ * Combines conditions into one with the worst of their statuses, as Cluster API does. `since` is the newest date among the conditions that
+ * have this status. The message lists those conditions without repeating a text.
  */
 export function summarize(type: string, parts: readonly Condition[]): Condition {
   const status = worstStatus(parts);
@@ -38,7 +37,7 @@ export function summarize(type: string, parts: readonly Condition[]): Condition 
   });
 }
 
-/** Returns False if any part is False, else Unknown if any is Unknown, else True. */
+/** Returns False if any of the conditions is False, else Unknown if any is Unknown, else True. */
 export function worstStatus(parts: readonly Pick<Condition, 'status'>[]): Condition['status'] {
   return (['False', 'Unknown'] as const).find((status) => parts.some((part) => part.status === status)) ?? 'True';
 }

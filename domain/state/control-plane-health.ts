@@ -43,10 +43,7 @@ export type HealthReport = {
    * Undefined: none.
    */
   readonly returning?: readonly string[];
-  /**
-   * Probable shared cause. Set when so many clusters of this installation are unhealthy at once that the fault is not
-   * in this one.
-   */
+  /** Probable cause outside of this cluster. Set when many clusters of this Slipway installation are unhealthy at once. */
   readonly common?: string;
 };
 

@@ -53,7 +53,7 @@ export type Machine = SshReach & {
   readonly deletion?: MachineDeletion;
   /** Annotations that users set on the Machine. `machine-annotations.ts` lists those that Slipway acts on. */
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Taints for the Machine's Node that a RemediationPolicy sets while a condition lasts. */
+  /** Taints that a RemediationPolicy puts on the Machine's Node while one of the Node's conditions reports a problem. */
   readonly conditionTaints?: readonly Taint[];
   /** When the Machine was recorded (epoch milliseconds, workflow time). */
   readonly createdAt: number;

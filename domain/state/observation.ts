@@ -3,7 +3,7 @@ export type Observed<T> =
   | { readonly known: true; readonly value: T; readonly at: number }
   | { readonly known: false; readonly reason: string; readonly at: number };
 
-/** Returns the observation with another value. An unknown fact stays unknown. */
+/** Applies `change` to an observed value. An observation that could not be read is returned unchanged. */
 export function mapObserved<T>(observed: Observed<T>, change: (value: T) => T): Observed<T> {
   return observed.known ? { ...observed, value: change(observed.value) } : observed;
 }

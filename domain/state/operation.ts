@@ -117,11 +117,11 @@ export type Operation = {
   readonly startedAt: number;
   readonly endedAt?: number;
   readonly evidence?: Evidence;
-  /** Decisions of people while the operation was Blocked, oldest first. */
+  /** Retries, skips and aborts of this operation, oldest first. */
   readonly decisions?: readonly OperationDecision[];
 };
 
-/** A decision made with `slipway resume`. `at` is epoch milliseconds, workflow time. */
+/** A retry, skip or abort of an operation, as made with `slipway resume`. `at` is epoch milliseconds, workflow time. */
 export type OperationDecision = {
   readonly at: number;
   readonly actor: string;

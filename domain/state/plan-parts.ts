@@ -11,9 +11,9 @@ export type PlannedStep = {
   readonly machine?: string;
   /** ID of the etcd member that a RemoveEtcdMember step removes. Undefined for other steps. */
   readonly member?: string;
-  /** IDs of the etcd members that the decision to remove one was based on. */
+  /** IDs of etcd's members when the removal was planned. The removal is refused if the member list has changed since. */
   readonly expectedMembers?: readonly string[];
-  /** Hash of the content that the step writes into the cluster. */
+  /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
   readonly brings?: string;
   /** Target of an UpgradeMachine step. Undefined for other steps. */
   readonly upgrade?: MachineUpgrade;

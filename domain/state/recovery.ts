@@ -10,7 +10,7 @@ export type Recovery = {
     /** Kubernetes version of the control plane in the backup. The restored control plane has the same version. */
     readonly kubernetesVersion: string;
   };
-  /** Cluster that the backup was taken from, if it is another one. All Machines of this cluster are new then. */
+  /** Set if the backup was taken from another cluster. All Machines of the recovered cluster are new then. */
   readonly from?: RecoverySource;
   /** Epoch milliseconds when the recovery was accepted. Machines created after that belong to it. */
   readonly acceptedAt: number;

@@ -4,7 +4,7 @@ import type { Owner } from './owner.ts';
 /** The person who asked for a remediation, with the reason. */
 export type Asked = { readonly actor: string; readonly reason?: string };
 
-/** An attempt of one action. Times are epoch milliseconds, workflow time. */
+/** One attempt to remediate a Machine by restart, reprovision or breakfix. Times are epoch milliseconds, workflow time. */
 export type RemediationAttempt = {
   readonly rung: RemediationAction;
   readonly at: number;
@@ -40,7 +40,7 @@ export type Remediation = {
   readonly message: string;
   /** When the health signal was first seen (epoch milliseconds). */
   readonly since: number;
-  /** 1 for a first remediation. If the Machine replaced one whose remediation had failed, the number of that remediation plus 1. */
+  /** Counts the remediations in a row: 1 for the first, and one more each time the replacement Machine has to be remediated too. */
   readonly attempt: number;
   readonly tried: readonly RemediationAttempt[];
   /** True if a person asked for the remediation. It then runs even if many other Machines are unhealthy. */

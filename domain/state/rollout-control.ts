@@ -20,27 +20,24 @@ export type RolloutApproval = {
   readonly reason: string;
 };
 
-/** A person's decision about a rollout, as the journal records it. `at` is epoch milliseconds, workflow time. */
+/** Journal entry for a user's pause, resume, approval or annotation. `at` is epoch milliseconds, workflow time. */
 export type RolloutSaying = {
   /**
-   * ID of the decision, for example "demo-apply-3/word-2": the newest operation at that time, and the running number of
-   * the decision in this cluster.
+   * ID of the journal entry, for example "demo-apply-3/word-2": the current operation at that time, and the entry's running number in this
+   * cluster.
    */
   readonly id: string;
   readonly operation: string;
   readonly at: number;
   readonly actor: string;
-  /** What the decision is about: "machinedeployment/demo-md-0", "cluster/demo", or the name of a Machine. */
+  /** What the user's command applied to: "machinedeployment/demo-md-0", "cluster/demo", or the name of a Machine. */
   readonly subject: string;
-  /**
-   * What was decided, for example "pause", "rollout resume", "approve control-plane" or "annotate
-   * cluster.x-k8s.io/delete-machine".
-   */
+  /** The user's command, for example "pause", "rollout resume", "approve control-plane" or "annotate cluster.x-k8s.io/delete-machine". */
   readonly action: string;
   readonly reason?: string;
 };
 
-/** Decisions about rollouts, as the cluster state keeps them. */
+/** Pauses, approvals and choices of in-place upgrades for a cluster's rollouts. */
 export type RolloutControl = {
   readonly paused?: readonly RolloutPause[];
   readonly approvals?: readonly RolloutApproval[];
@@ -49,6 +46,6 @@ export type RolloutControl = {
    * was decided for. Undefined: free hosts have not been counted for the current templates.
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[] };
-  /** How many decisions users have made about rollouts, and the decisions that are not in the journal yet. */
+  /** Number of pauses, resumes, approvals and annotations by users so far, and those of them that are not in the journal yet. */
   readonly said?: { readonly count: number; readonly unsaved: readonly RolloutSaying[] };
 };

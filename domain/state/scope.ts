@@ -8,7 +8,7 @@ export type ScopePart = Owner & { readonly machine?: string };
 export type Scope = readonly ScopePart[] | undefined;
 
 /**
- * True if the scope `outer` contains every part of the scope `inner`. An owner does not contain its single Machines here, so that a scale
+ * True if `outer` lists every owner and Machine that `inner` lists. An owner does not include its single Machines here, so that a scale
  * does not supersede the replacement of one Machine.
  */
 export function includesScope(outer: Scope, inner: Scope): boolean {

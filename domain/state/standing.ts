@@ -2,8 +2,8 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from './cluster-state.ts';
 
 /**
- * The parts of the cluster state that do not belong to an operation: decisions of people, received alerts, and remediations.
- * The store keeps them with the Machines, so that they survive the loss of Temporal's database.
+ * The fields of the cluster state that belong to no operation, such as pauses, schedules, received alerts and remediations. The store keeps
+ * them with the Machines, so that they survive the loss of Temporal's database.
  */
 export type Standing = Pick<
   ClusterState,

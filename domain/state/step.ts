@@ -114,7 +114,7 @@ export type Step = {
   readonly machine?: string;
   /** ID of the etcd member that a RemoveEtcdMember step removes. Undefined for other steps. */
   readonly member?: string;
-  /** Hash of the content that the step writes into the cluster. */
+  /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
   readonly brings?: string;
   /**
    * `cluster`: the step runs inside the cluster workflow. Undefined: it is a workflow of its own, with `id` as its ID.

@@ -11,7 +11,9 @@ export type EffectiveVersion = {
   readonly version: string;
   /** Why new Machines do not get the desired Kubernetes version yet. Empty if they do. */
   readonly reasons: readonly string[];
-  /** True if the upgrade to the next Kubernetes version has to wait for something else, which `reasons` names. */
+  /**
+   * True if the control plane cannot move to its next Kubernetes version now, for example because workers are too old. `reasons` says why.
+   */
   readonly held: boolean;
   /**
    * True if new Machines first get a newer patch release of the current etcd minor version, regardless of the manifest's image tag, so that
@@ -54,7 +56,7 @@ export function controlPlaneVersion({ desired, machines, known }: VersionFacts):
   return { version: next, reasons: next === wanted ? [] : reasons, held: false };
 }
 
-/** Returns the workers that would be too old, or too new, for the control plane's next version. */
+/** Returns one reason for each worker whose kubelet would be too old, or too new, for the control plane's next version. */
 function kubeletReasons(machines: VersionFacts['machines'], next: string): readonly string[] {
   const to = readVersion(next);
   return machines

@@ -41,7 +41,7 @@ export function etcdOf({ version, imageTag }: Target): string | undefined {
   return row?.etcd.slice(1);
 }
 
-/** The minor version of etcd, 6 of "3.6.17", that a control-plane Machine has. */
+/** Returns the etcd minor version of a control-plane Machine, for example 6 for "3.6.17". Undefined: not known. */
 export function etcdMinorOf(target: Target): number | undefined {
   return parseEtcd(etcdOf(target) ?? '')?.minor;
 }
@@ -53,8 +53,8 @@ function parseEtcd(text: string): EtcdRelease | undefined {
 }
 
 /**
- * Condition EtcdUpgradeSafe: whether a member of the target's etcd may join these members. It is False while one of them
- * has to be replaced by a newer patch release of its own minor version first.
+ * Returns the condition EtcdUpgradeSafe: whether a new Machine's etcd version may join the current members. It is False while one of them
+ * must first be replaced by a newer patch release of its own minor version.
  * @param target.imageTag the manifest's etcd.local.imageTag, if it has one
  */
 export function etcdUpgradeSafe(members: readonly MemberVersion[], target: Target): Condition {

@@ -5,13 +5,14 @@ import { compareVersions, parseVersion, type KubernetesVersion } from '../../api
 import { describeMinor, readVersion } from './minors.ts';
 
 /**
- * Kubernetes versions that Machines can have: one for each minor version that the set-up builds, for example "v1.34.4".
- * Other patch releases of these minor versions can be built. 'any': every version, as in the simulator.
+ * Kubernetes versions that Machines can have: one for each minor version that Slipway builds a node image for, for example "v1.34.4". Other
+ * patch releases of these minor versions can be built. 'any': every version, as in the simulator.
  */
 export type KnownVersions = 'any' | readonly string[];
 
 /**
- * Returns 'any' for the simulator, which has every version, and for a customImage, whose content Slipway does not know.
+ * Returns the Kubernetes versions that Machines on this infrastructure can have: `known`, or 'any' where Slipway does not build the image,
+ * as for the simulator or a customImage.
  */
 export function knownFor(infrastructure: Pick<MachineInfrastructure, 'inMemory' | 'customImage'>, known: KnownVersions): KnownVersions {
   return abilitiesOf(infrastructure).versions === 'built' && infrastructure.customImage === undefined ? known : 'any';

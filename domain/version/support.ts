@@ -22,7 +22,7 @@ export function supportWarning(version: string, { now, days = 0 }: { readonly no
   return `support for Kubernetes ${minor} ${verb} on ${end}: no security fixes after that`;
 }
 
-/** Returns the condition VersionSupported of a control plane. It exists only while it is False. */
+/** Returns the condition VersionSupported=False if support for this Kubernetes version has ended or ends soon. Otherwise returns none. */
 export function supportConditions(version: string, now: number): readonly Condition[] {
   const message = supportWarning(version, { now, days: warningDays });
   return message === undefined ? [] : [condition('VersionSupported', 'False', { reason: 'SupportEnds', message })];
