@@ -35,7 +35,7 @@ export type GiveUp = {
   readonly message: string;
 };
 
-/** Pods of one class that have no Node, and the reasons. */
+/** Equal Pods that have no Node, and why the autoscaler adds none for them. */
 export type Waiting = {
   /** Index of the Pods' class in `AutoscalerInput.classes`. */
   readonly podClass: number;

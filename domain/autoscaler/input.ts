@@ -85,7 +85,7 @@ export type PodDisruptionBudget = {
 /** A DaemonSet with the class of its Pods. */
 export type DaemonSet = { readonly name: string; readonly pods: PodClass };
 
-/** A PersistentVolumeClaim, with facts from its volume or its StorageClass. */
+/** A PersistentVolumeClaim with the scheduling constraints of its volume or its StorageClass. */
 export type VolumeClaim = {
   readonly state: 'Bound' | 'WaitForFirstConsumer' | 'Unbound';
   readonly driver?: string;

@@ -2,7 +2,7 @@ import type { Taint } from '../../api/taint.ts';
 import type { Stay } from './refusal.ts';
 import type { Labels, Resources } from './pod-class.ts';
 
-/** A Node of a group before any Pods are on it, except those of DaemonSets. */
+/** What a new Node of a node group will look like while it runs only DaemonSets' Pods and static Pods. */
 export type NodeTemplate = {
   readonly labels: Labels;
   readonly taints: readonly Taint[];

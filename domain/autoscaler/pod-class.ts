@@ -51,8 +51,8 @@ export type SpreadConstraint = {
 export type HostPort = { readonly protocol: string; readonly port: number; readonly ip?: string };
 
 /**
- * The facts of a Pod on which decisions depend. Equal Pods share one class. `PodTable` creates it when the watch
- * reports a Pod. Fields that the Pod does not set are undefined.
+ * The properties of a Pod that affect its scheduling and eviction. Pods with equal properties share one class, which `PodTable` creates
+ * when the watch reports the first of them. Fields that the Pod does not set are undefined.
  */
 export type PodClass = {
   readonly namespace: string;

@@ -7,7 +7,7 @@ import { condition, type Condition } from '../state/conditions.ts';
  */
 export type BackupFailure = { readonly at: number; readonly message: string; readonly isStored?: true };
 
-/** Facts about a cluster's backups for `describe`. Times are in epoch milliseconds. */
+/** Status of a cluster's backups, as `slipway describe` shows it. Times are in epoch milliseconds. */
 export type BackupFacts = {
   /**
    * Newest backup that is not known to be damaged. undefined if there is none, or if the destination could not be read;
@@ -84,8 +84,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
 }
 
 /**
- * Returns the age in milliseconds from which the newest backup is too old. A stored value that equals the default of half an hour is
- * recalculated from the cron expression, because earlier releases stored it even for daily schedules.
+ * Returns the age in milliseconds from which the newest backup is too old. If the schedule's `maxAgeMs` is the default of half an hour,
+ * derives the age from the cron expression instead, because earlier releases stored that default even for daily schedules.
  */
 function limitOf({ cron, maxAgeMs }: { readonly cron: string; readonly maxAgeMs: number }): number {
   return maxAgeMs === DEFAULT_BACKUP_SCHEDULE.maxAgeMs ? usualLimits(cron).maxAgeMs : maxAgeMs;

@@ -10,7 +10,7 @@ export const BACKUP_FORMAT_VERSION = 1;
 /** scheduled: removed by the retention of the schedule. manual: requested by a user, and kept until a user deletes it. */
 export type BackupOrigin = 'scheduled' | 'manual';
 
-/** Facts about a backup that can be read without its key. They are stored unencrypted at the beginning of the object. */
+/** Metadata of a backup. It is stored unencrypted at the beginning of the backup, so it can be read without the backup key. */
 export type BackupHeader = {
   readonly formatVersion: typeof BACKUP_FORMAT_VERSION;
   readonly id: string;
@@ -31,12 +31,12 @@ export type BackupHeader = {
   readonly recipient: {
     /** ID of the backup key that opens the backup: 16 hexadecimal digits. */
     readonly keyId: string;
-    /** The AES-256 key of this object, encrypted with the backup key (api/secrets/sealed-box.ts). */
+    /** The AES-256 key that encrypts this backup, itself encrypted with the backup key (api/secrets/sealed-box.ts). */
     readonly sealedKey: string;
   };
 };
 
-/** Facts about the snapshot of etcd in a backup. */
+/** Metadata of the etcd snapshot in a backup. */
 export type SnapshotFacts = {
   /** Version of etcd, for example "3.6.5". */
   readonly version: string;
@@ -53,11 +53,11 @@ export type SnapshotFacts = {
   readonly sha256: string;
 };
 
-/** A file in the archive after the manifest, in the order of the archive. */
+/** A file that follows manifest.json in a backup's archive. manifest.json lists these files in the order of the archive. */
 export type BackupPart = {
   readonly path: BackupPartPath;
   readonly bytes: number;
-  /** SHA-256 of the part, in hexadecimal. */ readonly sha256: string;
+  /** SHA-256 of the file, in hexadecimal. */ readonly sha256: string;
 };
 
 /**

@@ -2,7 +2,7 @@ import type { BackupSchedule } from '../../api/backup-schedule.ts';
 import type { PhaseRecord } from '../state/step.ts';
 import type { BackupHeader } from './backup-manifest.ts';
 
-/** A backup in a list: the facts that can be read without its key. */
+/** An entry in a list of backups: the metadata that can be read without the backup key. */
 export type ListedBackup = Omit<BackupHeader, 'recipient'> & {
   readonly keyId: string;
   /** Size of the backup in bytes. */
@@ -14,7 +14,7 @@ export type ListedBackup = Omit<BackupHeader, 'recipient'> & {
 /** Report of damage. It is stored beside the backup, so that all installations that use the destination see it. */
 export type BackupDamage = { /** When the damage was found, in epoch milliseconds. */ readonly at: number; readonly reason: string };
 
-/** An object among the backups that is not a backup, or has a format that this version cannot read. */
+/** An object at the backup destination that is not a backup, or has a format that this version of Slipway cannot read. */
 export type UnreadableBackup = { readonly key: string; readonly reason: string };
 
 export type BackupList = {
@@ -25,7 +25,7 @@ export type BackupList = {
   readonly unreadable: readonly UnreadableBackup[];
 };
 
-/** Origin of a schedule. A schedule from the manifest replaces one from a command, and only `apply` can change it. */
+/** Where a backup schedule was set. One in the manifest overrides one from a CLI command, and only `apply` can change it. */
 export type ScheduleSource = 'manifest' | 'command';
 
 export type BackupScheduleView = BackupSchedule & {

@@ -2,7 +2,9 @@ import { defined } from '../../api/defined.ts';
 import { isApiSilent, type Drift, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
 import type { CertificateEnd } from '../state/expiring.ts';
 
-/** Identifies a finding of a health check across reports. Signals leave out their messages, which may change while the state stays. */
+/**
+ * Keys that match a health finding across reports. The key of a Node's signal omits the message, which may change while the fault lasts.
+ */
 const keyOf = {
   lost: ({ name, state }: LostMachine) => `${name} ${state}`,
   expiring: ({ kind, name, endsAt }: CertificateEnd) => `${kind} ${name} ${endsAt}`,

@@ -4,7 +4,9 @@ import type { Drift } from '../state/control-plane-health.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
 
-/** A part of the cluster that the health watch has checked for drift. `reason` describes the drift; undefined: there is none. */
+/**
+ * Result of one drift check, such as that of the endpoint or the network add-on. `reason` describes the drift; undefined: there is none.
+ */
 export type SeenPart = Pick<Drift, 'part'> & Partial<Pick<Drift, 'reason'>>;
 
 type Cluster = { readonly desired: DesiredCluster; readonly machines: readonly Machine[] };
@@ -40,16 +42,13 @@ export function seeNodes({ desired, machines }: Cluster, nodes: Observed<readonl
   ];
 }
 
-/**
- * Returns the finding for a part that either exists or is missing: the network add-on of Slipway, or kubeadm's
- * configuration.
- */
+/** Reports drift if Slipway's network add-on or kubeadm's configuration was deleted from the cluster. Empty if it could not be read. */
 export function seeWhole(part: 'network add-on' | 'kubeadm configuration', isThere: Observed<boolean>): readonly SeenPart[] {
   if (!isThere.known) return [];
   return [isThere.value ? { part } : { part, reason: `the ${part} was deleted outside Slipway` }];
 }
 
-/** An object of a ClusterResourceSet that the cluster no longer has as the set has it. `object` is like "ResourceQuota red/tenant". */
+/** An object of a ClusterResourceSet that was changed or deleted outside Slipway. `object` is like "ResourceQuota red/tenant". */
 export type ChangedObject = { readonly object: string; readonly how: 'deleted' | 'changed' };
 
 export function seeKeptObjects(changed: Observed<readonly ChangedObject[]>): readonly SeenPart[] {
@@ -58,7 +57,7 @@ export function seeKeptObjects(changed: Observed<readonly ChangedObject[]>): rea
   return [reasons.length === 0 ? { part: 'kept objects' } : { part: 'kept objects', reason: reasons.join('; ') }];
 }
 
-/** Returns the current drift. Parts that could not be read now keep their earlier findings. */
+/** Merges the results of new drift checks into the known drift. A check without a new result keeps its earlier finding. */
 export function mergeDrift(before: readonly Drift[], seen: readonly SeenPart[]): readonly Drift[] {
   const unseen = before.filter(({ part }) => !seen.some((other) => other.part === part));
   return [...unseen, ...seen.flatMap(({ reason, part }) => (reason === undefined ? [] : [{ part, reason }]))];

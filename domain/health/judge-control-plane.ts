@@ -10,7 +10,7 @@ import { mergeDrift, type SeenPart } from './find-drift.ts';
 import { judgeNodes, type WatchedNode } from './judge-nodes.ts';
 import { kubeletsReport, wellAgain, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
 
-/** Facts that the health watch has read about one cluster. It asks etcd only if the API server did not answer. */
+/** What the health watch has read from a cluster in one check. The watch asks etcd only if the API server did not answer. */
 export type WatchedFacts = {
   readonly infrastructure: Observed<readonly { readonly name: string; readonly state: 'running' | 'stopped' | 'absent' }[]>;
   /** True if the API server answered a read that needs etcd's majority. */
@@ -18,7 +18,7 @@ export type WatchedFacts = {
   readonly etcd?: MembersAnswer;
   /** Certificates that expire soon. Undefined: not known. */
   readonly expiring?: readonly CertificateEnd[];
-  /** Parts of the cluster that the health watch has checked for drift, each with the difference found, if any. */
+  /** Results of the drift checks that ran this time, such as those of the endpoint and the network add-on. */
   readonly drift?: readonly SeenPart[];
   /** API servers as the load balancer sees them. Undefined: not read this time. */
   readonly backends?: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
@@ -35,8 +35,8 @@ export type MembersAnswer = {
 };
 
 /**
- * Returns everything that is wrong with the cluster according to these facts. What they do not cover stays as in
- * `before`: an unknown fact neither adds nor removes a finding.
+ * Builds a cluster's health report from one check of the health watch. If the check could not read something, the related findings stay as
+ * in the previous report, `before`.
  */
 export function judgeControlPlane(
   cluster: { readonly machines: readonly Machine[]; readonly desired: DesiredCluster },
@@ -125,7 +125,7 @@ function judgeMachines(machines: readonly Machine[], { infrastructure }: Watched
   });
 }
 
-/** Returns why etcd has no majority; undefined if it has one. If the facts do not tell, the finding stays as it was `before`. */
+/** Returns why etcd has no majority; undefined if it has one. If this health check cannot tell, returns the previous report's finding. */
 function judgeQuorum(
   all: number,
   lost: readonly LostMachine[],

@@ -3,7 +3,7 @@ import { networksOverlap, parseIpv4Network } from '../network/ipv4.ts';
 
 type Link = { readonly interface: string; readonly address: string; readonly prefix: number };
 
-/** Facts about a host that will be part of a load balancer. */
+/** What Slipway reads from a host before it sets up the load balancer there. */
 export type BalancerLook = {
   /** Names of packages that the load balancer needs and the host lacks. */
   readonly missing: readonly string[];
@@ -49,7 +49,7 @@ export function chooseLinks(
   return `${virtualAddress} is in none of its networks (${networks.join(', ')})`;
 }
 
-/** Current state of a host of a load balancer. */
+/** Whether the load balancer works on one of its hosts. */
 export type Standing = {
   readonly host: string;
   /** Whether HAProxy and keepalived run. */

@@ -9,9 +9,9 @@ export type HostRequest = {
   readonly machine: string;
   readonly requirements: HostRequirements;
   readonly failureDomain?: string;
-  /** What a provisioner makes the host for; undefined: a worker. */
+  /** Role that a provisioner is told when it makes the host; undefined means worker. */
   readonly role?: MachineRole | 'load-balancer';
-  /** Hash of the specification of ordered hosts that fit; undefined: no ordered host fits. */
+  /** A host made by a provisioner fits this request only if it was ordered with this specification hash; undefined: no such host fits. */
   readonly spec?: string;
 };
 

@@ -3,7 +3,7 @@ import { hostFolder } from './machine-scripts.ts';
 
 const config = '/etc/containerd/config.toml';
 const ownersConfig = `${config}.before-slipway`;
-/** The machine image's configuration of containerd, from which the host's is derived. */
+/** Path of the machine image's containerd configuration, from which Slipway derives the configuration for a host. */
 export const configTemplate = '/usr/lib/slipway/containerd.toml';
 /**
  * Marker file that exists while Slipway's containerd configuration replaces the host's own. Once containerd has started with Slipway's

@@ -9,8 +9,8 @@ import type { Order, OrderSpec, PoolState, PoolUse, Setback } from './order.ts';
 export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
 
 /**
- * What to do for Machines that need hosts. `claim`: all have a free host. `wait`: hosts are coming, once `order` is stored and the idle
- * hosts in `discard` have made room. `held`: the provisioner cannot deliver. `lack`: no provisioner can help.
+ * How Machines get their hosts. `claim`: each has a free host. `wait`: a provisioner is making hosts; the caller stores the new orders in
+ * `order` and removes the idle hosts in `discard` to make room. `held`: the provisioner keeps failing. `lack`: no provisioner can help.
  */
 export type SupplyDecision = {
   readonly action: 'claim' | 'wait' | 'held' | 'lack';
@@ -77,7 +77,7 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
   const order = missing.slice(0, Math.max(0, pool.maxMachines - pool.orders.length));
   const blocking = order.length < missing.length ? pool.orders.filter(({ phase }) => phase === 'leaving') : [];
   const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => setbackOf(each, pool)?.message ?? []))];
-  // Reports a refusal only after the other orders have ended, so that the autoscaler knows how many hosts it did get.
+  // Reports the provisioner's failure only when no awaited order can still succeed, so that the autoscaler knows how many hosts it got.
   if (missing.length === 0 && awaited.every(isHeld)) return { action: 'held', ...nothing, reasons: setbacks };
   return {
     action: 'wait',
@@ -87,7 +87,10 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
   };
 }
 
-/** A call of the provisioner or a change of the store. `retire` marks an order as leaving unless a Machine has claimed its host. */
+/**
+ * The next action for a provisioner's pool: a call of the provisioner or a write to the store. `retire` marks an order for removal unless a
+ * Machine has claimed its host.
+ */
 export type PoolTask =
   | { readonly action: 'create' | 'admit' | 'delete' | 'retire'; readonly order: Order; readonly reasons: readonly string[] }
   | { readonly action: 'prepare' | 'cleanUp' | 'orderSpare'; readonly use: PoolUse; readonly reasons: readonly string[] };
@@ -97,7 +100,7 @@ export type PoolFacts = {
   readonly hosts: ReadonlyMap<string, HostEntry>;
   /** UIDs of deleted clusters. */
   readonly deleted: ReadonlySet<string>;
-  /** Hashes of the specifications that a cluster has asked for lately. */
+  /** Hashes of the machine specifications for which a cluster has recently requested hosts. */
   readonly wanted: ReadonlySet<string>;
   /** Since when each unclaimed host is idle, in epoch milliseconds. */
   readonly idleSince: ReadonlyMap<string, number>;
@@ -117,7 +120,7 @@ export function decidePool(facts: PoolFacts): readonly PoolTask[] {
 function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly PoolTask[] {
   const { pool, deleted, now } = facts;
   let aboveLeast = orders.filter(({ phase }) => phase !== 'leaving').length - pool.minMachines;
-  // Unfinished orders come first, so that minMachines keeps machines that work.
+  // Retires unfinished orders first, so that the machines kept for minMachines are those that already work.
   return orders
     .toSorted((a, b) => Number(isComing(b)) - Number(isComing(a)))
     .flatMap((order): readonly PoolTask[] => {
@@ -169,7 +172,9 @@ function isPrepared({ preparedFor }: PoolUse, { parameters }: PoolState): boolea
   return preparedFor === canonicalHash(parameters);
 }
 
-/** True if the pause after a setback is over. A change of the pool ends it, because the change may be the fix. */
+/**
+ * True if the back-off after a failed provisioner attempt is over. Changing the pool ends the back-off, because the change may be the fix.
+ */
 function isDue(setback: Setback | undefined, { savedAt }: PoolState, now: number): boolean {
   if (setback === undefined || savedAt > setback.at) return true;
   const [firstMs, longestMs] = setback.isUndone === true ? [120_000, 30 * 60_000] : [2_000, 60_000];

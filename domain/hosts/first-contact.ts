@@ -21,8 +21,8 @@ export function renderUserData({
 }
 
 /**
- * Replaces the host key of the user data with the private key on standard input. Waits for cloud-init first, which may still hold
- * apt's lock. Its status is ignored, because the check of the host finds what matters to Slipway.
+ * Replaces the SSH host key that a new machine got from its user data with the private key on standard input. Waits for cloud-init, which
+ * may still hold apt's lock. Ignores cloud-init's exit status, because the host check finds the problems that matter to Slipway.
  */
 export const replaceHostKeyScript = `set -eu
 umask 077

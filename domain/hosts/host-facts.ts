@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { HostSummary } from './host.ts';
 
-/** Facts about a host, as a check found them. judge-host.ts derives problems from them. */
+/** The operating system, hardware and network settings that a host check has read. judge-host.ts derives problems from them. */
 export type HostFacts = {
   /** From /etc/os-release, for example "debian", "12", "Debian GNU/Linux 12 (bookworm)". */
   readonly system: { readonly id: string; readonly version: string; readonly name: string };
@@ -102,7 +102,7 @@ export function readNamedValues(stdout: string): (name: string) => readonly stri
       .filter((value) => value !== '');
 }
 
-/** Returns the facts that the inventory stores; undefined if no address is known at which other hosts reach this one. */
+/** Returns the summary of a host check that the inventory stores; undefined if the check found no address at which other hosts reach it. */
 export function summarizeFacts(
   { nodeAddress, system, architecture, cpus, memoryMiB, diskMiB, machineId }: HostFacts,
   at: number,

@@ -3,10 +3,10 @@ import type { Host, HostClaim, HostEntry } from './host.ts';
 
 export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked' | 'being removed';
 
-/** Stands in for the cluster's UID in the claim of a host that its provisioner removes. */
+/** Placeholder for the cluster's UID in the claim on a host that a provisioner is about to delete. */
 const removalUid = 'removal';
 
-/** Returns the claimant of a host that its provisioner removes. The claim keeps Machines away. */
+/** Returns a placeholder claimant for a host that a provisioner is about to delete, so that no Machine can claim the host meanwhile. */
 export function removalOf(cluster: HostClaim['cluster']): Pick<HostClaim, 'cluster' | 'machine'> {
   return { cluster: { ...cluster, uid: removalUid }, machine: '-' };
 }

@@ -18,7 +18,7 @@ export type Host = {
   readonly hostKey: string;
   readonly failureDomain?: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Facts about the host from its latest check. */
+  /** Address, operating system and size of the host, from its latest check. */
   readonly facts?: HostSummary;
   /** Commands that switch the host on and off; undefined: it must be switched by hand. */
   readonly power?: HostPower;
@@ -39,9 +39,9 @@ export type Host = {
 };
 
 export type OrderedHost = {
-  /** Hash of the order's specification. Only requests with the same hash get the host. */
+  /** Hash of the machine specification that the host was ordered with. Only Machines that request the same hash get the host. */
   readonly spec: string;
-  /** Name of the cluster that ordered it. */
+  /** Name of the cluster that ordered the host. */
   readonly cluster: string;
   /** The cloud's ID of the machine. */
   readonly machineId: string;
@@ -80,7 +80,7 @@ export type HostClaim = {
   readonly cluster: ClusterIdentity;
   /** Name of the Machine; undefined if the host is part of the load balancer. */
   readonly machine?: string;
-  /** Facts about the Machine, once it has been created. */
+  /** UID, role, owner and version of the Machine on the host; set once the Machine has been created. */
   readonly made?: MadeMachine;
   /** When the host was claimed, in epoch milliseconds. */
   readonly at: number;

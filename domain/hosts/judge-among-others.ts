@@ -2,7 +2,7 @@ import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, type HostFinding } from './host-finding.ts';
 
-/** The installation of Slipway that a host is checked for. */
+/** The clock and architecture of the Slipway installation, with which a host check compares the host's. */
 export type Installation = {
   /** Time on Slipway's own clock when the host was checked, in epoch milliseconds. */
   readonly clock: number;

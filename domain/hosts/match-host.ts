@@ -19,14 +19,14 @@ export type HostRefusal = {
 };
 
 /**
- * A host as the user describes it. `isWhole`: the description comes from a manifest, so settings that it leaves out are
- * removed.
+ * A host's settings as the user gave them. `isWhole`: they come from a manifest, so a stored failure domain, power commands or package
+ * repository that the manifest omits is removed.
  */
 export type DescribedHost = Omit<ListedHost, 'keyFile'> & { readonly user: string; readonly isWhole?: true };
 
 /**
- * Finds the host of the inventory that a description means, by name or else by address. Settings that the user leaves
- * out stay as they are.
+ * Looks up a host in the inventory by name, else by address and port, and merges the user's settings over the stored ones. Returns the host
+ * to store, which may be new, or a refusal if it conflicts with another host or with the cluster that uses it.
  */
 export function matchHost(
   described: DescribedHost,
@@ -96,7 +96,7 @@ function mayMove({ claim }: HostEntry): boolean {
   return claim?.made?.role === 'worker';
 }
 
-/** Returns the package repository of a host. If the description names none, uses that of the other hosts in the pool. */
+/** Returns a host's package repository: the one that the user gave, else (except for hosts from a manifest) that of a host in its pool. */
 function findRepository(
   { packageRepository: own, isWhole }: DescribedHost,
   pool = 'default',

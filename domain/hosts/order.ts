@@ -8,7 +8,10 @@ import type { ClusterIdentity } from '../state/identity.ts';
 import { countHostsFor, type HostRequest } from './choose-hosts.ts';
 import type { HostEntry } from './host.ts';
 
-/** What a provisioner has to make. A machine serves only requests with the same `hash`, which includes the cluster's UID. */
+/**
+ * Specification of a machine to order from a provisioner. The machine serves only host requests with the same `hash`, which includes the
+ * cluster's UID.
+ */
 export type OrderSpec = {
   readonly hash: string;
   readonly role: NonNullable<HostRequest['role']>;
@@ -26,19 +29,19 @@ export type OrderSpec = {
  */
 export type OrderPhase = 'ordered' | 'sent' | 'made' | 'ready' | 'undoing' | 'leaving';
 
-/** The last attempt that did not succeed. Times are epoch milliseconds. */
+/** The latest failed attempt of a provisioner, with the number of failures. Times are epoch milliseconds. */
 export type Setback = {
   readonly at: number;
   readonly since: number;
   readonly times: number;
   readonly message: string;
-  /** True if the attempt has to start again from nothing, which may cost a machine. Slipway then waits longer. */
+  /** True if the next attempt has to start from scratch, which may mean creating another machine. The back-off is longer then. */
   readonly isUndone?: true;
 };
 
-/** One machine of a provisioner, from before the first call until it is removed. */
+/** The stored record of one machine ordered from a provisioner. It exists from before the first call until the machine is removed. */
 export type Order = {
-  /** Also the name of the host, and the value of the machine's tag. */
+  /** ID of the order. It is also the name of the host, and the value of the machine's tag. */
   readonly id: string;
   readonly pool: string;
   /** Number in the order's store key. Two clusters that order at the same time compete for it, which keeps maxMachines exact. */
@@ -51,11 +54,11 @@ export type Order = {
   readonly setback?: Setback;
 };
 
-/** A cluster's use of a pool, from its first order until the provisioner has cleaned up. */
+/** The record that a cluster uses a provisioner's pool. It exists from the cluster's first order until its CleanUpRequest has succeeded. */
 export type PoolUse = {
   readonly cluster: ClusterIdentity;
   readonly prepared?: ProvisionerAnswer<'PrepareRequest'>;
-  /** Hash of the pool's parameters at the time of `prepared`. */
+  /** Hash of the parameters that the pool had when the provisioner answered the PrepareRequest. */
   readonly preparedFor?: string;
   /** Set once a CleanUpRequest has failed. Until then `setback` is that of a PrepareRequest. */
   readonly phase?: 'leaving';
@@ -83,7 +86,7 @@ export type PoolState = Pick<Provisioner, 'parameters' | 'minMachines' | 'maxMac
 
 type Need = Omit<HostRequest, 'machine'>;
 
-/** Returns the pool and the specification of a machine for this request; undefined if no provisioner can serve it. */
+/** Returns the provisioner's pool that can serve a host request, and the specification of the machine to order; undefined if none can. */
 export function findSpec(
   { requirements, role = 'worker', failureDomain: wanted }: Need,
   cluster: Pick<ClusterIdentity, 'uid'>,
@@ -97,7 +100,7 @@ export function findSpec(
   return { pool, spec: { ...spec, hash: canonicalHash({ ...spec, pool: pool.name, cluster: cluster.uid }) } };
 }
 
-/** Returns the request so that it also fits the hosts that were ordered for it. */
+/** Adds the machine specification's hash to a host request, so that hosts ordered from a provisioner can match the request. */
 export function withSpec<Request extends Need>(
   request: Request,
   cluster: Pick<ClusterIdentity, 'uid'>,
@@ -130,21 +133,21 @@ export function nodeLabelsOf({ parameters, failureDomain }: Omit<OrderSpec, 'has
   return { ...parameters.labels, ...defined({ 'topology.kubernetes.io/zone': failureDomain }) };
 }
 
-/** Returns the setback that keeps an order from going on, which may be that of its cluster's PrepareRequest. */
+/** Returns the failure that delays an order: its own, or that of its cluster's PrepareRequest. */
 export function setbackOf(order: Order, { uses }: PoolState): Setback | undefined {
   if (order.phase === 'made') return undefined;
   if (order.setback !== undefined || order.phase !== 'ordered') return order.setback;
   const { setback } = uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
-  // An older setback of the cluster counts only while it delays the next PrepareRequest for minutes.
+  // A PrepareRequest that failed before this order was placed counts only if its back-off lasts minutes.
   return setback !== undefined && (setback.at >= order.orderedAt || setback.isUndone === true) ? setback : undefined;
 }
 
-/** True if a setback is reported as the reason of a Blocked operation. A program that fails quickly gets three attempts first. */
+/** True if a provisioner's failure is lasting enough to block the operation. A provisioner that fails quickly gets three attempts first. */
 export function isLasting(setback: Setback | undefined): setback is Setback {
   return setback !== undefined && (setback.isUndone === true || setback.times >= 3 || setback.at - setback.since > 60_000);
 }
 
-/** Returns the order as users see it, such as "being made" or "being removed". */
+/** Returns an order's phase in the words that users see, such as "being made" or "being removed". */
 export function describePhase({ phase }: Order): string {
   return { ordered: 'ordered', sent: 'being made', made: 'starting', ready: 'ready', undoing: 'being removed', leaving: 'being removed' }[
     phase

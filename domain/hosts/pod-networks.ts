@@ -1,7 +1,7 @@
 /** Folder in which containerd looks for the Pod network. It uses the first file by name. */
 const networkFolder = '/etc/cni/net.d';
 
-/** Parts of file names that belong to other container tools. */
+/** A CNI file with one of these words in its name belongs to a container tool of the host's owner, not to a cluster. */
 const ownersTools = ['podman', 'nerdctl', 'crio'];
 
 /** Suffix that hides a host's own CNI configuration files from containerd while the host is a Machine. */

@@ -1,4 +1,4 @@
-/** What a host's package manager has to do, or has just done. */
+/** Package updates that are pending on a host or were just installed, and whether the host needs a reboot. */
 export type SystemUpdates = {
   /** Names of the packages with an update. */
   readonly packages: readonly string[];

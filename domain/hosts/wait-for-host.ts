@@ -16,8 +16,8 @@ const refusals: readonly string[] = [
 const askEveryMs = 10_000;
 
 /**
- * Returns whether an operation is Blocked because it has no host. It then continues automatically once there is one. If
- * a step was refused, the operation had a host, so a person must decide.
+ * Returns whether an operation is Blocked because no host was found for a Machine. Such an operation continues automatically once a host is
+ * free. False if the error came from a step: the Machine had a host then, so a user must retry or abort.
  */
 export function lacksHost(evidence: Evidence | undefined): boolean {
   return evidence !== undefined && evidence.step === undefined && refusals.includes(evidence.error);

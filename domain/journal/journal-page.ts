@@ -1,6 +1,6 @@
 import type { JournalEntry } from './journal.ts';
 
-/** A cluster that has, or had, a certain name. Several clusters may have had it one after the other. */
+/** One of the clusters that have had the same name, one after the other. The UID tells them apart. */
 export type ClusterIncarnation = {
   readonly uid: string;
   /** When the cluster was created (epoch milliseconds). Undefined: the store has only its name. */

@@ -37,7 +37,7 @@ export type JournalEntry = {
 const keptPhases = 40;
 const keptChanges = 40;
 
-/** Returns the journal entries that follow from the state and are not stored yet, oldest first. */
+/** Returns the journal entries for the commands and ended steps in the cluster workflow's state that are not stored yet, oldest first. */
 export function journalOf(state: ClusterState, isJournaled: (id: string) => boolean = () => false): readonly JournalEntry[] {
   const words = wordsOf(state).filter(({ id }) => !isJournaled(id));
   const ended = state.steps.filter((step) => step.state !== 'Running' && !isJournaled(stepEntryId(step)));

@@ -19,8 +19,8 @@ const auditPolicyPath = `${policies.mountPath}/audit-policy.yaml`;
 const admissionPath = `${policies.mountPath}/admission.yaml`;
 
 /**
- * Logs who did what, and never a body, because bodies may hold secrets. Leaves out heartbeats and the reads of Kubernetes' own
- * components, which are most of all requests.
+ * The API server's audit policy. It logs who did what, but no bodies, because they may hold secrets. It leaves out heartbeats and the reads
+ * of Kubernetes' own components, which make up most requests.
  */
 const auditPolicy = {
   apiVersion: 'audit.k8s.io/v1',
@@ -44,7 +44,7 @@ const auditPolicy = {
   ],
 };
 
-/** `warn` makes kubectl report a Deployment whose Pods would be refused. */
+/** Default Pod Security levels. `warn` makes kubectl print a warning for a Deployment whose Pods would be refused. */
 const admission = {
   apiVersion: 'apiserver.config.k8s.io/v1',
   kind: 'AdmissionConfiguration',
@@ -70,8 +70,8 @@ const auditArgs: ExtraArgs = {
 };
 
 /**
- * Returns the API server's arguments and mounts with those of the safeguards, and the files that they name. An argument of the
- * manifest wins. A manifest with its own audit log or admission configuration gets none from Slipway.
+ * Returns the manifest's API server arguments and mounts plus those for Slipway's safeguards, and the files that the safeguards need. The
+ * manifest's arguments take precedence. If the manifest configures its own audit log or admission, Slipway adds no such configuration.
  */
 export function guardApiServer({ safeguards = {}, clusterConfiguration: { apiServer } }: DesiredControlPlane): {
   readonly extraArgs: ExtraArgs;
@@ -103,7 +103,10 @@ export function guardApiServer({ safeguards = {}, clusterConfiguration: { apiSer
   };
 }
 
-/** Adds the admission plugins for pools to those of the manifest, or to kubeadm's. The API server refuses one that is also disabled. */
+/**
+ * Enables the admission plugins of the safeguard tenantPools in addition to the manifest's or kubeadm's. Skips a plugin that the manifest
+ * disables, because the API server refuses a plugin that is both enabled and disabled.
+ */
 function withPoolPlugins(own: ExtraArgs): ExtraArgs {
   const listed = (flag: string, usual: readonly string[]) => [own[flag] ?? usual].flat().flatMap((names) => names.split(','));
   const disabled = listed('disable-admission-plugins', []);

@@ -12,8 +12,8 @@ import { guardApiServer } from './api-server-safeguards.ts';
 const controllerManagerArgs: ExtraArgs = { 'kube-api-qps': '100', 'kube-api-burst': '200' };
 
 /**
- * Makes the API server's Go runtime collect garbage less often. That is half of its work while it starts; the setting saves a fifth of the
- * work for a tenth more memory.
+ * Makes the API server's Go runtime collect garbage less often. Garbage collection is half of the API server's work during its start; this
+ * setting saves a fifth of the work for a tenth more memory.
  */
 const collectLess: readonly EnvironmentVariable[] = [{ name: 'GOGC', value: '200' }];
 

@@ -6,8 +6,8 @@ export const conditionsFile = `${folder}/conditions`;
 const ownersFolder = `${folder}.before-slipway`;
 
 /**
- * Command that deletes Slipway's configuration of node-problem-detector, and restores the owner's. It runs after the
- * conditions were removed from the Node. Only Slipway writes the list of conditions, which therefore marks its folder.
+ * Command that deletes Slipway's configuration of node-problem-detector and restores the host's own. It runs after the detector's
+ * conditions were removed from the Node. It recognises Slipway's folder by the file that lists these conditions.
  */
 export const removeDetector = `[ ! -e ${conditionsFile} ] || rm -rf ${folder}
 [ -e ${folder} ] || [ ! -e ${ownersFolder} ] || mv ${ownersFolder} ${folder}`;

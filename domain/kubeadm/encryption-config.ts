@@ -18,7 +18,9 @@ export function renderEncryptionConfig(keys: SecretsKeys, writing: number): stri
   ]);
 }
 
-/** Returns the key that API servers write with while they learn key number `next`: the newest other one, or 0. */
+/**
+ * Returns the number of the key that encrypts Secrets until all API servers have loaded key `next`: the newest other key, or 0 for none.
+ */
 export function keyBefore(keys: SecretsKeys, next: number): number {
   const numbers = Object.keys(keys).map(Number);
   return Math.max(0, ...numbers.filter((number) => number !== next));

@@ -29,7 +29,7 @@ const start: readonly InitPhase[] = ['preflight', 'certs', 'kubeconfig', 'etcd',
  */
 const check: readonly InitPhase[] = ['wait-control-plane'];
 
-/** Phases that Slipway's script replaces, because kubeadm would restart the kubelet for them. */
+/** Phases of `kubeadm init` that Slipway's script performs itself, because kubeadm would restart the kubelet for them. */
 const own: readonly InitPhase[] = ['kubelet-finalize'];
 
 /** Phases that each of the three `kubeadm init` runs skips, for --skip-phases. */

@@ -11,7 +11,7 @@ export type HostSize = { readonly cpu: number; readonly memory: number };
 const mebibyte = 2 ** 20;
 const gibibyte = 2 ** 30;
 
-/** Shares that are reserved of each next amount, as on GKE. */
+/** Brackets for reserving cpu or memory, as on GKE: for example 6 % of the first core, then 1 % of the second. */
 type Tiers = readonly (readonly [amount: number, share: number])[];
 const cpuTiers: Tiers = [
   [1000, 0.06],
@@ -31,7 +31,7 @@ function shareOf(total: number, [tier, ...rest]: Tiers): number {
   return tier === undefined || total <= 0 ? 0 : Math.min(total, tier[0]) * tier[1] + shareOf(total - tier[0], rest);
 }
 
-/** The kubelet's own defaults. They are written out, because a kubelet that is given one signal ignores the others. */
+/** The kubelet's default hard eviction thresholds. They are repeated here, because setting one threshold turns the other defaults off. */
 const usualOnHosts = {
   'memory.available': '100Mi',
   'nodefs.available': '10%',
@@ -50,7 +50,7 @@ function limitsBySize({ cpu, memory }: HostSize, maxPods = 110): KubeletSettings
   };
 }
 
-/** False also if the manifest patches the kubelet's configuration through kubeadm, because the drop-in would override that patch. */
+/** True if the safeguard nodeLimits is on, unless the manifest has a kubeadm patch for the kubelet, which the drop-in would override. */
 function hasLimits({ safeguards, bootstrap }: Owner): boolean {
   return safeguards?.nodeLimits === true && !bootstrap.files.some(({ path }) => /\/kubeletconfiguration[^/]*$/.test(path));
 }
@@ -60,7 +60,9 @@ export function dependsOnSize(owner: Owner): boolean {
   return hasLimits(owner) && owner.infrastructure.ssh !== undefined;
 }
 
-/** Returns the settings of an owner's kubelets: the limits of the safeguard nodeLimits, and over them those of the manifest. */
+/**
+ * Returns the kubelet settings of a control plane or MachineDeployment: the limits of the safeguard nodeLimits, overridden by the manifest.
+ */
 export function kubeletSettings(owner: Owner, size?: HostSize): KubeletSettings {
   const own = owner.bootstrap.kubeletConfiguration ?? {};
   const limits: KubeletSettings = {

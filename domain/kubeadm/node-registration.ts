@@ -31,7 +31,7 @@ export function ignoredPreflightErrors({ ignorePreflightErrors }: NodeRegistrati
 
 type Owner = DesiredControlPlane | DesiredMachineDeployment;
 
-/** Returns the manifest's nodeRegistration for an owner's Machines that join. */
+/** Returns the manifest's nodeRegistration for `kubeadm join` on the Machines of a control plane or MachineDeployment. */
 export function joinRegistrationOf(owner: Owner): NodeRegistration {
   return 'nodeRegistration' in owner ? owner.nodeRegistration : owner.joinNodeRegistration;
 }

@@ -17,12 +17,12 @@ import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
 
 /**
- * Work of kubeadm on one Machine after a change of version or configuration. `node` upgrades that Machine in place, and
- * `node-preflight` checks it before. The other parts update the whole cluster.
+ * A kubeadm task that runs on one Machine after a change of version or configuration. `node` upgrades that Machine in place, and
+ * `node-preflight` checks it first. `upload-config` and `addons` update the whole cluster.
  */
 export type UpgradePart = 'upload-config' | 'addons' | 'node-preflight' | 'node';
 
-/** Names of the parts of an upgrade in timings, the live tree and errors. */
+/** Display names of kubeadm's upgrade tasks, for timings, the CLI's progress tree and errors. */
 export const upgradePartNames: Readonly<Record<UpgradePart, string>> = {
   'upload-config': 'kubeadm configuration',
   addons: 'kubeadm add-ons',

@@ -19,7 +19,9 @@ export type ClusterAllocation = {
    * provides it.
    */
   readonly loadBalancer?: NonNullable<DesiredEndpoint['loadBalancer']> & {
-    /** Address that these hosts hold, if a cloud forwards `loadBalancerAddress` to it; undefined: they hold `loadBalancerAddress`. */
+    /**
+     * Virtual IP address of the load balancer's hosts, if a cloud forwards `loadBalancerAddress` to it; undefined: the two are the same.
+     */
     readonly virtualAddress?: string;
   };
   /**

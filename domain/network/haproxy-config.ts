@@ -21,7 +21,9 @@ export const haproxyPaths: HaproxyPaths = {
   socket: '/run/haproxy/admin.sock',
 };
 
-/** Address of an empty slot. HAProxy neither checks nor uses it, because the slot is in maintenance. */
+/**
+ * Placeholder address for an HAProxy server slot without an API server. HAProxy never connects to it, because the slot is in maintenance.
+ */
 export const emptySlot = { address: '127.0.0.1', port: 1 } as const;
 
 export type HaproxyRequest = {

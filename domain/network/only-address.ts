@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 
-/** Returns why a Machine of this role cannot be replaced; undefined if it can. */
+/** Returns why a Machine cannot be replaced if it is a control plane whose address is the cluster's endpoint; else undefined. */
 export function whyIrreplaceable(
   desired: Pick<DesiredCluster, 'controlPlane' | 'endpoint'>,
   { role }: { readonly role: 'control-plane' | 'worker' },

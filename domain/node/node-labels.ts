@@ -50,8 +50,8 @@ export function nodeTaints(desired: DesiredCluster, machine: Machine): readonly 
 }
 
 /**
- * Returns the changes to a Node's capacity that give it the extended resources in the `wanted` annotations. null removes a resource
- * that only the Node's own annotation still lists. Resources of device plugins are in neither, and stay.
+ * Returns the changes to a Node's capacity that give it the extended resources in the `wanted` annotations. A resource that the Node's
+ * annotation lists but `wanted` does not gets null, which removes it. Resources of device plugins are not touched.
  */
 export function decideCapacity(
   node: Pick<NodeMetadata, 'annotations'> & { readonly capacity: ExtendedResources },

@@ -15,13 +15,11 @@ import { nextForRemoval } from '../status/ways-out.ts';
 export type NoticeDecision = {
   /** Notices to send now, because their cause has appeared since the last call. Each is sent once, even if its delivery fails. */
   readonly tell: readonly Notice[];
-  /** All notices that are true now, with the state of their delivery. */
+  /** All notices whose cause exists now, each with the status of its delivery. */
   readonly notices: readonly ToldNotice[];
 };
 
-/**
- * Decides which notices to send. A notice is sent when it becomes true, and again only if it was not true in between.
- */
+/** Decides which notices to send. A notice is sent when its cause appears, and again only if the cause has ended and returned. */
 export function decideNotices(previous: readonly ToldNotice[], now: readonly Notice[]): NoticeDecision {
   const known = (notice: Notice): ToldNotice | undefined =>
     previous.find((told) => told.kind === notice.kind && told.subject === notice.subject);
@@ -117,7 +115,7 @@ export function recordNotices(state: ClusterState, notices: readonly ToldNotice[
   return bump(notices.length === 0 ? rest : { ...rest, notices });
 }
 
-/** Records the result of a delivery. It is ignored if the notice is no longer true. */
+/** Records whether a notice was delivered. Does nothing if the notice's cause has ended meanwhile. */
 export function recordDelivery(state: ClusterState, report: DeliveryReport): ClusterState {
   const isMeant = (told: ToldNotice): boolean =>
     told.kind === report.kind && told.subject === report.subject && told.since === report.since;

@@ -15,7 +15,7 @@ export type WebhookBody = {
   readonly kind: Notice['kind'];
   readonly cluster: { readonly name: string; readonly uid: string; readonly installation: string };
   readonly operation: NonNullable<Notice['operation']> | null;
-  /** When the notice became true, in ISO 8601. */
+  /** When the cause of the notice began, in ISO 8601. */
   readonly since: string;
   readonly reasons: readonly string[];
   /** Address of the cluster workflow in Temporal's Web UI. null: the worker does not know the address of the Web UI. */

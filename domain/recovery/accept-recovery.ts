@@ -11,7 +11,7 @@ import type { Recovery } from '../state/recovery.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
-/** The parts of a backup that determine the restored cluster. */
+/** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
 export type Restorable = Recovery['backup'] & {
   readonly desired: DesiredCluster;
   /** True if no Node had been Ready when the backup was taken. The network add-on may then be missing in it. */

@@ -1,6 +1,6 @@
 import type { Restorable } from './accept-recovery.ts';
 
-/** A backup that was read completely and found intact, with what a recovery needs of it. */
+/** Metadata and cluster specification of a backup that was read completely and found intact. */
 export type CheckedBackup = Restorable & {
   readonly cluster: { readonly name: string; readonly uid: string };
   readonly etcdRevision: number;
@@ -10,7 +10,7 @@ export type CheckedBackup = Restorable & {
   readonly passedOver?: readonly string[];
 };
 
-/** An intact backup, with the facts that decide whether a new cluster may be created from it. */
+/** An intact backup, with the addresses and status of its source cluster, which decide whether a new cluster may be created from it. */
 export type CheckedSource = {
   readonly backup: CheckedBackup;
   /** The cluster that the backup was taken from: its addresses and its identity. */

@@ -25,7 +25,7 @@ export type LostCluster = {
   /** When the cluster was created (epoch milliseconds). */
   readonly createdAt: number;
   readonly sayings?: Sayings;
-  /** Machines from the backup, or from a newer record. */
+  /** The cluster's Machines as the backup lists them, or as a cluster record lists them that is newer than the backup. */
   readonly machines: readonly Machine[];
   /** Machines whose infrastructure exists, running or not. */
   readonly found: readonly FoundMachine[];

@@ -16,7 +16,7 @@ type StoredPause = Omit<RolloutPause, 'role'> & Partial<Pick<RolloutPause, 'role
  */
 type StoredLanes = Readonly<Record<string, readonly (AgreedStep | string)[]>>;
 
-/** Converts a state that an older version has stored. Returns the same object if nothing has to change. */
+/** Converts a cluster state that an older Slipway version has stored to the current format. Returns the same object if it is current. */
 export function upgradeState(stored: ClusterState): ClusterState {
   const state = upgradeHealth(upgradeFailures(stored));
   const operations = state.operations.map((operation, index) =>

@@ -30,10 +30,9 @@ const surelyMs = 60_000;
 const againMs = 60 * 60_000;
 
 /**
- * Decides what to do for a Machine now: the action with the least effort that its signals allow and that has not
- * failed.
- * @param asked true if a person has requested the remediation; it then waits neither for a time limit nor for other
- * unhealthy Machines
+ * Chooses the remediation of an unhealthy Machine: the least disruptive action (restart before replacement) that the rules for its health
+ * signals allow and that has not already failed.
+ * @param asked true if a person has requested the remediation; it then waits neither for a time limit nor for other unhealthy Machines
  */
 export function decideRemediation(
   state: ClusterState,
@@ -145,8 +144,8 @@ function describeRestart({ notHelped }: Restart): string {
 }
 
 /**
- * Returns when a decision about remediations changes only because time has passed (epoch milliseconds). The cluster workflow
- * has to wake up then, because no event reports it. Undefined: there is no such time.
+ * Returns the next time (epoch milliseconds) at which an alert expires or a remediation's wait ends. The cluster workflow sets a timer for
+ * it, because no event reports either. Undefined: there is no such time.
  */
 export function nextRemediation(state: ClusterState, now: number): number | undefined {
   const times = [...alertExpiries(state, now), ...holdEnds(state, now)];

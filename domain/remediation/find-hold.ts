@@ -223,8 +223,8 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
 }
 
 /**
- * Returns the running remediations of the owner's other Machines. For a new Machine that has not been Ready yet, leaves out
- * remediations of removed Machines: they wait for this new Machine, so it must not wait for them.
+ * Returns the running remediations of other Machines of the same control plane or MachineDeployment. For a Machine that has never been
+ * Ready, leaves out remediations whose Machine is already removed: these wait for their replacement to be Ready, so both would deadlock.
  */
 function remediationsBeside(state: ClusterState, machine: Machine): readonly Remediation[] {
   const isThere = (other: string): boolean => state.machines.some((each) => each.name === other);

@@ -5,8 +5,8 @@ import { isUnderWay, type Remediation, type RemediationOutcome } from '../state/
 import { bump } from '../state/update-state.ts';
 
 /**
- * Records the result of a Machine's restart. If it has not helped, the operation does not fail: the next action
- * follows.
+ * Records the result of a Machine's restart. If the Machine is still unhealthy, the operation does not fail, and the remediation continues
+ * with its next action.
  */
 export function recordRestart(state: ClusterState, { machine }: Pick<Step, 'machine'>, outcome: StepOutcome, now: number): ClusterState {
   const remediation = (state.remediations ?? []).find((each) => each.machine === machine && each.phase === 'Restarting');

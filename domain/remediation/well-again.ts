@@ -32,7 +32,7 @@ function isForReadiness(remediation: Remediation): boolean {
   return lastAction(remediation) === 'reprovision' && ofReadiness.includes(remediation.signal);
 }
 
-/** True if the removal of a Machine has to stop when it finds the Node Ready. */
+/** True if Slipway cancels the replacement of this Machine when the removal step finds its Node Ready again. */
 export function staysIfReady(state: ClusterState, name: string): boolean {
   const remediation = revocableReplacement(state, name);
   return remediation !== undefined && isForReadiness(remediation);

@@ -18,7 +18,8 @@ export type OwnerConditions = {
   readonly ready: number;
   readonly conditions: readonly Condition[];
   /**
-   * Checks of the preflight that holds up a change of this owner. Empty if none does. The owner may be healthy anyway.
+   * The failed preflight checks that delay a change of this control plane or MachineDeployment, which may itself be healthy. Empty: no
+   * change is delayed.
    */
   readonly preflight: readonly Condition[];
   readonly machines: readonly MachineConditions[];

@@ -34,7 +34,7 @@ export function viewCluster(state: ClusterState) {
     namespace: desired.namespace,
     uid: identity.uid,
     installation: identity.installation,
-    /** Provider host that carries the cluster, or "*" if every host serves it. */
+    /** Provider host whose workers reach the cluster's machines, or "*" for a cluster of SSH hosts, which every worker reaches. */
     host: servingHost(state),
     phase: state.phase,
     revision: state.revision,
@@ -67,7 +67,7 @@ export function viewMachines(state: ClusterState): readonly MachineView[] {
   return state.machines.map(machineViewer(state));
 }
 
-/** Returns a function that describes Machines. It computes the facts about owners once and not for each Machine. */
+/** Returns a function that builds the view of a Machine. Values that all Machines of an owner share are computed only once. */
 function machineViewer(state: ClusterState) {
   const cluster = state.identity.name;
   const down = machinesDown(state);

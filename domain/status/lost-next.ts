@@ -12,7 +12,7 @@ import { machinesDown } from './machines-down.ts';
 /** A CLI command that Slipway suggests to the user. `subject`: name of the Machine or owner that it concerns. */
 export type NextCommand = { readonly subject: string; readonly command: string };
 
-/** The cluster's state, with facts that only the CLI has. */
+/** The cluster workflow's state, plus the status of infrastructure and backups that the CLI has read separately. */
 export type Seen = {
   readonly state: ClusterState;
   /** ID of the operation that the user follows. Undefined: the newest open one. */
@@ -35,7 +35,7 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
   if (phase === 'Deleting' || open?.verb === 'recover') return [];
   if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextWithoutMajority(seen) }];
-  // Suggests nothing if the open operation does not wait for the control plane, because the lost Machines do not stop it.
+  // Suggests replacing lost control-plane Machines only if no operation is open, or if a wait on the control plane holds the operation up.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
     .filter(({ name, deletion }) => deletion === undefined && replace(state, { machine: name, actor: 'somebody' }, 0).action !== 'refuse')
@@ -45,7 +45,7 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
 /** True if etcd has lost its majority, according to the running Machines or to etcd itself. */
 export function isMajorityLost(seen: Seen): boolean {
   const { health, notices = [], machines } = seen.state;
-  // The planner may have noticed the lost majority before the watch.
+  // A QuorumLost notice counts too, because the planner may have seen etcd lose its majority before the health watch did.
   if (health?.quorumLost !== undefined || notices.some(({ kind }) => kind === 'QuorumLost')) return true;
   const [all, lost] = [joinedControlPlanes(machines).length, lostControlPlanes(seen).length];
   return lost > 0 && all - lost < quorumOf(all);

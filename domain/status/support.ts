@@ -1,8 +1,8 @@
-/** A part of a support bundle. Each is collected on its own, so that one failure does not affect the others. */
+/** A group of files in a support bundle. Each group is collected separately, so that one failure does not affect the others. */
 export type SupportPart =
   /** The cluster's record and journal from the store. */
   | { readonly kind: 'store' }
-  /** The state of the cluster workflow, and what a worker observes from outside. */
+  /** The state of the cluster workflow, and a worker's current observation of the cluster. */
   | { readonly kind: 'state' }
   | { readonly kind: 'kubernetes' }
   | { readonly kind: 'etcd' }
@@ -28,6 +28,6 @@ export type SupportAnswer = {
   readonly machines: readonly string[];
   readonly files: readonly SupportFile[];
   readonly missing: readonly MissingFile[];
-  /** Position from which to request more files of this part of the support bundle. Undefined: there are no more. */
+  /** Position from which to request the next files of the same group of the support bundle. Undefined: there are no more. */
   readonly next?: number;
 };

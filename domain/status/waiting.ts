@@ -29,7 +29,7 @@ export type WaitingKind =
   | 'HostAway'
   | 'Draining';
 
-/** A part of the cluster that is waiting now. Times are epoch milliseconds. */
+/** An operation, rollout, remediation or other work of a cluster that cannot continue now, and why. Times are epoch milliseconds. */
 export type Waiting = {
   readonly kind: WaitingKind;
   /**

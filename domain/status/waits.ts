@@ -131,7 +131,7 @@ function waitsForPerson({ steps }: ClusterState, { verb, onFailure }: Operation)
   return verb !== 'create' || onFailure === 'block' || steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked');
 }
 
-/** Returns the pause of the cluster. It sends no notice, because a person chose it. */
+/** Returns a Paused wait if the cluster is paused. No notice is sent for it, because a person paused the cluster on purpose. */
 function pauseWaits({ identity, paused }: ClusterState): readonly Waiting[] {
   if (paused === undefined) return [];
   const next = [`slipway resume cluster ${identity.name}   (resumes it)`];
@@ -156,9 +156,7 @@ function failureWaits(state: ClusterState): readonly Waiting[] {
   ];
 }
 
-/**
- * Returns the drift that is not corrected yet, because another operation holds the control plane.
- */
+/** Returns a wait for drift that Slipway cannot correct yet, because an operation on the control plane is not running and has not ended. */
 function driftWaits(state: ClusterState): readonly Waiting[] {
   const owner: Owner = { role: 'control-plane', name: state.desired.controlPlane.name };
   const operation = operationOfOwner(state, owner);
@@ -227,8 +225,8 @@ const endings = {
 } as const;
 
 /**
- * Returns cancelled operations. Their goal is still wanted, and no automatic operation changes their owners until a
- * person decides.
+ * Returns a wait for each cancelled operation whose change the specification still asks for. No automatic operation changes the affected
+ * control plane or MachineDeployments until a person resumes or reverts the change.
  */
 function cancelledWaits(state: ClusterState): readonly Waiting[] {
   return state.operations

@@ -48,7 +48,7 @@ function nextForMachineDown(state: ClusterState, { evidence }: Operation): reado
   return [`slipway delete machine ${machine}   (a new Machine replaces it)`];
 }
 
-/** Returns the command that ends the wait of a running removal. */
+/** Returns the CLI command that lets a Machine's removal skip the phase in which it waits, such as the drain. */
 export function nextForRemoval(cluster: string, machine: string, phase: string): string {
   return `slipway resume cluster ${cluster} --skip --machine ${machine}   (continues without: ${phase})`;
 }

@@ -154,8 +154,8 @@ function findEarlyStay(
 }
 
 /**
- * Returns the share of a Node's resources that Pods request: the larger of cpu and memory. For a Node with GPUs only
- * these count, because they cost the most.
+ * Returns the share of a Node's resources that Pods request: the larger of cpu and memory. On a Node with GPUs only the GPUs count, because
+ * they cost the most.
  */
 function utilizationOf({ allocatable }: NodeFacts, pods: readonly PodRow[], { classes, settings, now }: AutoscalerInput): Utilization {
   const device = Object.keys(allocatable).find((resource) => resource.endsWith('/gpu') && (allocatable[resource] ?? 0) > 0);

@@ -153,8 +153,8 @@ function sum(numbers: ReadonlyMap<unknown, number>): number {
 type Shared = { readonly shared: readonly Room[]; readonly estimate: Estimate };
 
 /**
- * Estimates a scale-up of several node groups again, with at most `most` new Nodes shared among them. If that places no Pod, for example
- * because Pods must be spread and only one Node is allowed, one group gets all the Nodes.
+ * Repeats the estimate for a scale-up of several node groups, limited to `most` new Nodes in total. If sharing these Nodes among the groups
+ * places no Pod, tries giving all of them to a single group.
  */
 function estimateWithin(
   snapshot: Snapshot,

@@ -4,7 +4,9 @@ import { isMovable } from '../pod-class.ts';
 import { placePods } from '../place/place-pods.ts';
 import { setOpen, type Pool, type Slot, type Snapshot } from '../place/snapshot.ts';
 
-/** A Node that could be removed, its position in the snapshot, and the name of one Pod of each class on it. */
+/**
+ * A candidate Node for a scale-down: its position in the simulated cluster, and the name of one of its Pods for each class of equal Pods.
+ */
 export type Leaver = { readonly slot: Slot; readonly pool: Pool; readonly names: ReadonlyMap<number, string> };
 
 /**

@@ -33,7 +33,7 @@ export function estimateNodes(snapshot: Snapshot, groups: readonly Room[], pendi
   return estimate;
 }
 
-/** Estimates the new Nodes for pending Pods like `estimateNodes`, but leaves the Pods in the snapshot for the caller to undo. */
+/** Estimates the new Nodes for pending Pods like `estimateNodes`, but does not undo the simulated placements. The caller must undo them. */
 export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: readonly Pending[]): Estimate {
   const pools: Pool[] = [];
   const owners = new Map<Slot['like'], string>();
@@ -50,7 +50,7 @@ export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: r
   const sizes = new Map(pending.map(({ index }) => [index, sizeOn(snapshot, first?.template, index)]));
   const placed = new Map<number, number>();
   for (const { index, pods } of pending.toSorted((a, b) => (sizes.get(b.index) ?? 0) - (sizes.get(a.index) ?? 0))) {
-    // With minDomains, existing Nodes are tried too: their spread constraint allows more Pods once enough new Nodes are added.
+    // If the Pods' spread constraint has minDomains, existing Nodes are tried too: they may take more Pods once enough Nodes are added.
     const hasMinDomains = snapshot.shapes[index]?.nodeRules.some((rule) => rule.kind === 'spread' && rule.minDomains > 1) === true;
     const count = placePods(snapshot, hasMinDomains ? [...snapshot.pools, ...pools] : pools, index, pods);
     if (count > 0) placed.set(index, count);

@@ -3,7 +3,7 @@ import type { Resources } from '../pod-class.ts';
 import type { Expander } from '../../../api/autoscaler.ts';
 import type { AutoscalerSettings } from '../settings.ts';
 
-/** A scale-up option, reduced to the facts by which the expanders score it. */
+/** A scale-up option with only the fields that the expanders need to score it. */
 export type Candidate = {
   readonly namespace: string;
   readonly group: string;

@@ -28,7 +28,7 @@ export function totalsOf(
   );
 }
 
-/** Returns `left`, the room that remains under a cluster-wide autoscaling limit. A limit of 0 means no limit and gives Infinity. */
+/** Returns `left`, the cores, memory or Nodes still allowed by a cluster-wide autoscaling limit; Infinity if the limit is 0 (no limit). */
 function unlessNone(limit: number, left: number): number {
   return limit === 0 ? Number.POSITIVE_INFINITY : left;
 }

@@ -2,7 +2,7 @@ import type { GroupChange } from '../../commands/autoscale.ts';
 import type { AutoscalerDecision, ScaleUp } from '../decision.ts';
 import type { NodeGroup } from '../input.ts';
 
-/** Returns the changes of node groups that a decision requests, with the reasons that their operations will show. */
+/** Converts an autoscaler decision to changes of the node groups' replicas, each with the reason that users see in its operation. */
 export function requestChanges(decision: AutoscalerDecision, nodeGroups: readonly NodeGroup[]): readonly GroupChange[] {
   const { scaleUp, scaleDown, giveUp } = decision;
   const leaving = Map.groupBy(scaleDown?.nodes ?? [], ({ group }) => group);
@@ -33,7 +33,7 @@ function whyMore(scaleUp: ScaleUp | undefined, group: string): string {
   return `${chosen.pods === 1 ? '1 Pod has' : `${chosen.pods} Pods have`} no Node${others === 0 ? '' : `; ${group} is the best of ${others + 1} node groups`}`;
 }
 
-/** Reasons to keep a Node for now although it is still unneeded. */
+/** Codes of reasons that only postpone or limit a scale-down. They do not mean that Pods need the Node. */
 const stillUnneeded: readonly string[] = ['Unneeded', 'Delay', 'NextTurn', 'MinSize', 'Limit'];
 
 /** Takes Machines out of a requested scale-down if a newer decision of the autoscaler needs their Nodes again. */

@@ -26,7 +26,7 @@ export class Chunk {
     this.#isStale = true;
   }
 
-  /** Marks the cached free resources of the chunk's Nodes as outdated. Called when those of a Node change. */
+  /** Marks this chunk's cache of free resources as outdated. Called when the free resources of one of its Nodes change. */
   touch(): void {
     this.#isStale = true;
   }

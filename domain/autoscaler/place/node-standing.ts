@@ -22,8 +22,8 @@ export function findMissingDevice(
 }
 
 /**
- * Returns the devices, such as GPUs, that any Node of each group has. After a worker restart, only this and the capacity annotations show
- * which devices a group's Nodes should have.
+ * Returns, for each node group, the devices (such as GPUs) that any of its Nodes has. After Slipway's worker restarts, only the existing
+ * Nodes and the capacity annotations show which devices the group's Nodes should have.
  */
 const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
   const devices = new Map<string | undefined, NodeFacts['allocatable']>();

@@ -211,8 +211,8 @@ export function roomByRule(rule: DomainRule, domain: number): number {
 }
 
 /**
- * Returns the facts for a spread constraint by host name. `floor`: number of Pods on the emptiest Node; Infinity if there is none.
- * `missing`: number of further Nodes that `minDomains` requires. While Nodes are missing, the floor is 0.
+ * Returns the counts that a spread constraint by host name needs. `floor`: number of matching Pods on the Node with the fewest; Infinity if
+ * there is no such Node. `missing`: number of further Nodes that `minDomains` requires. While Nodes are missing, the floor is 0.
  */
 export function levelOfNodes(
   snapshot: Snapshot,

@@ -1,6 +1,6 @@
 import type { AutoscalerInput, PodRow } from '../input.ts';
 
-/** The Pods of an input, grouped by Node once, so that no function has to search all of them again. */
+/** The cluster's Pods grouped by Node, so that the autoscaler need not search all Pods for each Node. */
 export type PlacedPods = {
   readonly onNone: readonly PodRow[];
   /** Pods on each Node, by the Node's index in `input.nodes`. */

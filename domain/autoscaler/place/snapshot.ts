@@ -62,7 +62,7 @@ export class Snapshot {
   readonly #domains: readonly Map<string, number>[];
   readonly #log: Placed[] = [];
   readonly #starts = new Map<number, Start>();
-  /** Earlier positions at which the search for a free Node began, each with the length of the undo log, so that `undo` restores them. */
+  /** Earlier start positions of the search for a Node with room, so that `undo` can restore them. `at`: length of the undo log then. */
   readonly #earlierStarts: { readonly at: number; readonly index: number; readonly start: Start }[] = [];
 
   /** @param others Pod classes in addition to `input.classes`, such as those of DaemonSets; their indexes follow those of the input */
@@ -110,7 +110,7 @@ export class Snapshot {
   }
 
   #makeSlot(like: NodeLike, { allocatable, volumeLimits = {} }: Pick<NodeTemplate, 'allocatable' | 'volumeLimits'>, count: number): Slot {
-    // A Node can attach any number of volumes of a CSI driver without a limit. It has 0 of any other resource that it does not list.
+    // Defaults for limits that a Node does not report: any number of volumes for a CSI driver, and 0 of every other resource.
     const free = this.resources.map((name) => (name.startsWith('volumes of ') ? Number.POSITIVE_INFINITY : 0));
     for (const name in allocatable) free[this.#numberOf(name)] = allocatable[name] ?? 0;
     for (const driver in volumeLimits) free[this.#numberOf(`volumes of ${driver}`)] = volumeLimits[driver] ?? 0;
@@ -247,7 +247,7 @@ export class Snapshot {
   }
 
   /**
-   * Returns topology key and name of a domain.
+   * Converts the numbers of a topology key and a domain to their names, such as "topology.kubernetes.io/zone" and a zone's name.
    * @param key index of the topology key, as in `DomainCounter.key`
    */
   nameDomain(key: number, domain: number): { readonly topologyKey: string; readonly domain?: string } {

@@ -15,7 +15,7 @@ export const POD_ANNOTATIONS = {
   mirror: 'kubernetes.io/config.mirror',
 } as const;
 
-/** Converts a Pod, as the API returns it, to the facts on which scheduling and evicting it depend. */
+/** Converts a Pod of the Kubernetes API to its class: the properties that affect its scheduling and eviction. */
 export function classifyPod(pod: KubernetesPod): PodClass {
   const { metadata, spec } = pod;
   const { labels = {}, annotations = {}, namespace } = metadata;

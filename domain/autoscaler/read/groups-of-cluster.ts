@@ -88,7 +88,7 @@ function standingOf(
   };
 }
 
-/** Returns the size of a machine according to the provisioner's parameters. The capacity annotations of a group replace it. */
+/** Returns a new machine's capacity from the provisioner's parameters `cpu` and `memory`. A group's capacity annotations override it. */
 function capacityOf({ parameters }: OrderSpec): Resources | undefined {
   const [cpu, memory] = [parseQuantity(parameters.cpu ?? '', 1000), parseQuantity(parameters.memory ?? '')];
   return cpu === undefined || memory === undefined ? undefined : { cpu, memory, pods: podsPerNode };

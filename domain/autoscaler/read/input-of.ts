@@ -5,18 +5,18 @@ import { groupsOfCluster, type Installation } from './groups-of-cluster.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import { settingsOf } from './settings-of.ts';
 
-/** The parts of the autoscaler's input that come from the cluster's Kubernetes API. */
+/** The fields of the autoscaler's input that come from the cluster's Kubernetes API. */
 export type SeenObjects = Pick<
   AutoscalerInput,
   'nodes' | 'classes' | 'pods' | 'budgets' | 'daemonSets' | 'claims' | 'namespaces' | 'controllers'
 >;
 
 export type ObjectsSeen = {
-  /** @param known returns what Slipway knows of a Node from its Machine */
+  /** @param known returns a Node's node group, and whether its Machine is being removed */
   readonly see: (known: (node: string) => Pick<NodeFacts, 'group' | 'deleting'>) => SeenObjects;
 };
 
-/** Combines Slipway's own state of a cluster with the objects of its Kubernetes API. */
+/** Builds the autoscaler's input from the cluster workflow's state and the objects read from the cluster's Kubernetes API. */
 export function inputOf(
   state: ClusterState,
   {

@@ -35,7 +35,7 @@ export function isAlike(a: KubernetesPod, b: KubernetesPod): boolean {
   );
 }
 
-/** Returns only the parts of a Pod that `isAlike` compares, so that images, environment and the rest need no memory. */
+/** Returns only the fields of a Pod that `isAlike` compares, so that images, environment and the rest need no memory. */
 export function keepCompared({ metadata, spec }: KubernetesPod): KubernetesPod {
   return {
     metadata,

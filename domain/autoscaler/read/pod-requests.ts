@@ -19,7 +19,7 @@ export function podRequests({ spec }: KubernetesPod): Resources {
     raise(starting, container.restartPolicy === 'Always' ? sidecars : add({ ...sidecars }, own));
   }
   const most = raise(add(running, sidecars), starting);
-  // A limit replaces a missing request, as in the API server.
+  // A resource with a Pod-level limit but no request gets the limit as its request, as the API server defaults it.
   const limits = Object.entries(parseResources(spec.resources?.limits)).filter(([resource]) => most[resource] === undefined);
   const whole = Object.entries({ ...Object.fromEntries(limits), ...parseResources(spec.resources?.requests) });
   Object.assign(most, Object.fromEntries(whole.filter(([resource]) => isOfPods(resource))));

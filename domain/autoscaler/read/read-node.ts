@@ -19,7 +19,7 @@ export type KubernetesNode = {
   };
 };
 
-/** Converts a Node of the Kubernetes API to the facts that the autoscaler uses. */
+/** Converts a Node of the Kubernetes API to the autoscaler's form of a Node. */
 export function readNode({ metadata, spec = {}, status = {} }: KubernetesNode): NodeFacts {
   const disabled = metadata.annotations?.['cluster-autoscaler.kubernetes.io/scale-down-disabled'];
   const ready = status.conditions?.find(({ type }) => type === 'Ready');

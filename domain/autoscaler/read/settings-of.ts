@@ -7,7 +7,7 @@ export function settingsOf({ autoscaler }: Pick<DesiredCluster, 'autoscaler'>): 
   return { ...DEFAULT_SETTINGS, ...autoscaler };
 }
 
-/** Returns whether a cluster has a scheduler that reports what Pods need. Simulated clusters have none. */
+/** Returns whether a cluster runs a real kube-scheduler, whose pending Pods the autoscaler needs. Simulated clusters do not. */
 export function hasScheduler({ controlPlane }: Pick<DesiredCluster, 'controlPlane'>): boolean {
   return abilitiesOf(controlPlane.infrastructure).hasApi;
 }

@@ -1,15 +1,14 @@
 const size = 1000;
 
 /**
- * A map that stores its entries in parts of a thousand. One large map for all Pods of a big cluster does not fit into
- * the processor's cache, which makes filling it slow. Looking up an entry searches all parts, which is fast enough for
- * single Pods.
+ * A map that spreads its entries over small maps of a thousand entries each. One large map for all Pods of a big cluster does not fit into
+ * the processor's cache, which makes filling it slow. A lookup searches all small maps, which is fast enough for single Pods.
  */
 export class SplitMap<Value> {
   readonly #parts: Map<string, Value>[] = [];
   #open = new Map<string, Value>();
 
-  /** Adds an entry to the map. The key must not exist yet, because the other parts of the map are not searched for it. */
+  /** Adds an entry. The key must not exist yet, because this method does not check for duplicates. */
   add(key: string, value: Value): void {
     if (this.#parts.length === 0 || this.#open.size >= size) this.#open = this.#parts.find((part) => part.size < size) ?? this.#grow();
     this.#open.set(key, value);

@@ -3,11 +3,11 @@ import type { HostClaim } from '../../hosts/host.ts';
 import type { HostFinding } from '../../hosts/host-finding.ts';
 import type { EtcdMember } from '../../quorum/etcd-member.ts';
 
-/** Facts about an existing kubeadm cluster. Contains no secrets. */
+/** What Slipway has read from the hosts and the API of a kubeadm cluster before adopting it. Contains no secrets. */
 export type KubeadmFacts = {
   /** Hosts that the user named, and all hosts of the inventory on which the cluster's Nodes run. */
   readonly hosts: readonly KubeadmHost[];
-  /** Facts that a control plane of the cluster has reported. Undefined: none has. */
+  /** The cluster's configuration, Nodes and etcd members, as read on a control-plane host. Undefined: no control plane answered. */
   readonly cluster?: KubeadmCluster;
   /** Why no control plane answered. Undefined: one did, or none of the hosts is a control plane. */
   readonly unanswered?: string;
@@ -65,7 +65,7 @@ export type SeenControlPlane = {
 };
 
 export type KubeadmCluster = {
-  /** Name of the host on which these facts were read. */
+  /** Name of the control-plane host on which the cluster's API server and etcd were queried. */
   readonly toldBy: string;
   /** kubeadm's ClusterConfiguration, as stored in the cluster. */
   readonly configuration: Readonly<Record<string, unknown>>;

@@ -72,7 +72,7 @@ function* mixedClusters(hosts: readonly KubeadmHost[]): Iterable<Obstacle> {
   }
 }
 
-/** Yields the obstacle to adoption if no control plane has reported facts about the cluster. */
+/** Yields why a cluster cannot be adopted when no control plane has returned its configuration, for example an API server that is down. */
 function* explainSilence({ hosts, unanswered }: KubeadmFacts, known: readonly Obstacle[]): Iterable<Obstacle> {
   if (unanswered !== undefined) {
     yield {

@@ -26,7 +26,7 @@ export type ReportedNode = {
   readonly version: string;
   readonly address: string | null;
   readonly ready: boolean;
-  /** Name of the host in the inventory. null: the Node runs on none of them. */
+  /** Name of the Node's host in the inventory. null: the Node runs on no host of the inventory. */
   readonly host: string | null;
   /** The Node's etcd member. null: it has none. */
   readonly etcd: { readonly version: string | null; readonly healthy: boolean } | null;
