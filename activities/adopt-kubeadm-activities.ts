@@ -61,7 +61,7 @@ export function createAdoptKubeadmActivities(
       return reportAdoption(facts, { name, adoption });
     },
 
-    /** Examines the cluster again first, and changes nothing if the take-over is refused. */
+    /** Takes a kubeadm cluster over. Examines it again first, and changes nothing if it cannot be adopted. */
     async takeOverKubeadmCluster(request: KubeadmRequest): Promise<KubeadmReport> {
       reportProgress({ phase: 'looking at the cluster' });
       const { name, facts, adoption } = await look(request);

@@ -24,8 +24,8 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
 
   return {
     /**
-     * Returns the node group changes of an autoscaler decision and records them in the ledger. Unless the decision is passed in, computes
-     * it from the stored facts, so that a retry gives the same answer.
+     * Returns the node group changes of an autoscaler decision and records them in the ledger. Unless `decided` is passed, computes them
+     * from the decision's stored input, so that a retry gives the same answer.
      */
     async decideAutoscaling({ cluster, decision: id, decided }: Stored & { readonly decided?: LedgerEntry }): Promise<Changes> {
       const entry = decided ?? (await decideAgain(cluster, id));
@@ -33,7 +33,7 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
       return { changes: entry.changes };
     },
 
-    /** Repeats the autoscaler's decision with current facts, and keeps only the removals of Machines that are still unneeded. */
+    /** Runs the autoscaler again on the cluster's current Pods and Nodes, and keeps only removals of Machines that are still unneeded. */
     async confirmRemovals({ cluster, decision: id, changes }: Stored & Changes): Promise<Changes> {
       const decision = decideAutoscaling((await autoscaler.look(cluster.name, cancellationSignal())).input);
       const confirmed = confirmChanges(changes, decision);

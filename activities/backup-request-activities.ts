@@ -158,8 +158,7 @@ export function createBackupRequestActivities(
     },
 
     /**
-     * Returns where the CLI can fetch the backup, sealed to the CLI's key, because a URL gives anyone who has it read
-     * access.
+     * Returns the backup's file path or download URL. It is sealed to the CLI's key, because anyone with the URL can download the backup.
      */
     async locateBackup(request: { cluster: string; id: string; recipient: string }): Promise<{ sealed: string }> {
       const { key, backup } = await catalog.find(request.cluster, request.id, cancellationSignal());

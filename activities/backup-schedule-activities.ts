@@ -45,10 +45,7 @@ export function createBackupScheduleActivities({ clusters, schedules, now }: Ser
   };
 
   return {
-    /**
-     * Creates, updates or removes Temporal's schedule so that it matches the cluster workflow's. `schedule` undefined
-     * removes it.
-     */
+    /** Creates or updates the Temporal schedule of a cluster's backups, or removes it if `schedule` is undefined. */
     async syncBackupSchedule(request: {
       cluster: ClusterIdentity;
       schedule?: BackupSchedule;
@@ -79,7 +76,7 @@ export function createBackupScheduleActivities({ clusters, schedules, now }: Ser
         case 'show':
           break;
         case 'remove':
-          // Only removes a backup schedule that the cluster workflow's state lacks, such as one that an earlier Slipway version created.
+          // Removes the Temporal schedule only if the cluster workflow wants none, for example if an earlier Slipway version created it.
           there(wantedSchedule(state) === undefined && (await schedules.find(cluster)) !== undefined);
           await schedules.remove(cluster);
           break;

@@ -22,12 +22,12 @@ type KubeadmRun = MachineTask & {
   readonly stage: KubeadmStage;
   readonly generation: number;
   readonly options: KubeadmOptions;
-  /** What kubeadm's input files are generated from. A retry does not rewrite them if an earlier attempt has started kubeadm. */
+  /** Role and cluster specification for kubeadm's input files. A retry does not rewrite the files once kubeadm has started. */
   readonly data?: Pick<BootstrapData, 'role' | 'desired'>;
   readonly backup?: string;
 };
 
-/** `failed` says whether the manifest's failed command runs before or after kubeadm. */
+/** The Machine was not reset, because only a command of the manifest failed. `failed` says whether it ran before or after kubeadm. */
 type NothingUndone = { readonly undone: false; readonly failed: 'before' | 'after' };
 
 /** Writes kubeadm's input files to a Machine, runs kubeadm there and reports its result. */

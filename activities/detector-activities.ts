@@ -12,9 +12,9 @@ const atOnce = 10;
 export function createDetectorActivities({ bootstrapper, workload }: Services) {
   return {
     /**
-     * Runs node-problem-detector with these monitors on each Machine, or stops it if `detector` is undefined. Leaves a
-     * Machine alone that already has these settings, because a restarted detector forgets the problems it has seen.
-     * @returns messages about parts that do not run, "Machine w-1: monitor gpu-monitor does not run: …"
+     * Runs node-problem-detector with these monitors on each Machine, or stops it if `detector` is undefined. Leaves a Machine alone that
+     * already has these settings, because a restarted detector forgets the problems it has seen.
+     * @returns messages about monitors or detectors that do not run, "Machine w-1: monitor gpu-monitor does not run: …"
      */
     async configureDetector(
       request: ClusterScope & { readonly machines: readonly Machine[]; readonly detector?: ProblemDetector },

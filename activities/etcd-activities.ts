@@ -101,7 +101,7 @@ export function createEtcdActivities({ members }: Services) {
   };
 }
 
-/** Runs `ask` through a serving control plane other than the task's Machine. */
+/** Calls `ask` with the SSH target of one control-plane Machine after the other until one answers. Skips the task's own Machine. */
 function askOthers<T>(task: MemberTask, ask: (via: SshTarget, signal: AbortSignal) => Promise<T>): Promise<T> {
   const signal = cancellationSignal();
   return askServing({ ...task, except: task.machine.name, signal }, (via) => ask(via, signal));

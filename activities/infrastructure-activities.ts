@@ -18,7 +18,7 @@ type InfrastructureRequest = ClusterScope & {
   readonly apiServerPort: number;
   /** References to the certificates and keys that the manifest provides. */
   readonly pki?: ProvidedPki;
-  /** API servers that exist already. Those of Machines that join later are added when they join. */
+  /** API servers that the load balancer gets as backends from the start. Others are added when their Machines join. */
   readonly backends?: readonly Backend[];
 };
 type ProvisionedMachine = MachineTask & { readonly serviceSubnets: readonly string[] };

@@ -63,8 +63,8 @@ export function createInventoryActivities(deps: {
     },
 
     /**
-     * Takes a host out of the inventory. Has the provisioner remove a machine that it made, also one that no cluster knows.
-     * @returns the name of that provisioner's pool
+     * Removes a host from the inventory. If a provisioner made the machine, has it delete the machine, even if the inventory lacks it.
+     * @returns the pool of that provisioner, if there is one
      * @throws HostNotFoundError, HostInUseError
      */
     async removeHost({ name }: { readonly name: string }): Promise<{ readonly pool?: string }> {
@@ -101,10 +101,7 @@ export function createInventoryActivities(deps: {
   };
 }
 
-/**
- * Removes the host's power commands from an answer. They may contain a password, and Temporal's histories show the
- * answer to everyone with access.
- */
+/** Removes a host's power commands from an activity's result, because they may contain a password and Temporal's history shows results. */
 function withoutPower<Entry extends { readonly host: Host }>(entry: Entry): Entry {
   const { power: _commands, ...host } = entry.host;
   return { ...entry, host };

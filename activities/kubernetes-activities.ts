@@ -14,7 +14,7 @@ import { sshTarget } from './ssh/ssh-target.ts';
 import { whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
 const pollMs = 250;
-/** How long a Ready Node waits for its serving certificate. The control planes' watch approves a request that comes later. */
+/** How long to wait for a kubelet's serving certificate once its Node is Ready. The periodic health check approves later requests. */
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */

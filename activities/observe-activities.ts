@@ -14,7 +14,7 @@ const patienceMs = 5000;
 
 type ApiServer = Pick<BackendState, 'name' | 'state'>;
 
-/** Collects live facts for `slipway describe`. Each has its age, or is unknown with a reason. Changes nothing. */
+/** Reads the status of machines, Nodes, API servers and static Pods for `slipway describe`. A failed read is reported as unknown. */
 export function createObserveActivities(deps: {
   readonly provider: { readonly machines: Pick<Machines, 'list'>; readonly endpoint: Pick<Endpoint, 'listBackends'> };
   readonly workload: Pick<WorkloadCluster, 'isReady' | 'listNodes' | 'listComponents'>;

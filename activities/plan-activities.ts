@@ -24,7 +24,7 @@ import type { ClusterScope } from './seams/cluster-scope.ts';
  */
 const patienceMs = 8000;
 
-/** Collects the facts that the planner needs. Reads only. */
+/** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
 export function createPlanActivities({ clusters, provider, workload, members, bootstrapper, secrets, box, now }: Services) {
   const observe = createObserver({ now, patienceMs });
 

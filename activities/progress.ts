@@ -28,7 +28,7 @@ export function currentAttempt(): number {
   return Context.current().info.attempt;
 }
 
-/** Returns the generation with which this attempt runs commands on Machines, which refuse lower ones than they have seen. */
+/** Returns the fencing token for this attempt's commands. A Machine refuses a command with a lower token than it has seen. */
 export function attemptGeneration(stepGeneration: number): number {
   return stepGeneration * 1000 + currentAttempt();
 }

@@ -38,7 +38,7 @@ export type NewSeedRequest = {
 type SeededCluster = {
   readonly desired: DesiredCluster;
   readonly placement: ClusterPlacement;
-  /** The schedules that commands had set for the backed-up cluster. The new cluster keeps them. */
+  /** The backup and patch schedules that users had set with the CLI for the backed-up cluster. The new cluster keeps them. */
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;
 };
@@ -88,9 +88,8 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
     },
 
     /**
-     * Stores the secret texts of the backed-up cluster's manifest under the new cluster's UID, and with `keys` 'kept'
-     * also its certificate authorities. The new cluster creates SSH keys, and with 'own' its authorities, as any
-     * cluster does.
+     * Stores the secrets of the backed-up cluster's manifest under the new cluster's UID. If `keys` is 'kept', also stores its certificate
+     * authorities; if 'own', the new cluster generates them. It always generates its own SSH keys.
      * @throws the errors of openBackup, RecordConflictError if the name has been taken meanwhile
      */
     async seedNewCluster(request: NewSeedRequest): Promise<SeededCluster> {
@@ -102,7 +101,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
       reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
       const { pki, interned, delivered, secretsKeys = {} } = read.secrets;
-      // A clone needs the keys of the snapshot's Secrets too, but gets a seed of its own for later keys.
+      // The new cluster needs the old encryption keys to read the snapshot's Secrets, but derives later keys from its own random seed.
       const { seed: _seed, ...usedKeys } = secretsKeys;
       // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
       const { pki: provided, ...rest } = read.manifest.desired;

@@ -23,11 +23,11 @@ type MachineRequest = { readonly cluster: ClusterReference; readonly machine: Ma
 type Admitted = {
   readonly desired: DesiredCluster;
   readonly placement: ClusterPlacement;
-  /** True if the cluster is new, and its provider host is one of several. */
+  /** True if the cluster is new and was assigned to one of several provider hosts. */
   readonly isPlaced?: true;
 };
 
-/** The answer of a worker about its installation and host. The CLI needs it before it can send secrets. */
+/** A worker's description of its installation and provider host. The CLI needs its public key before it can send secrets. */
 export type InstallationDescription = EngineDescription & {
   readonly installation: string;
   /** X25519 public key as base64. The CLI seals secrets of manifests to it with the context "manifest". */

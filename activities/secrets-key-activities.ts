@@ -10,7 +10,7 @@ import { untilAllEnded } from './until-all-ended.ts';
 type KeyRequest = ClusterScope & {
   readonly machines: readonly Machine[];
   readonly apiServerPort: number;
-  /** Number of the key; 0 stands for no encryption. */
+  /** Number of the encryption key for Secrets; 0 stands for no encryption. */
   readonly key: number;
   readonly use: 'read' | 'write';
 };
@@ -18,7 +18,7 @@ type KeyRequest = ClusterScope & {
 /** Changes the key with which running API servers encrypt Secrets. */
 export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: Services) {
   return {
-    /** Gives the key to the API servers of these Machines, and waits until all have loaded it. */
+    /** Gives an encryption key for Secrets to the API servers of these Machines, and waits until all have loaded it. */
     async loadSecretsKey({ cluster, machines, apiServerPort, key, use }: KeyRequest): Promise<void> {
       const keys = await secrets.ensureSecretsKeys(cluster.uid, key);
       const config = renderEncryptionConfig(keys, use === 'write' ? key : keyBefore(keys, key));

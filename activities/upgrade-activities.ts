@@ -50,7 +50,7 @@ function missingAfterUpgrade({ name, version }: { readonly name: string; readonl
   return unhealthy === undefined ? undefined : `${unhealthy.type} (${unhealthy.message})`;
 }
 
-/** Runs the parts of kubeadm on one Machine that change the version or configuration of the cluster or of that Machine. */
+/** Activities that run kubeadm on one Machine to change the version or configuration of the cluster or of that Machine. */
 export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Services, 'workload' | 'maintenance'>) {
   const { bootstrapper, credentials, workload, maintenance } = deps;
 
@@ -107,7 +107,7 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     },
 
     /**
-     * Checks or upgrades a Machine in place, with the software that stageSoftware has put there.
+     * Runs the preflight checks of a Machine's in-place upgrade, or the upgrade itself, with the software that stageSoftware copied there.
      * @throws KubeadmFailedError
      */
     async upgradeNode(task: UpgradeTask & { readonly part: 'node-preflight' | 'node' }): Promise<void> {

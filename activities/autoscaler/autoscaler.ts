@@ -26,7 +26,7 @@ import type { PoolState } from '../../domain/hosts/order.ts';
 const patienceMs = 60_000;
 const pollMs = 100;
 
-/** Processor architecture of all Machines, as in Nodes' labels. It is the worker's, because they get programs that were built for it. */
+/** Processor architecture of all Machines, as in Nodes' labels. Machines run programs that were built for the worker's architecture. */
 const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 type Followed = {
@@ -51,17 +51,16 @@ export type Autoscaler = {
   /** Receives each cluster's record from the periodic health check. Autoscales the cluster as long as it has node groups. */
   readonly meet: (record: ClusterRecord) => void;
   /**
-   * Collects the facts for a decision at this moment. @throws if the cluster cannot be scaled or its API does not list
-   * all objects in time
+   * Collects the autoscaler's current input for a cluster, such as its Pods, Nodes and node groups.
+   * @throws if the cluster cannot be scaled or its API does not list all objects in time
    */
   readonly look: (cluster: string, signal: AbortSignal) => Promise<Look>;
   readonly close: () => Promise<void>;
 };
 
 /**
- * Scales the MachineDeployments of this host's clusters. It observes clusters outside of their workflows, so that an
- * idle workflow does no work. Decisions that change something are stored with all their facts, and a workflow carries
- * them out.
+ * Scales the MachineDeployments of this host's clusters. Observes clusters outside of their workflows, so that an idle workflow does no
+ * work. A decision to scale is stored with its input, and a workflow carries it out.
  */
 export function createAutoscaler(deps: {
   readonly connect: (access: ApiAccess) => Promise<KubeConfig>;
@@ -118,8 +117,8 @@ export function createAutoscaler(deps: {
   };
 
   /**
-   * Returns the cluster's state. Reuses the last one if the record is unchanged and no operation runs, so that the
-   * workflow is not queried.
+   * Returns the state of the cluster's workflow. Skips the query and returns the cached state if the cluster's record is unchanged and no
+   * operation runs.
    */
   const findState = async ({ uid, name }: ClusterIdentity, own: Followed): Promise<ClusterState | undefined> => {
     const { version, deletedAt } = { version: undefined, deletedAt: undefined, ...(await deps.records.load(uid)) };

@@ -13,9 +13,9 @@ type StoredInput = AutoscalerInput & { readonly format?: number };
 /** Number of decisions kept for each cluster. For a cluster with 35,000 Pods, a hundred need 10 MB. */
 const kept = 100;
 
-/** Stores the autoscaler's decisions with the facts behind them, so that users can inspect and repeat them. */
+/** Stores the autoscaler's decisions with their inputs, so that users can inspect and replay them. */
 export type AutoscalerLedger = {
-  /** Stores the facts on which a new autoscaler decision is based, and returns the decision's ID. */
+  /** Stores the input of a new autoscaler decision, and returns the decision's ID. */
   readonly add: (uid: string, input: AutoscalerInput) => Promise<string>;
   readonly conclude: (uid: string, entry: LedgerEntry) => Promise<void>;
   readonly load: (uid: string, id: string) => Promise<AutoscalerInput | undefined>;

@@ -59,8 +59,8 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     // The backup was deleted from the destination after it was listed.
     if (beginning === undefined) return undefined;
     const { header } = decodeHeader(beginning, key);
-    // A user copied or renamed this object. It must not be listed as the backup that its name claims, because retention
-    // would count and delete it as that.
+    // The header names another backup than the file name, so a user copied or renamed the file. Listing it would let retention count and
+    // delete it as the wrong backup.
     if (backupKeyOf(header.cluster, header.id) !== key) {
       const found = `backup ${header.id} of cluster ${header.cluster.name} (UID ${header.cluster.uid})`;
       throw new ForeignBackupError(key, found, 'the backup that its file name stands for');
@@ -73,7 +73,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     // Looks up only valid backup IDs, because the ID becomes part of an object's key.
     const objects = isBackupId(id) ? await listObjects({ name: cluster }, signal) : [];
     let problem: unknown;
-    // Tries each object with this backup ID, because a user may have copied the backup to another folder, where it is refused.
+    // Tries each file with this backup ID, because readHeader rejects a copy that a user has put into another folder.
     for (const object of objects.filter(({ key }) => key.endsWith(`/${id}${EXTENSION}`))) {
       try {
         const backup = await readHeader(object, signal);
@@ -120,7 +120,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
       const [first, ...others] = owners;
       if (first === undefined) throw new BackupNotFoundError(id, undefined, destination.location);
       if (others.length === 0) return first;
-      // Several clusters have an object with this ID, so one is a copy. The header decides which cluster it belongs to.
+      // Several clusters have a file with this backup ID, so one is a copy. The backup's header names the cluster that owns it.
       for (const owner of owners) {
         const isIts = await find(owner, id, signal).then(
           () => true,

@@ -47,7 +47,7 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
     ensureCurrent: async (): Promise<BackupKey> => (await list())[0] ?? makeNext(0),
     /** Creates a new key pair, with which later backups are encrypted. The older ones stay. */
     rotate: async () => makeNext((await read(PREFIX)).length),
-    /** Imports keys of an exported file, so that their backups can be read. New backups use one only if there is no other key. */
+    /** Imports keys of an exported file, so that their backups can be read. New backups use an imported key only if there is no other. */
     async import(keys: readonly BackupKey[], actor: string): Promise<void> {
       for (const key of keys) {
         const name = `${IMPORTED}${key.keyId}`;

@@ -1,4 +1,4 @@
-/** Errors of taking, reading and checking backups. Their messages say what stayed unchanged. */
+/** Errors of taking, reading and checking backups. */
 
 /** The backup is incomplete, because an upload or a copy was interrupted. */
 export class BackupTruncatedError extends Error {
@@ -18,7 +18,7 @@ export class BackupDamagedError extends Error {
   }
 }
 
-/** The worker's host could not try to restore the backup. This does not mean that the backup is damaged. */
+/** The test restore of a backup failed because of the worker's host, for example its full disk. The backup may be intact. */
 export class RestoreNotTriedError extends Error {
   override readonly name = 'RestoreNotTriedError';
 

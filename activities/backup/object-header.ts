@@ -24,9 +24,9 @@ export function encodeHeader(header: BackupHeader): { readonly bytes: Buffer; re
 }
 
 /**
- * Reads the header from the beginning of an object. The header is not encrypted, so it only counts as authentic once
- * content was decrypted with its context.
- * @param where names the object in messages
+ * Parses the header at the beginning of a backup file. The header is not encrypted, so it is only authenticated once a chunk has been
+ * decrypted with the returned `context` as associated data.
+ * @param where names the backup in messages
  * @throws BackupTruncatedError, BackupDamagedError, BackupVersionError
  */
 export function decodeHeader(

@@ -19,9 +19,8 @@ export type OpenedBackup = {
   readonly header: BackupHeader;
   readonly manifest: BackupManifest;
   /**
-   * The backup's parts in the manifest's order; can be iterated once. Each part must be read to its end before the
-   * next. Its last piece is only yielded if length and checksum match the manifest. Iteration only completes if the
-   * object ends after the last part.
+   * The files in the backup's archive, in the manifest's order; can be iterated once. Each file must be read to its end before the next. A
+   * file's last chunk is only yielded if length and checksum match the manifest. Iteration fails if data follows the last file.
    */
   readonly parts: AsyncIterable<{ readonly part: BackupPart; readonly content: AsyncIterable<Buffer> }>;
 };
@@ -163,8 +162,8 @@ function assertExpected(header: BackupHeader, where: string, expected: OpenReque
 }
 
 /**
- * Checks that header and manifest agree. The encryption binds them together, so only a backup that was written wrong
- * can fail here.
+ * Checks that a backup's header and manifest name the same backup, cluster and snapshot. The encryption authenticates both, so only a
+ * backup that was written wrong can fail here.
  */
 function assertAgree(header: BackupHeader, manifest: BackupManifest, where: string): void {
   const agree = header.id === manifest.id && header.cluster.uid === manifest.cluster.uid && header.etcd.sha256 === manifest.etcd.sha256;

@@ -14,9 +14,9 @@ import { createSealer } from './sealed-stream.ts';
 export type PartSource = (onChunk: (chunk: Uint8Array) => Promise<void>) => Promise<void>;
 
 export type PackedBackup = {
-  /** The backup object as a stream. Fails if a part cannot be read or does not match the manifest. */
+  /** The encrypted backup as a stream. Fails if a file for its archive cannot be read or does not match the manifest. */
   readonly body: Readable;
-  /** Resolves when all parts have been read. Rejects with the error of the first part that failed. */
+  /** Resolves when all files for the backup's archive have been read. Rejects with the error of the first file that failed. */
   readonly done: Promise<void>;
 };
 
@@ -30,7 +30,7 @@ export function packBackup(request: {
   readonly header: Omit<BackupHeader, 'recipient'>;
   readonly recipient: Pick<BackupKey, 'keyId' | 'publicKey'>;
   readonly manifest: BackupManifest;
-  /** Sources of the manifest's parts, by path. */
+  /** Functions that supply the content of each file in the backup's archive, by path. */
   readonly sources: Readonly<Record<BackupPart['path'], PartSource>>;
 }): PackedBackup {
   const { recipient, manifest, sources } = request;
@@ -49,7 +49,7 @@ export function packBackup(request: {
     archive.destroy(cause);
     throw cause;
   });
-  // When the backup's reader stops, destroys the tar archive, which also stops reading the backup's parts.
+  // When the backup's reader stops, destroys the tar archive, which also stops reading the files that go into it.
   body.once('close', () => archive.destroy());
   return { body, done };
 }

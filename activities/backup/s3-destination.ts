@@ -84,8 +84,8 @@ export function createS3Destination(
             orMissing(() => client.send(new HeadObjectCommand({ Bucket, Key: start + key }), { abortSignal })),
           );
           if (there !== undefined) return false;
-          // leavePartsOnError keeps the library from cleaning up, because an error of that would hide the upload's own.
-          // clearAway does it instead.
+          // clearAway deletes the parts of a failed upload. leavePartsOnError keeps the AWS library from doing so, because an error of its
+          // clean-up would hide the upload's error.
           const upload = new Upload({
             client,
             params: { Bucket, Key: start + key, Body: body },

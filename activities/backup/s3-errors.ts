@@ -10,10 +10,7 @@ const CREDENTIALS =
   /^(AccessDenied|InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired|CredentialsProviderError|Forbidden|AuthFailure|RequestTimeTooSkewed)$/;
 const FULL = /^(InsufficientStorage|QuotaExceeded|XMinioStorageFull|ServiceQuotaExceededException|EntityTooLarge)$/;
 
-/**
- * True if object or bucket are missing. Answers to HEAD have no body and always say "NotFound", so they cannot tell the
- * two apart; the next request does.
- */
+/** True if S3 reports a missing object. For a HEAD request the bucket may be missing instead, because S3 answers "NotFound" to both. */
 export function isMissingObject(error: unknown): boolean {
   return error instanceof S3ServiceException && (error.name === 'NoSuchKey' || error.name === 'NotFound');
 }

@@ -32,7 +32,7 @@ type RestoreRequest = {
   /** A private, empty folder for the temporary etcd. The caller deletes it. */
   readonly folder: string;
   readonly tools: EtcdTools;
-  /** Version of the backed-up cluster, which decides the version of etcd that set-up installs. */
+  /** Kubernetes version of the backed-up cluster. If etcd's programs are missing, the error suggests `slipway setup` with it. */
   readonly kubernetesVersion: string;
   readonly expected: SnapshotFacts;
   readonly where: string;

@@ -16,7 +16,7 @@ export type DockerDeps = {
   readonly isDeleted: (uid: string) => Promise<boolean>;
 };
 
-/** What the parts of the Docker provider share. */
+/** Dependencies that the modules of the Docker provider share. */
 export type DockerContext = DockerDeps & {
   readonly alive: AliveClusters;
   readonly limitsOf: (cluster: ClusterIdentity, signal: AbortSignal) => Promise<EngineLimits>;
@@ -24,8 +24,8 @@ export type DockerContext = DockerDeps & {
 
 type AliveClusters = {
   /**
-   * Calls `make`, which creates something for the cluster, and removes everything of the cluster if it was deleted
-   * meanwhile, also if `make` failed. So a worker that continues late leaves nothing behind.
+   * Calls `make`, which creates a Docker object or claim for the cluster. If the cluster was deleted meanwhile, removes all its objects and
+   * claims, also if `make` failed, so that an activity which outlives the deletion leaves nothing behind.
    */
   readonly whileAlive: <T>(cluster: ClusterIdentity, make: () => Promise<T>) => Promise<T>;
   /** Removes the cluster's containers, volumes, network and claims. Returns their names. */

@@ -22,9 +22,8 @@ export type EngineLimits = {
 };
 
 /**
- * The rights of `--privileged`, listed one by one. `Privileged: true` fails if the host lacks a single capability, and
- * it adds all devices of the host, including disks, to the Machine's /dev. All engines get this same form, so that it
- * is the tested one.
+ * Returns the rights of `--privileged`, listed one by one. `Privileged: true` fails if the host lacks a single capability, and it adds all
+ * devices of the host, including disks, to the Machine's /dev. The list is used on every engine, so that tests cover what users run.
  */
 export function machineRights(limits: EngineLimits): Dockerode.HostConfig & { readonly CgroupnsMode: 'private' } {
   return {

@@ -17,8 +17,8 @@ export type EngineDescription = {
 };
 
 /**
- * Returns a text that differs between engines, "lab-1/PFEF:4USW:…". It has the host's name too, because cloned virtual
- * machines share their engine's ID. Undefined: no engine answers.
+ * Returns a Docker engine's identity, "lab-1/PFEF:4USW:…", or undefined if no engine answers. It includes the host's name, because cloned
+ * virtual machines share their engine's ID.
  */
 export async function identifyEngine(docker: Dockerode): Promise<string | undefined> {
   try {

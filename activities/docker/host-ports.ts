@@ -9,7 +9,7 @@ import { AllocationError } from './errors.ts';
 import { label } from './labels.ts';
 
 /**
- * Claims a port of 127.0.0.1 for each name. A name that has a port keeps it.
+ * Claims a port of 127.0.0.1 for each name, that of a Machine or of the API server. An existing claim is kept.
  * @throws AllocationError if too few ports are free
  */
 export async function claimHostPorts(

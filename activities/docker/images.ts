@@ -39,7 +39,7 @@ echo '{"imageLayoutVersion":"1.0.0"}' >"$work/oci-layout"
 printf '{"schemaVersion":2,"manifests":[%s]}' "$(paste -s -d , "$work/manifests")" >"$work/index.json"
 tar --create --dereference --blocking-factor=512 $(sort -u "$work/blobs") --directory="$work" oci-layout index.json`;
 
-/** `what` completes the message "cannot …". */
+/** A transfer of container images. `what` describes it in the error message "cannot ‹what›". */
 type Transfer = { readonly what: string; readonly signal: AbortSignal };
 
 /** Checks images of the engine, and loads container images into the containerd of each Machine. */

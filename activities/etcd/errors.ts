@@ -7,7 +7,7 @@ export class MemberListsDifferError extends Error {
   }
 }
 
-/** The member list differs from the planned one, or too few members would remain. No member was removed. */
+/** No etcd member was removed, because the member list differs from the planned one or too few members would remain. */
 export class MembershipRefusedError extends Error {
   override readonly name = 'MembershipRefusedError';
 

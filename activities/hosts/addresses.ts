@@ -15,10 +15,7 @@ import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts
 import { countRoom, withSpec } from '../../domain/hosts/order.ts';
 import { requireHosts } from '../provisioner/order-hosts.ts';
 
-/**
- * Claims hosts of the inventory for clusters. Hosts bring their own addresses, so two clusters must only not share a
- * host.
- */
+/** Claims hosts of the inventory, so that no two clusters share a host. Addresses need no claims, because hosts have their own. */
 export function createHostAddresses(deps: {
   readonly inventory: Inventory;
   /** Name of the provider host from which the hosts can be reached. */

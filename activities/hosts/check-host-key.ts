@@ -53,8 +53,8 @@ export function checkHostKey(
 }
 
 /**
- * Returns the host of the inventory that has moved to a new address: it has the presented key, and its old address no longer shows that
- * key. If it still does, the machine at the new address is a copy.
+ * Returns the inventory's host that has the presented SSH key, if it has moved to a new address. Returns undefined if its old address still
+ * presents that key, because the machine at the new address is then a clone.
  */
 export async function findMoved(entries: readonly HostEntry[], presented: FoundHostKey): Promise<Host | undefined> {
   const same = entries.find(({ host }) => host.hostKey === presented.publicLine)?.host;

@@ -57,8 +57,8 @@ export async function checkHosts(
 }
 
 /**
- * True if the host is free and its owner's status command says that it is off. That is no failure, because the host is
- * switched on when it gets a Machine.
+ * True if the host is free and its power status command reports "off". That is no failure, because the host is switched on when it gets a
+ * Machine.
  */
 async function isResting({ host, claim }: HostEntry, { check }: HostFinding, signal: AbortSignal): Promise<boolean> {
   if (claim !== undefined || check !== 'ssh') return false;

@@ -49,7 +49,7 @@ export class HostNotClaimedError extends Error {
 export class NoHostError extends Error {
   override readonly name = 'NoHostError';
 
-  /** @param lack "2 Machines have no host: …" */
+  /** @param lack says which hosts are missing, "2 Machines have no host: …" */
   constructor(cluster: string, lack: string) {
     super(`cluster ${cluster}: ${lack}. Nothing was changed. Add a host (slipway host add), or free one`);
   }
@@ -59,7 +59,10 @@ export class NoHostError extends Error {
 export class HostDiskFullError extends Error {
   override readonly name = 'HostDiskFullError';
 
-  /** @param what "installing containerd" @param said "tar: …: No space left on device" */
+  /**
+   * @param what the interrupted work, "installing containerd"
+   * @param said the command's error, "tar: …: No space left on device"
+   */
   constructor(host: string, what: string, said: string) {
     super(
       `host ${host}: its disk is full, so ${what} did not finish: ${said}. The rest of the cluster is unchanged, and the next attempt continues from there. Free some space first (on the host: df -h, du -xhd 2 /var), or give it a larger disk.`,

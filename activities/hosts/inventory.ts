@@ -41,7 +41,7 @@ export type Inventory = {
   findMoved(hostKey: string, before: HostAndPort): Promise<HostAndPort | undefined>;
   /** Removes the host and its SSH key. @throws HostInUseError */
   remove(name: string): Promise<void>;
-  /** Removes a host whose machine the provisioner of `pool` has removed, with its key and claim. Leaves other hosts of that name. */
+  /** Deletes a host, its SSH key and its claim after `pool`'s provisioner removed the machine. Keeps a host that it did not make. */
   forget(name: string, pool: string): Promise<void>;
   /** Returns the text of an OpenSSH private key file. @throws HostNotFoundError */
   loadKey(name: string): Promise<string>;
@@ -171,7 +171,7 @@ function isHeldBy(claim: HostClaim | undefined, { cluster, machine }: Claimant):
   return claim?.cluster.uid === cluster.uid && claim.machine === machine;
 }
 
-// These check only the outer fields of a stored value. The rest was checked when it was stored.
+// These type guards check only the outer fields of a stored host, claim or address. The rest was checked before it was stored.
 const isHost = (value: unknown): value is Host => hostSchema.safeParse(value).success;
 const isClaim = (value: unknown): value is HostClaim => claimSchema.safeParse(value).success;
 const isAddress = (value: unknown): value is HostAndPort => movedSchema.safeParse(value).success;

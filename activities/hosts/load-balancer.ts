@@ -95,8 +95,7 @@ export function createHostLoadBalancer(
       const { hosts: names, virtualRouterID } = loadBalancerOf(allocation);
       const hosts = await claimLoadBalancer(inventory, cluster, names);
       const { answers: carriers, silent } = await askAll(hosts, (host) => lookAtCarrier(run, host, signal));
-      // A new load balancer needs all of its hosts. Once it has backends, the remaining hosts are set up without those
-      // that do not answer.
+      // Setting up a new load balancer fails if one of its hosts does not answer. Once it has backends, such hosts are skipped.
       const isInUse = carriers.some(({ look }) => readSlots(look.config).size > 0);
       if (silent[0] !== undefined && !isInUse) throw silent[0];
       const endpoint = heldAddress(allocation);

@@ -21,10 +21,7 @@ const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 
 
 export type HostLook = { readonly facts: HostFacts; readonly installation: Installation };
 
-/**
- * Collects facts about a host without changing it. `failure` explains why that was not possible. Rejects only if the
- * signal aborts.
- */
+/** Inspects a host over SSH without changing it. `failure` explains why that was not possible. Rejects only if the signal aborts. */
 export async function lookAtHost(
   runner: CommandRunner,
   host: HostLogin,

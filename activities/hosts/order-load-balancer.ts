@@ -12,8 +12,8 @@ import type { Inventory } from './inventory.ts';
 type Ordered = NonNullable<DesiredEndpoint['ordered']>;
 
 /**
- * Claims machines of a provisioner for the cluster's load balancer. Orders those that are missing together with the hosts for
- * `machines`, so that the cloud makes all at the same time.
+ * Claims hosts of a provisioner's pool for the cluster's load balancer. Orders missing hosts together with those for `machines`, so that
+ * the cloud creates all of them in parallel.
  * @throws HostsOrderedError, NotProvisionedError, NoHostError
  */
 export async function orderLoadBalancer(
@@ -42,7 +42,7 @@ export async function orderLoadBalancer(
   }
 }
 
-/** Returns the address that the provisioner has prepared for the endpoint, and the load balancer on the claimed machines. */
+/** Returns the API endpoint's address, which the provisioner has prepared, and the allocation of the cluster's load balancer. */
 export async function findOrderedEndpoint(
   inventory: Inventory,
   cluster: ClusterIdentity,

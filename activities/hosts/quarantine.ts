@@ -4,7 +4,7 @@ import { cleanHost } from './clean-host.ts';
 import { HostInUseError } from './errors.ts';
 import type { HostDeps, Inventory } from './inventory.ts';
 
-/** Actor of quarantines that Slipway sets and ends itself. */
+/** Recorded as the actor when Slipway, not a user, puts a host in quarantine. Slipway ends such a quarantine by itself. */
 export const quarantineActor = 'slipway';
 
 /** Quarantine reason of a host while `host check --clean` is cleaning it. */

@@ -4,7 +4,7 @@ import { fingerprintOf } from '../../domain/hosts/ssh-fingerprint.ts';
 import { HOST_KEY_TYPE } from '../ssh/host-key.ts';
 import { explainUnreachable } from './explain-unreachable.ts';
 
-/** The key as it is pinned, and its fingerprint as `ssh-keygen -l` prints it. */
+/** An SSH host key: its public key line, and its fingerprint as `ssh-keygen -l` prints it. */
 export type FoundHostKey = { readonly publicLine: string; readonly fingerprint: string };
 
 /** No host key could be read at this address. Nothing was changed there. */

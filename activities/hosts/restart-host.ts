@@ -32,9 +32,8 @@ export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: H
 }
 
 /**
- * Restarts a host unless it has restarted after `since` (epoch milliseconds), and waits until it answers, so that the
- * next step is not interrupted. `keepsPower`: only waits for a host that does not answer, because an earlier attempt may
- * have restarted it.
+ * Restarts a host unless it has restarted after `since` (epoch milliseconds), and waits until it answers over SSH. With `keepsPower`, a
+ * host that does not answer is not power-cycled, because it may be booting after an earlier attempt.
  * @throws HostOutOfReachError, HostPowerError, HostNotBackError
  */
 export async function restartHost(deps: Deps, { host, since, signal, keepsPower }: Restart): Promise<void> {

@@ -62,7 +62,7 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
   };
 }
 
-/** Returns the kubelet's drop-in and, for a control plane, the API server's policies and its keys for Secrets. */
+/** Returns the kubelet's drop-in file and, for a control plane, the API server's policy files and EncryptionConfiguration. */
 async function safeguardFiles(
   task: BootstrapData,
   { bootstrapper, secrets }: Pick<BootstrapDataSources, 'bootstrapper' | 'secrets'>,

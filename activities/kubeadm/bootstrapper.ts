@@ -60,7 +60,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       throw new CommandFailedError({ target, what: 'reading its cores and memory', result, next: 'kubeadm was not started.' });
     },
     async loadEncryption(target, { config, server }, signal) {
-      // The comment makes each file differ from the last, because the API server reports a reload only if the content has changed.
+      // Appends a random YAML comment, because the API server reports a reload of its EncryptionConfiguration only if the file changed.
       const file = { path: encryptionConfigPath, content: `${config}# ${randomUUID()}\n`, mode: '0600' };
       await runner.writeFiles(target, [file], { signal, timeoutMs: filesTimeoutMs });
       const result = await runner.run(target, waitForKeysScript(server), { signal, timeoutMs: (keysLoadedWithinSeconds + 30) * 1000 });

@@ -11,7 +11,7 @@ const entry = /^E\d{4} .*?\] ("(?:[^"\\]|\\.)*")(?: err=("(?:[^"\\]|\\.)*"))?/;
 /** Beginnings of kubelet errors that only say what the kubelet tried. They are cut off. */
 const attempts = /^(?:failed to run Kubelet|cannot create certificate signing request|Internal error occurred): /;
 
-/** Returns the kubelet's own explanation, or undefined if the line contains none. */
+/** Returns the reason in an error line of the kubelet's log, or undefined if the line contains none. */
 export function readKubeletProblem(line: string): string | undefined {
   const [, message, reason = message] = entry.exec(line.trim()) ?? [];
   if (reason === undefined) return undefined;

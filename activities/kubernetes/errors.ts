@@ -52,7 +52,7 @@ function describeFailed(failed: readonly string[]): string {
   return `${failed.length === 1 ? 'an object' : `${failed.length} objects`} could not be applied: ${failed.slice(0, shown).join('; ')}${more}`;
 }
 
-/** Budgets or other rules prevent a Node's drain, and a retry would not help. No further Pod was evicted. */
+/** PodDisruptionBudgets or other rules prevent a Node's drain, and a retry would not help. No further Pod was evicted. */
 export class DrainImpossibleError extends Error {
   override readonly name = 'DrainImpossibleError';
 

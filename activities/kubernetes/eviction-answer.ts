@@ -21,7 +21,7 @@ export function readEvictionRefusal(code: number, body: unknown): EvictionAnswer
     const causes = status.success ? (status.data.details?.causes ?? []) : [];
     const texts = [message, ...causes.map((cause) => cause.message ?? '')];
     const budgets = new Set(texts.flatMap((text) => [...text.matchAll(/disruption budget (\S+)/g)].map(([, name = '']) => name)));
-    // A 429 without a budget means that the API server is overloaded.
+    // HTTP 429 without a PodDisruptionBudget as its cause means that the API server is overloaded.
     return budgets.size === 0 ? { kind: 'failed', message: `${code}: ${message}` } : { kind: 'refused', budgets: [...budgets], message };
   }
   if (code === 500 && message.includes('more than one PodDisruptionBudget')) return { kind: 'several', message };

@@ -88,7 +88,7 @@ async function watchObjects<T>(
   });
   let latest = version;
   for await (const { type, object } of readEvents<Event<T>>(url, await ask(config, url, signal))) {
-    // The API server no longer has changes since this resource version.
+    // The watch cannot continue, usually because its resource version is too old for the API server.
     if (type === 'ERROR') return undefined;
     const { uid, resourceVersion } = object.metadata;
     latest = resourceVersion ?? latest;

@@ -17,8 +17,8 @@ const kubeconfigKey = 'kubeconfig.conf';
 const movedAnnotation = 'slipway.dev/api-server';
 
 /**
- * Updates what still contains the old address of the API server: kube-proxy's kubeconfig, and workloads that use the
- * address directly because they make Services work. kubeadm has already updated kubeadm-config and cluster-info.
+ * Replaces the API server's old address in kube-proxy's kubeconfig, and in workloads that reach the API server directly instead of through
+ * its Service. kubeadm has already updated kubeadm-config and cluster-info.
  */
 export async function moveEndpoint(clients: ApiClients, move: EndpointMove, signal: AbortSignal): Promise<void> {
   if (move.keys === 'own') await distrustOldKeys(clients, signal);

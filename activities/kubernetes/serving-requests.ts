@@ -9,7 +9,7 @@ import { listAll } from './list-all.ts';
 
 const fieldSelector = 'spec.signerName=kubernetes.io/kubelet-serving';
 
-/** Implements WorkloadCluster.approveServingRequests. */
+/** Approves the pending CertificateSigningRequests of these Machines' kubelets; see WorkloadCluster.approveServingRequests. */
 export async function approveServingRequests(
   api: Pick<CertificatesV1Api, 'listCertificateSigningRequest' | 'replaceCertificateSigningRequestApproval'>,
   machines: readonly ServingMachine[],
@@ -21,7 +21,7 @@ export async function approveServingRequests(
     if (action === 'leave') continue;
     const conditions = [{ type: 'Approved', status: 'True', reason: 'SlipwayApproved', message: reasons.join('; ') }];
     const approval = { name: pending.metadata?.name ?? '', body: Object.assign(pending, { status: { conditions } }) };
-    // Another worker may have approved, or Kubernetes deleted, the request since the list.
+    // Since the CertificateSigningRequest was listed, another worker may have approved it or Kubernetes may have deleted it.
     await ifThere(api.replaceCertificateSigningRequestApproval(approval), goneOrChanged);
   }
   const newest = new Map(oldestFirst.map(({ spec, status }) => [spec.username, status]));

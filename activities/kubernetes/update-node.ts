@@ -14,7 +14,7 @@ export async function updateNode(core: CoreV1Api, name: string, wanted: WantedNo
   try {
     const merge = setHeaderOptions('Content-Type', PatchStrategy.MergePatch);
     const found = await core.readNode({ name });
-    // The capacity comes first, because a retry needs the Node's old annotation to know which resources to remove.
+    // Patches the Node's capacity before its annotations, because a retry needs the old annotation to know which resources to remove.
     const capacity = decideCapacity({ ...stateOf(found), capacity: extendedResourcesOf(found) }, wanted);
     const status = { capacity, allocatable: capacity };
     const node = Object.keys(capacity).length === 0 ? found : await core.patchNodeStatus({ name, body: { status }, fieldManager }, merge);

@@ -39,9 +39,9 @@ type Joining = {
 };
 
 /**
- * Records this worker's provider host in a shared store. A name belongs to one Docker engine, because a worker with
- * another engine would find the Machines of that name's clusters gone, and replace them.
- * @throws ForeignHostError if name and engine do not belong together, or another host has other backups
+ * Records this worker's provider host in a shared store. Each provider host's name is bound to one Docker engine, because a worker with
+ * another engine would not find that host's Machines, and would replace them.
+ * @throws ForeignHostError if name and engine do not belong together, or another host uses another backup destination
  */
 export async function joinInstallation(joining: Joining): Promise<void> {
   const { store, host, engine, replacedEngine } = joining;
@@ -66,7 +66,8 @@ export async function joinInstallation(joining: Joining): Promise<void> {
   } catch (error) {
     if (error instanceof ForeignHostError) throw error;
     const [what, reason] = ['could not check that the provider hosts share their backups', String(error)];
-    // A failed check of the backup destination only stops a new provider host. A known one may have clusters that need its worker.
+    // If the backup destination cannot be checked, only a new provider host's worker refuses to start. A known host may have clusters that
+    // need its worker.
     if (!hosts.includes(host)) throw new ForeignHostError(`${what}: ${reason}. Nothing was started. Start this worker again.`);
     joining.warn(what, { reason });
   }
@@ -74,8 +75,8 @@ export async function joinInstallation(joining: Joining): Promise<void> {
 }
 
 /**
- * Writes an object to the backups' destination, and asks the other hosts for it. Comparing addresses is not enough,
- * because the same path may be a different disk on each host. Hosts that are away check this when they start.
+ * Checks that the provider hosts share one backup destination: writes a test object and asks the others for it. Comparing paths is not
+ * enough, because the same path may be a different disk on each host. A host that is down runs this check when it starts.
  */
 async function requireSharedBackups({ host, destination, runOn, isPolled }: Joining, others: readonly string[]): Promise<void> {
   const key = `probe-${randomUUID()}`;

@@ -39,8 +39,8 @@ type Deps = Pick<Services, 'host' | 'records' | 'clusters' | 'catalog' | 'keys'>
 };
 
 /**
- * Returns the activities so that each runs on the provider host of its cluster: in this worker if that is its host, else
- * in a worker of that host (ADR 29). Also chooses the host of a new cluster.
+ * Wraps the activities so that each runs on the provider host of its cluster: in this worker if it is on that host, else in a worker there
+ * (ADR 29). Also chooses the provider host of a new cluster.
  */
 export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivities {
   const { host: own, listHosts, records, catalog, keys } = deps;
@@ -99,7 +99,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       if (wanted !== undefined && !hosts.includes(wanted)) throw refused(`there is no provider host ${wanted}, only ${hosts.join(', ')}`);
       if (isOverSsh(desired)) {
         if (wanted !== undefined) throw refused(`the workers of all provider hosts serve cluster ${desired.name}; leave out --host`);
-        // Checks that the other hosts have the software for a cluster over SSH, because any of them may install it.
+        // Checks that the other provider hosts have the Kubernetes software too, because any of them may install it on Machines over SSH.
         await Promise.all(hosts.filter((host) => host !== own).map((host) => on(host, 'previewManifest', { desired }).catch(ignoreAway)));
         return local.admitCluster(request);
       }

@@ -11,12 +11,12 @@ import { parsePinnedHostKey } from '../ssh/host-key.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 
-/** Result of one attempt. `notYet`: the machine may still be booting. `unfit`: waiting does not help. */
+/** Result of one attempt to add a new machine to the inventory. `notYet`: it may still be booting. `unfit`: waiting does not help. */
 export type Admission = { readonly outcome: 'added' } | { readonly outcome: 'notYet' | 'unfit'; readonly reason: string };
 
 /**
- * Tries once to make a new machine a host: replaces the host key of its user data, then adds it to the inventory with the second key.
- * Both keys are stored before, so an interrupted attempt continues with whichever the machine shows.
+ * Tries once to add a provisioner's new machine to the inventory. First replaces the SSH host key from its user data with a second key.
+ * Both keys are already in the store, so a retry continues with whichever the machine presents.
  */
 export async function admitMachine(
   { inventory, now }: { readonly inventory: Inventory; readonly now: () => number },

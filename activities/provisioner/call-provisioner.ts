@@ -22,8 +22,8 @@ const answerBytes = 512 * 1024;
 const stderrLength = 16 * 1024;
 
 /**
- * Runs the program in its arguments, and kills its process group if descriptor 3 closes without a line. That also happens when the
- * worker is killed, whose program would otherwise still make a machine while the next worker sends the same request.
+ * Shell script that runs a provisioner, and kills its process group if descriptor 3 closes without a line, as when the worker is killed.
+ * Otherwise the provisioner could still create a machine while the next worker sends the same request.
  */
 const guardScript = '(read -r _ <&3 || kill -9 0) </dev/null >/dev/null 2>&1 & exec "$@" 3<&-';
 
@@ -63,7 +63,7 @@ type Ran = { readonly stdout: string; readonly stderr: string; /** Why the progr
 
 async function run({ command, args, env, timeoutMs }: Provisioner, input: string, signal: AbortSignal): Promise<Ran> {
   signal.throwIfAborted();
-  // These variables hold the store's key and password, and Temporal's tokens.
+  // Keeps these environment variables from the provisioner, because they hold the store's key and password, and Temporal's tokens.
   const inherited = Object.entries(process.env).filter(([name]) => !/^(?:SLIPWAY_|TEMPORAL_|PGPASSWORD$)/.test(name));
   const child = spawn('/bin/sh', ['-c', guardScript, 'sh', ...findProgram(command), ...args], {
     env: Object.fromEntries([...inherited, ...env.map(({ name, value }) => [name, value] as const)]),
@@ -96,7 +96,7 @@ async function run({ command, args, env, timeoutMs }: Provisioner, input: string
   child.stdin.end(`${input}\n`);
   child.once('error', (error) => stop(`cannot be run: ${error.message}`));
   child.once('exit', (status, killedBy) => {
-    // What a successful program has started may go on, such as a virtual machine.
+    // After a success the guard script kills nothing, so that processes which the provisioner started, such as a VM, keep running.
     if (status === 0) return void guard.end('\n');
     problem ??= killedBy === null ? explainStatus(status) : `was killed by ${killedBy}`;
     guard.destroy();
@@ -107,7 +107,7 @@ async function run({ command, args, env, timeoutMs }: Provisioner, input: string
   return { stdout: Buffer.concat(chunks).toString('utf8'), stderr, problem };
 }
 
-/** Returns the words that start a provisioner. Slipway's own runs from beside the worker, so it need not be on PATH. */
+/** Returns the command line of a provisioner. Slipway's OpenStack provisioner is run by its file path, so it need not be on PATH. */
 function findProgram(command: string): readonly string[] {
   if (command !== OPENSTACK_PROGRAM) return [command];
   return [process.execPath, fileURLToPath(new URL(`../../provisioners/openstack/main${extname(import.meta.url)}`, import.meta.url))];

@@ -15,7 +15,7 @@ import { admitMachine } from './admit-machine.ts';
 import { callProvisioner } from './call-provisioner.ts';
 import { ProvisionerError } from './errors.ts';
 
-/** Everything that a task of one pool needs. */
+/** Dependencies for creating and removing the machines of one provisioner's pool. */
 export type PoolContext = {
   readonly inventory: Inventory;
   readonly records: Pick<ClusterRecords, 'load' | 'isDeleted'>;
@@ -28,7 +28,7 @@ export type PoolContext = {
   readonly pauseMs: number;
 };
 
-/** Carries out one task. Records a failure of the provisioner as a setback, and throws it. */
+/** Runs one task of a pool, such as creating or deleting a machine. Stores a provisioner's failure as `setback`, and rethrows it. */
 export async function carryOut(task: PoolTask, context: PoolContext): Promise<void> {
   const { pools } = context.inventory;
   const { name } = context.pool;
@@ -54,13 +54,13 @@ export async function carryOut(task: PoolTask, context: PoolContext): Promise<vo
   return noteFailure(cleanUp(use, context), context, before, (setback) => pools.saveUse(name, { ...use, phase: 'leaving', setback }));
 }
 
-/** Asks the provisioner for its machines, and stores how they differ from the orders. */
+/** Lists the provisioner's machines, and stores how they differ from the machines that Slipway has ordered. */
 export async function compareWithCloud(context: PoolContext): Promise<void> {
   const { inventory, pool, state, signal, now } = context;
   const at = now();
   try {
     const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal);
-    // Takes the orders from before and after the call, because machines come and go during it.
+    // Counts machines as ordered if the store had their order before or after the list request, because orders change meanwhile.
     const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
     if (after === undefined) return;
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
@@ -153,7 +153,7 @@ async function admit(order: Order, context: PoolContext): Promise<void> {
 
 async function retire({ setback: _setback, ...order }: Order, { inventory, records }: PoolContext): Promise<void> {
   if (order.phase === 'ordered') return inventory.pools.removeOrder(order);
-  // Claims the host, because a Machine may be claiming it at this moment, and only one of the two claims can succeed.
+  // Claims the host before removing it, so that a Machine cannot claim it at the same time.
   const mayGo = (await records.isDeleted(order.cluster.uid)) || (await inventory.claim(order.id, removalOf(order.cluster)));
   if (mayGo) await inventory.pools.saveOrder({ ...order, phase: 'leaving' });
 }
@@ -165,7 +165,7 @@ async function remove(order: Order, context: PoolContext): Promise<void> {
   try {
     await callProvisioner(pool, { kind: 'DeleteRequest', ...about(context, { order }), order: order.id }, signal);
   } catch (error) {
-    // An order that cannot be undone is given up. Its cluster orders another machine, while Slipway retries the removal.
+    // If deleting the machine fails, its order becomes 'leaving': the cluster orders another machine while Slipway retries the deletion.
     const before = order.phase === 'leaving' ? order.setback : undefined;
     if (error instanceof ProvisionerError) {
       await inventory.pools.saveOrder({ ...order, phase: 'leaving', setback: nextSetback(before, error.message, since, now()) });
@@ -206,7 +206,7 @@ function refusedSetback({ reason, message }: ProvisionerRefusal, before: Setback
   return { ...nextSetback(before, `pool ${pool.name}: ${what}: ${message}`, now(), now()), isUndone: true };
 }
 
-/** Returns the parameters and tags of a request. */
+/** Returns the pool's parameters and Slipway's tags for a request to the provisioner. */
 function about({ installation, pool }: PoolContext, { cluster, order }: { readonly cluster?: ClusterIdentity; readonly order?: Order }) {
   const tags = { 'slipway-installation': installation, 'slipway-pool': pool.name };
   return {

@@ -7,9 +7,9 @@ const released = 'released';
 const beat = (): Uint8Array => Buffer.from(randomUUID());
 
 /**
- * Runs `work` in at most one worker of the installation at a time. Each term of the lease is a store key that only one worker can
- * create, and its holder keeps rewriting it. A waiting worker begins the next term when the value has not changed for `leaseMs` by its
- * own clock, so clocks need not agree. The signal of `work` aborts before that. Returns when `work` has ended.
+ * Runs `work` in at most one worker of the installation at a time, under a lease. Each term of the lease is a store key that only one
+ * worker can create and then keeps rewriting. A waiting worker begins the next term when the value has not changed for `leaseMs` by its own
+ * clock, so clocks need not agree. The signal of `work` aborts before the lease expires. Returns when `work` has ended.
  */
 export async function lead(
   { store, signal, leaseMs }: { readonly store: Store; readonly signal: AbortSignal; readonly leaseMs: number },
@@ -38,7 +38,7 @@ export async function lead(
       watchdog.refresh();
     }
   };
-  // A failed renewal ends the term. If the store stays away, the next attempt to lead reports that.
+  // A failed renewal of the lease aborts `work`. If the store stays unreachable, the next attempt to get the lease reports that.
   const renewing = renew()
     .catch(() => undefined)
     .finally(() => lost.abort());

@@ -14,7 +14,7 @@ import { HostsOrderedError, NotProvisionedError } from './errors.ts';
  * @throws HostsOrderedError, NotProvisionedError, NoHostError
  */
 export async function requireHosts(inventory: Inventory, cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> {
-  // Reads the orders before the hosts, so that a machine that becomes a host meanwhile is not missed in both.
+  // Reads the pools' orders before the inventory, so that an ordered machine that becomes a host meanwhile is in at least one list.
   const pools = await inventory.pools.list();
   const { action, order, discard, reasons } = decideSupply(cluster, requests, { pools, hosts: await inventory.list() });
   const why = reasons.join('; ');
@@ -28,7 +28,7 @@ export async function requireHosts(inventory: Inventory, cluster: ClusterIdentit
   await Promise.all(discard.map((name) => discardHost(inventory, name, 'it makes room for another machine')));
   for (const pool of new Set([...wanted.values()].map((found) => found.pool))) {
     const specs = order.filter((each) => each.pool === pool).map(({ spec }) => ({ spec }));
-    // Adds the use after the orders, because a use without orders would get spare machines for minMachines.
+    // Records that the cluster uses the pool only after its orders, because otherwise spare machines would be ordered for minMachines.
     await inventory.pools.addOrders(pool, cluster, specs);
     await inventory.pools.addUse(pool.name, cluster);
   }

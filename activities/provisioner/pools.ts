@@ -23,8 +23,8 @@ export type Pools = ReturnType<typeof createPools>;
 const envelope = z.object({ schemaVersion: z.literal(1), value: z.looseObject({}) });
 
 /**
- * The pools that have a provisioner, with their orders, kept in the store below `pools/NAME/`. Any worker may add an order or a use;
- * only the worker that leads the provisioning changes or removes them.
+ * Keeps the pools that have a provisioner in the store below `pools/NAME/`, with their ordered machines and the clusters that use them. Any
+ * worker may add an Order or a PoolUse; only the worker that holds the provisioning lease changes or removes them.
  */
 export function createPools({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
   const encode = (key: string, value: object): Uint8Array => {
@@ -83,7 +83,7 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
     saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),
 
-    /** Stores new orders in the lowest free slots. Stops if another worker has taken one of these; the caller then decides again. */
+    /** Stores orders for machines under the lowest free slot numbers. Returns false as soon as another worker has taken one of these. */
     async addOrders(
       { name: pool, orders }: PoolState,
       cluster: ClusterIdentity,
@@ -102,7 +102,7 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
     },
     saveOrder: (order: Order): Promise<void> => put(orderKey(order), order),
     removeOrder: (order: Order): Promise<void> => store.delete(orderKey(order)),
-    /** Returns the order's keys, and makes them at the first call. */
+    /** Returns the SSH keys of an ordered machine, and generates them at the first call. */
     async ensureKeys(order: Order): Promise<OrderKeys> {
       const known = await get<OrderKeys>(keysKey(order));
       if (known !== undefined) return known;

@@ -9,11 +9,11 @@ import { lead } from './lead.ts';
 type Deps = Pick<PoolContext, 'inventory' | 'records' | 'signal' | 'now'> & {
   readonly store: Store;
   readonly log: (level: 'info' | 'warn', message: string, facts: Readonly<Record<string, string>>) => void;
-  /** Milliseconds between two looks at the store's keys. Defaults to a second. */
+  /** Milliseconds between two polls of the store for changed pools and orders. Defaults to a second. */
   readonly everyMs?: number;
 };
 
-/** Milliseconds for which a cluster's request for machines counts. A cluster that waits asks every ten seconds or sooner. */
+/** Milliseconds after which a cluster's request for machines expires. A waiting cluster renews it at least every ten seconds. */
 const wantedMs = 60_000;
 const listEveryMs = 5 * 60_000;
 const leaseMs = 30_000;
@@ -39,7 +39,7 @@ export async function tendPools(deps: Deps): Promise<void> {
 
 async function keepPools(deps: Deps): Promise<void> {
   const { inventory, store, records, signal, now, log, everyMs = 1_000 } = deps;
-  /** Running tasks, by pool and subject. A subject stays here until a pass begins after its end, so no task starts from older facts. */
+  /** Running tasks, by pool and subject. An ended task stays until the next pass, so that outdated data cannot start it again. */
   const running = new Map<string, { readonly pool: string; readonly work: Promise<void> }>();
   const ended = new Set<string>();
   const start = (pool: string, subject: string, work: () => Promise<void>): void => {
@@ -81,7 +81,7 @@ async function keepPools(deps: Deps): Promise<void> {
     }
   };
 
-  // Reads all orders and hosts only after a change of the keys, after the end of a task, or every third time.
+  // Reads all orders and hosts only if the pools' store keys have changed, if a task has ended, or at every third poll.
   let [seen, skipped] = ['', 0];
   while (!signal.aborted) {
     try {
@@ -98,7 +98,10 @@ async function keepPools(deps: Deps): Promise<void> {
   await Promise.all([...running.values()].map(({ work }) => work));
 }
 
-/** Returns a function that collects the facts of a pool. Its timers begin now, because no cluster could ask while no worker ran. */
+/**
+ * Returns a function that collects the input of decidePool. Idle times and the expiry of clusters' requests for machines count from now at
+ * the earliest, because no cluster could renew its request while no worker ran.
+ */
 function createFactReader({ inventory, records, now }: Deps) {
   const began = now();
   const idle = new Map<string, ReadonlyMap<string, number>>();

@@ -29,7 +29,7 @@ export interface Bootstrapper {
     data: { readonly role: BootstrapRole; readonly files: readonly RemoteFile[] },
     signal: AbortSignal,
   ): Promise<void>;
-  /** Writes one more file without touching the other bootstrap data. */
+  /** Writes a single file to the Machine, and leaves its other bootstrap files unchanged. */
   writeFile(target: SshTarget, file: RemoteFile, signal: AbortSignal): Promise<void>;
   /** Returns the cores and the memory that the Machine's kernel reports; undefined if the Machine is simulated. */
   readSize(target: SshTarget, signal: AbortSignal): Promise<HostSize | undefined>;
@@ -43,7 +43,7 @@ export interface Bootstrapper {
   restartServices(target: SshTarget, generation: number, signal: AbortSignal): Promise<CommandResult>;
   /**
    * Runs node-problem-detector on the Machine with these monitors, or stops it if `detector` is undefined.
-   * @returns messages about the parts that do not run: all of them if the Machine's image lacks the program
+   * @returns messages about monitors that do not run, or about the detector itself if the Machine's image lacks it
    * @throws DetectorFailedError
    */
   configureDetector(target: SshTarget, detector: ProblemDetector | undefined, options: DetectorOptions): Promise<readonly string[]>;
@@ -61,8 +61,8 @@ export interface Bootstrapper {
   /** Returns the last warnings in the Machine's system journal, oldest first. */
   journal(target: SshTarget, signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * True if this command has started in this generation, so that `run` would only attach or return its result. Its
-   * input files must not be written again then, because the command may have changed them.
+   * True if this stage of kubeadm has started on the Machine, and `run` would only attach to it or return its result. Its input files must
+   * not be written again then, because the stage may have changed them.
    */
   hasBegun(
     target: SshTarget,

@@ -64,8 +64,8 @@ export interface Machines {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * `madeAgain`: the machine will be recreated under the same name, so its port and address stay reserved. `isDiscarded`: a user or a
-   * remediation chose this Machine, so a machine that a provisioner made must not serve another one.
+   * Deletes the machine. `madeAgain`: it will be recreated under the same name, so its port and address stay reserved. `isDiscarded`: a
+   * user or a remediation chose to remove this Machine, so a host that a provisioner made for it is not reused.
    */
   delete(
     request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true },

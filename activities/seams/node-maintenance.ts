@@ -19,7 +19,7 @@ export interface NodeMaintenance {
   evict(access: ApiAccess, pod: DrainPod, signal: AbortSignal, graceSeconds?: number): Promise<EvictionAnswer>;
   /** Deletes the Pod with this UID, with this termination grace period in seconds. */
   deletePod(access: ApiAccess, pod: DrainPod, graceSeconds: number, signal: AbortSignal): Promise<void>;
-  /** Adds a taint that marks the Node as in breakfix and keeps new Pods away. `uncordon` removes it. */
+  /** Adds the breakfix taint, which keeps new Pods off a Node that is being repaired. `uncordon` removes it. */
   taintBreakfix(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
   /**
    * Adds the taint node.kubernetes.io/out-of-service. Kubernetes then detaches volumes and deletes Pods without waiting

@@ -80,7 +80,7 @@ export interface WorkloadCluster {
    * hour, so a Machine with an older certificate is not listed.
    */
   approveServingRequests(access: ApiAccess, machines: readonly ServingMachine[], signal: AbortSignal): Promise<readonly string[]>;
-  /** Makes the API server store each Secret again with the key that it writes with now. */
+  /** Makes the API server encrypt and store each Secret again with its current encryption key. */
   rewriteSecrets(access: ApiAccess, signal: AbortSignal): Promise<void>;
   /** Applies the objects in this order with server-side apply, as field manager "slipway". */
   apply(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<void>;
@@ -94,7 +94,7 @@ export interface WorkloadCluster {
     delivery: { readonly objects: readonly DeliveredObject[]; readonly strategy: 'ApplyOnce' | 'Reconcile' },
     signal: AbortSignal,
   ): Promise<void>;
-  /** Returns those of these delivered objects that were deleted since, or in which somebody else has changed a delivered field. */
+  /** Returns those of these ClusterResourceSet objects that were deleted, or in which another writer changed a field that Slipway set. */
   findChanged(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<readonly ChangedObject[]>;
   /** True if an API server of exactly this cluster answers, even if it only refuses the request. */
   isServing(where: Whereabouts, signal: AbortSignal): Promise<boolean>;

@@ -51,7 +51,7 @@ export function createSimulatorClient(deps: { readonly accessFile: string }) {
   return {
     send,
 
-    /** Sends a request and parses its answer. The answers of control operations have no types in the protocol. */
+    /** Sends a request to the simulator and parses its answer. */
     async call<O extends Operation, T>(
       operation: O,
       request: RequestOf<O>,

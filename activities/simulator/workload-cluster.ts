@@ -36,7 +36,7 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     rewriteSecrets: async () => undefined,
     apply,
     deliver: (access, { objects }, signal) => apply(access, objects, signal),
-    // Only Slipway changes delivered objects in a simulated cluster.
+    // In a simulated cluster only Slipway changes the objects of ClusterResourceSets, so they never drift.
     findChanged: async () => [],
     async isServing({ uid }, signal) {
       try {

@@ -97,7 +97,7 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
 
 type Collected = Omit<ExecRequest, 'onStdout' | 'onStderr'> & Partial<Pick<ExecRequest, 'onStdout'>>;
 
-/** Runs a command and collects the end of its output, except what `onStdout` takes. */
+/** Runs a command and returns its exit code and the end of its output. If the caller passes `onStdout`, stdout goes there instead. */
 async function collect(connection: SshConnection, request: Collected): Promise<CommandResult> {
   const [stdout, stderr] = [createOutputTail(), createOutputTail()];
   const exitCode = await exec(connection, { onStdout: stdout.append, onStderr: stderr.append, ...request });

@@ -1,4 +1,4 @@
-/** Number of bytes kept of a command's output, as CommandResult promises. */
+/** Number of bytes kept of the end of a command's stdout or stderr. */
 export const OUTPUT_LIMIT = 64 * 1024;
 
 /** Keeps the last bytes of a stream. */

@@ -5,7 +5,7 @@ import type { ClusterSeed, ClusterSeeds } from './cluster-seeds.ts';
 
 export type SeedDeps = {
   readonly seeds: ClusterSeeds;
-  /** True while this workflow run goes on. */
+  /** True if the workflow run that creates a cluster from a backup is still running. */
   readonly isUnderWay: (attempt: ClusterSeed['attempt']) => Promise<boolean>;
   readonly clusters: ClusterLookup;
   readonly records: Pick<ClusterRecords, 'load' | 'isDeleted' | 'markDeleted' | 'takeName'>;

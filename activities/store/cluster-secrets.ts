@@ -39,11 +39,11 @@ export type ClusterSecrets = {
    */
   ensureHostKey(uid: string, machineUid: string): Promise<SshHostKey>;
   /**
-   * Returns all keys that the cluster ever had for its Secrets, and makes key number `number` if it is missing.
+   * Returns all encryption keys that the cluster ever had for Kubernetes Secrets. Generates key `number` if it is missing.
    * @throws ClusterDeletedError
    */
   ensureSecretsKeys(uid: string, number: number): Promise<SecretsKeys>;
-  /** Returns the keys for Secrets and their seed, for a backup. */
+  /** Returns the encryption keys for Kubernetes Secrets and the seed that they are derived from, for a backup. */
   listSecretsKeys(uid: string): Promise<NonNullable<BackupSecrets['secretsKeys']>>;
   /**
    * Stores a secret text of a manifest and returns a reference "UID/fingerprint", which workflows use instead. The same
@@ -65,7 +65,7 @@ export type ClusterSecrets = {
   ): Promise<{ readonly interned: Readonly<Record<string, string>>; readonly delivered: Readonly<Record<string, string>> }>;
   /**
    * Stores secrets of a backup, under the backed-up cluster's UID or that of a new cluster.
-   * @returns this store's references by those of the backup
+   * @returns a map from each secret's reference in the backup to its reference in this store
    * @throws RecordConflictError if the cluster has other certificates or keys
    */
   restore(uid: string, secrets: RestorableSecrets): Promise<ReadonlyMap<string, string>>;
@@ -76,7 +76,7 @@ export type ClusterSecrets = {
   deleteAll(uid: string): Promise<void>;
 };
 
-/** Secrets to restore. The cluster generates the keys that are left out. */
+/** Secrets to restore from a backup. Slipway generates the certificate authorities and keys that are left out. */
 export type RestorableSecrets = Pick<BackupSecrets, 'interned' | 'delivered'> &
   Partial<Pick<BackupSecrets, 'pki' | 'ssh' | 'hostKeys' | 'secretsKeys'>>;
 

@@ -8,7 +8,10 @@ export type ClusterSeeds = ReturnType<typeof createClusterSeeds>;
 
 const seedSchema = z.object({ uid: z.string(), name: z.string(), attempt: z.object({ workflowId: z.string(), runId: z.string() }) });
 
-/** Keeps the list of seeds. An entry is written before any secret of its UID, so that an interrupted attempt can be cleaned up. */
+/**
+ * Tracks clusters that are being created from a backup. An entry is written before the cluster's secrets, so that the secrets of an
+ * interrupted attempt can be deleted.
+ */
 export function createClusterSeeds(store: Store) {
   return {
     /** Records that secrets are being stored for a new cluster. Repeating this in the same workflow run changes nothing. */

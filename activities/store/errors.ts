@@ -46,7 +46,7 @@ export class ClusterNotDeletedError extends Error {
   override readonly name = 'ClusterNotDeletedError';
 }
 
-/** The same version exists with other content, or two live clusters have the same name. Nothing was overwritten. */
+/** The store has conflicting data, such as the same record version with other content, or two live clusters of one name. */
 export class RecordConflictError extends Error {
   override readonly name = 'RecordConflictError';
 }

@@ -9,9 +9,9 @@ const CONNECTIONS = 8;
 const TIMEOUT_MS = 25_000;
 
 /**
- * A value is its row in slipway_values followed by its rows in slipway_lines, so an append writes only its line. The
- * collation "C" sorts keys as the directory does, and lets a prefix use the index. The lock makes workers that start at
- * the same time wait for each other, because "if not exists" alone fails then.
+ * SQL that creates the store's tables. A value is its row in slipway_values followed by its rows in slipway_lines, so an append writes only
+ * its line. The collation "C" sorts keys as the file store does, and lets a prefix use the index. The lock makes workers that start at the
+ * same time wait for each other, because "if not exists" alone fails then.
  */
 const CREATE_TABLES = `
   select pg_advisory_xact_lock(hashtext('slipway_values'));
@@ -55,9 +55,9 @@ const LIST = `select key from slipway_values where key >= $1 and key < $1 || '~'
 type ValueRow = { readonly value: Buffer; readonly lines: Buffer | null };
 
 /**
- * Opens the values in a PostgreSQL database, which workers of several hosts can share. Each operation is one statement,
- * and so atomic. An operation fails while the server is away, and the next one connects again. With `create` it creates
- * missing tables; without, they are an error.
+ * Opens a PostgreSQL database as key-value storage, which workers of several hosts can share. Each operation is one statement, and so
+ * atomic. An operation fails while the server is down, and the next one reconnects. Missing tables are created if `create` is set, and are
+ * an error otherwise.
  * @throws StoreUnavailableError
  */
 export async function openPostgresValues(

@@ -6,7 +6,7 @@ import { assertNotDeleted } from './tombstones.ts';
 
 const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
 
-/** The forms in which the store and backups keep a cluster's certificate authorities and SSH keys. */
+/** Schemas of a cluster's certificate authorities and SSH keys in the store and in backups. */
 export const pkiSchema = z.object({
   ca: certificateSchema,
   frontProxyCa: certificateSchema,

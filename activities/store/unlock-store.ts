@@ -13,9 +13,8 @@ const MARK_KEY = 'key-id.json';
 const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
 
 /**
- * Returns the SecretBox for a store, and refuses every key but the store's own: other workers could not read what a
- * worker encrypts with another. The first worker records its key's ID in the store. It generates a key only if the
- * store has neither that record nor a secret.
+ * Returns the SecretBox for a store. Refuses any encryption key but the store's own, because other workers could not decrypt what this one
+ * writes. The first worker records its key's ID in the store. A key is generated only if the store has no key ID and no secret.
  * @throws StoreKeyFileError
  */
 export async function unlockStore(store: Store, source: KeySource): Promise<SecretBox> {

@@ -21,7 +21,7 @@ const lists: readonly (readonly [file: string, path: string])[] = [
   ['daemonsets.txt', '/apis/apps/v1/daemonsets'],
 ];
 
-/** Collects the state of the cluster's workflow, and live facts about the cluster. */
+/** Adds the state of the cluster's workflow and the cluster's observed status to a support bundle. */
 export async function collectState(
   record: ClusterRecord,
   deps: { readonly histories: WorkflowHistories; readonly observe: Observe },

@@ -85,7 +85,7 @@ export function createBackupSchedules({
           args: [input],
           typedSearchAttributes,
           staticSummary: `${cluster.name}: scheduled backup (${describeTime(schedule)})`,
-          // Ends a backup that no worker continues, because later ones would never start.
+          // Times out a stuck backup workflow, because Temporal skips scheduled backups while one is running.
           workflowExecutionTimeout: '24 hours',
         },
         // Skips a backup if the previous one still runs. Does not pause after a failure, because the next backup may

@@ -20,7 +20,9 @@ const etcdPatienceMs = 15_000;
 
 export type ControlPlaneLook = (request: LookRequest, signal: AbortSignal) => Promise<WatchedFacts>;
 
-/** Collects the facts that show whether an idle cluster is healthy. Only asks etcd if the API server does not answer. */
+/**
+ * Returns a function that observes an idle cluster's machines, Nodes and API server. It asks etcd only if the API server does not answer.
+ */
 export function createControlPlaneLook(deps: {
   readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
   readonly workload: Pick<
@@ -59,7 +61,7 @@ export function createControlPlaneLook(deps: {
       observe(async (limited) => (await provider.machines.list(cluster, limited)).map(({ machine, state }) => ({ name: machine, state }))),
       lookAtNodes(request, observe),
     ]);
-    // An answer with Nodes proves that API server and etcd work.
+    // If listing the Nodes succeeded, API server and etcd work, so no separate probe is needed.
     const apiServer =
       nodes?.known === true ? { ...nodes, value: true } : await observe((limited) => workload.isReady(apiAccess(request), limited));
     const serves = apiServer.known && apiServer.value;

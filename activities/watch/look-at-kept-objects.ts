@@ -7,18 +7,18 @@ import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import type { createObserver } from './observer.ts';
 
-/** Number of objects that one check compares. Each costs a request to the API server, and a line in its audit log. */
+/** Number of ClusterResourceSet objects that one drift check compares. Each costs an API request and a line in the audit log. */
 const batchSize = 30;
 
 /**
- * Returns a function that compares the next batch of a cluster's kept objects (see `isKept`) with their ClusterResourceSets.
- * It repeats a batch as long as that has drift, because the health watch reports only what two checks have found.
+ * Returns a function that checks the next batch of a cluster's ClusterResourceSet objects for drift, among those that `isKept` selects. It
+ * repeats a batch that has drift, because the health watch reports only what two checks have found.
  */
 export function createKeptObjectsLook(deps: {
   readonly workload: Pick<WorkloadCluster, 'findChanged'>;
   readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
 }) {
-  /** Each cluster's kept objects, the references of the texts that they were read from, and where the next batch begins. By cluster UID. */
+  /** By cluster UID: the objects to check for drift, the store references of their sources, and the index of the next batch. */
   const known = new Map<string, { readonly refs: string; readonly objects: readonly DeliveredObject[]; next: number }>();
 
   const load = async (uid: string, { resourceSets = [] }: DesiredCluster) => {

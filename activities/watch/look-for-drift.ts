@@ -67,9 +67,9 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 }
 
 /**
- * Returns a function that checks parts of a cluster besides its Machines: load balancer, kubeadm configuration, network add-on
- * and kept objects. It checks them every endpointEveryMs, or at every call while something is wrong. As often, it
- * approves the serving certificates that kubelets renew.
+ * Returns a function that checks a cluster's load balancer, kubeadm configuration, network add-on and ClusterResourceSet objects for drift:
+ * every endpointEveryMs, or at every call while something is wrong. With the safeguard kubeletServingCertificates, each check also approves
+ * the kubelets' certificate requests.
  */
 export function createDriftLook(deps: {
   readonly provider: Pick<Provider, 'endpoint'>;
@@ -79,7 +79,7 @@ export function createDriftLook(deps: {
 }) {
   const { provider, workload, now } = deps;
   const lookAtKeptObjects = createKeptObjectsLook(deps);
-  /** When all these parts were last found healthy, by cluster UID. */
+  /** When a check last found no drift in a cluster, by cluster UID. */
   const wellAt = new Map<string, number>();
   return async (
     request: LookRequest,

@@ -3,7 +3,10 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 import { cancellationSignal } from '../progress.ts';
 import { withinTime } from '../within-time.ts';
 
-/** Returns a function that reads one fact about a cluster with a timeout. If reading fails, the fact is unknown, with a reason. */
+/**
+ * Returns a function that runs one read of a cluster, such as listing its Nodes, with a timeout. A failed read does not throw, but is
+ * returned as unknown, with a reason.
+ */
 export function createObserver(deps: {
   readonly now: () => number;
   readonly patienceMs: number;

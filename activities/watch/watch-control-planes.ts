@@ -26,7 +26,7 @@ const sideBySide = 8;
 export type ListedCluster = { readonly name: string; /** True if the cluster's workflow reports no problem. */ readonly healthy: boolean };
 
 type Watched = {
-  /** The last report that the cluster's workflow received. */ readonly told: HealthReport;
+  /** The last health report that the cluster's workflow received. */ readonly told: HealthReport;
   /** Health of the cluster according to the previous check. */ readonly seen?: HealthReport;
 };
 
@@ -58,8 +58,8 @@ export function createControlPlaneWatch(deps: {
   const watched = new Map<string, Watched | undefined>();
 
   /**
-   * Returns what is known of a cluster, or undefined if this worker does not check it. Asks the cluster's workflow
-   * unless the cluster is healthy, because another worker may have sent the last report.
+   * Returns a cluster's latest health reports, or undefined if this worker does not check it. Queries the cluster's workflow unless the
+   * cluster is healthy, because another worker may have sent the last report.
    */
   const meet = async ({ name, healthy }: ListedCluster): Promise<Watched | undefined> => {
     const before = watched.get(name);
@@ -125,7 +125,7 @@ export function createControlPlaneWatch(deps: {
   };
 }
 
-/** Returns the last report that a cluster's workflow has received, from what its state keeps of it. */
+/** Rebuilds the last health report that a cluster's workflow received from that workflow's state. */
 function lastReport({ identity: { uid }, health }: ClusterState): HealthReport {
   const { lost = [], quorumLost, expiring, returning, drift, nodes, unseen, common } = health ?? {};
   const unwrapped = { quorumLost: quorumLost?.message, expiring: expiring?.certificates, returning: returning?.machines };
