@@ -3,7 +3,7 @@ import type { PlanFacts } from '../domain/plan/plan-facts.ts';
 import { componentConditions } from '../domain/quorum/control-plane-view.ts';
 import { etcdOf } from '../domain/version/etcd-upgrade.ts';
 
-/** Facts about a cluster in which all Machines are healthy. The oldest control plane leads etcd. */
+/** Returns the planner's observations of a cluster in which all Machines are healthy. The oldest control plane leads etcd. */
 export function healthyFacts(machines: readonly Machine[]): PlanFacts {
   const joined = machines.filter(({ phase }) => phase === 'Joined' || phase === 'Running' || phase === 'Deleting');
   const controlPlane = joined.filter(({ role }) => role === 'control-plane');

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** The machine counts as slow if the test hash takes more CPU milliseconds than this. An ordinary machine needs less than half. */
+/** The machine counts as slow if hashing 64 MiB takes more CPU milliseconds than this. An ordinary machine needs less than half. */
 const slowMs = 300;
 
 /**

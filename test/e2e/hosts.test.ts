@@ -17,8 +17,8 @@ afterAll(() => lent.remove());
 const hostList = z.object({ items: z.array(z.object({ name: z.string(), state: z.string(), machine: z.string().nullable() })) });
 
 /**
- * Deleting the cluster checks the hosts for remains. Only the full run also creates a second cluster there, because it
- * takes as long as the first.
+ * Clusters to create one after the other on the same hosts. Only `npm run test:full` creates the second, which doubles the test's time. The
+ * delete of the first already checks the hosts for leftovers.
  */
 const clusters = [['first', 1], ...(isFull ? [['next', 0] as const] : [])] as const;
 

@@ -28,7 +28,7 @@ async function machines(): Promise<readonly string[]> {
     .toSorted();
 }
 
-/** Writes the example with changed fields to a file, and returns its path. */
+/** Writes a copy of examples/in-memory.yaml with `from` replaced by `to`, and returns its path. */
 async function changed(name: string, from: string, to: string): Promise<string> {
   const text = await readFile(example, 'utf8');
   expect(text).toContain(from);

@@ -18,7 +18,7 @@ import { watchPending } from './harness/watch-pending.ts';
 
 const installed = useInstallation('secrets');
 
-/** Copies the discovery file before the join's last command removes it. */
+/** A command that keeps a copy of kubeadm's discovery file, which Slipway removes at the end of a join. */
 const keepDiscovery = 'install -m 0600 /var/lib/slipway/bootstrap/discovery.conf /root/kept-discovery.conf';
 
 function bootstrapSecrets(canaries: Canaries, who: string) {
@@ -52,7 +52,7 @@ const secret = (name: string, type: string, stringData: Readonly<Record<string, 
   stringData,
 });
 
-/** Secrets that the manifest refers to, that are applied to the cluster, and that become its certificates. */
+/** Returns YAML for three Secrets: file contents of Machines, a ClusterResourceSet's resource, and the service account key. */
 function secretDocuments(canaries: Canaries, cluster: string): string {
   const key = canaries.privateKey('provided key for service accounts');
   const publicKey = createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString();

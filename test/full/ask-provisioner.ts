@@ -40,7 +40,7 @@ export function askProvisioner(program: { readonly command: string; readonly env
     child.stdin.end(JSON.stringify(request));
     const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     return {
-      /** Kills the program and the client that it runs. */
+      /** Kills the provisioner together with its child processes, such as a cloud's CLI. */
       async kill(): Promise<void> {
         if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
         await ended;

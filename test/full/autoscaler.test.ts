@@ -14,7 +14,7 @@ import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 
 const installed = useInstallation('autoscaler');
-/** Polling interval; each command uses a second of CPU time. */
+/** A long polling interval, because each poll runs a command that uses a second of CPU time. */
 const seldom = { everyMs: 3_000 };
 const pool = 'node.cluster.x-k8s.io/pool';
 const sizes = (min: number, max: number) => ({
@@ -25,8 +25,8 @@ const sizes = (min: number, max: number) => ({
 const capacity = { 'capacity.cluster-autoscaler.kubernetes.io/cpu': '2', 'capacity.cluster-autoscaler.kubernetes.io/memory': '8Gi' };
 
 /**
- * Writes three groups: `usual` has a Machine, `rare` has none, and `broken` is preferred but its image is deleted
- * before it is used.
+ * Writes a manifest with three node groups: `usual` has a Machine, `rare` has none, and `broken` is preferred by the autoscaler, but its
+ * image is deleted before it is used.
  */
 async function writeGroups(installation: Installation, cluster: string, brokenImage: string): Promise<string> {
   const file = await writeManifest(installation, {

@@ -12,7 +12,7 @@ import { useInstallation } from '../e2e/harness/use-installation.ts';
 
 const installed = useInstallation('manifest-fields');
 
-/** Writes the example with certificates and an image of this test. */
+/** Writes a copy of examples/every-option.yaml with this test's own certificates and image. */
 async function writeExample(cluster: string, file: string): Promise<void> {
   const example = await readFile(new URL('../../examples/every-option.yaml', import.meta.url), 'utf8');
   const ca = await createCertificateAuthority({ commonName: 'mine', now: Date.now() });

@@ -16,7 +16,7 @@ const gpuMonitor = {
   conditions: [{ type: 'GpuLost', reason: 'GpuIsThere', message: 'the GPU is there' }],
   rules: [{ type: 'permanent', condition: 'GpuLost', reason: 'GpuIsGone', path: '/bin/sh', args: ['-c', '[ ! -e /run/gpu-is-gone ]'] }],
 };
-/** Polling interval; each command uses a second of CPU time. */
+/** A long polling interval, because each poll runs a command that uses a second of CPU time. */
 const seldom = { everyMs: 3_000 };
 const taint = { key: 'example.com/gpu-lost', effect: 'NoSchedule' };
 

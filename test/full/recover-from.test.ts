@@ -94,7 +94,7 @@ async function expectServing(cluster: string, of: Kubectl): Promise<void> {
   expect(failed).toEqual([]);
 }
 
-/** Checks a cluster that was made from the backup. @returns kubectl, and its certificate authority */
+/** Checks a cluster that was made from the backup. @returns a kubectl for that cluster, and the cluster's certificate authority */
 async function expectMade(cluster: string): Promise<{ readonly of: Kubectl; readonly ca: string }> {
   const { uid: own, machines, kubectl: of } = await expectSound(installed(), cluster);
   expect(own).not.toBe(uid);

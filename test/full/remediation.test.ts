@@ -48,7 +48,7 @@ test('each failed machine of a 3 + 2 cluster is repaired by the least expensive 
       async () => {
         const own = (await remediations()).filter(({ name }) => name === machine);
         return own.length === count && own.every(({ endedAt }) => endedAt !== null) ? own.at(-1) : undefined;
-        // Polling interval; each command uses a second of CPU time.
+        // A long polling interval, because each poll runs a command that uses a second of CPU time.
       },
       { everyMs: 3_000 },
     );

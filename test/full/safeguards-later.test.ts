@@ -10,7 +10,7 @@ import { writeManifest, type ManifestRequest } from '../e2e/harness/manifest.ts'
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 
-// The tests follow one cluster, in order. With all safeguards off it equals a cluster of a release that had none.
+// The tests follow one cluster, in order. With all safeguards off, the cluster is like one from a Slipway release without safeguards.
 const installed = useInstallation('safeguards-later');
 const cluster = 'later';
 const limited = { KubeadmConfigTemplate: { 'template.spec.kubeletConfiguration': { podPidsLimit: 1024 } } };

@@ -23,7 +23,10 @@ const [fpga, licence] = ['example.com/fpga', 'example.com/licence'];
 let [cluster, manifest, controlPlane, shared, pool] = ['', '', '', '', ''];
 let admin: Kubectl;
 
-/** Adds two copies of a manifest's MachineDeployment: the pool of tenant red, and one with licences that the autoscaler starts from nothing. */
+/**
+ * Adds two MachineDeployments to a manifest file: a tainted one for the tenant "red", and an empty autoscaled one whose Nodes offer
+ * licences as an extended resource.
+ */
 async function addPools(file: string): Promise<void> {
   const deployment = parseAllDocuments(await readFile(file, 'utf8')).find((document) => document.get('kind') === 'MachineDeployment');
   if (deployment === undefined) throw new Error(`${file} has no MachineDeployment`);
@@ -185,7 +188,7 @@ describe('Nodes', () => {
   test("limit a Pod's bandwidth", async () => {
     await create(admin, pod('default', 'slow', { annotations: { 'kubernetes.io/ingress-bandwidth': '1M' } }));
     const { node, url } = await running('default', 'slow');
-    // A megabyte takes eight seconds at this rate, less one for the burst. A busy machine can only make it longer.
+    // Sending 1 MB at 1 Mbit/s takes eight seconds, or seven with the allowed burst. A busy machine can only make it slower.
     const send = `for _ in $(seq 20); do curl -sf -o /dev/null -w '%{time_total}\\n' -H "Filler: $(printf %050000d 0)" ${url}; done`;
     const seconds = (await readInside(node, send)).split('\n').reduce((sum, line) => sum + Number(line), 0);
     note(`1 MB to a Pod with 1 Mbit/s: ${seconds.toFixed(1)} s`);

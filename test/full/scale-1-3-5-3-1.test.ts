@@ -78,7 +78,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write despit
   };
   const controlPlane = async (): Promise<readonly string[]> =>
     (await getMachines(installation, cluster)).filter(({ role }) => role === 'control-plane').map(({ name }) => name);
-  /** Runs a part of the test, prints its longest gap between writes, and checks the cluster after it. */
+  /** Runs one stage of the test, prints the longest gap between acknowledged API writes during it, and then checks the cluster. */
   const stretch = async (what: string, run: () => Promise<unknown>): Promise<void> => {
     const since = performance.now();
     await run();

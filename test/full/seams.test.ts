@@ -5,7 +5,7 @@ import { describeRunningCluster } from '../contract/seams/running-cluster.contra
 import { describeUpgrade } from '../contract/seams/upgrade.contract.ts';
 import { withSmallImage } from './small-image.ts';
 
-/** Runs the suites that test/integration/simulator/seams.test.ts runs for the simulator. */
+/** Runs contract tests against real Machines. test/integration/simulator/seams.test.ts runs the same ones against the simulator. */
 describe('real: Docker, SSH, kubeadm, etcdctl and Kubernetes', () => {
   describeImages(createDockerWorld, withSmallImage('docker'));
   describeRunningCluster(createDockerWorld);

@@ -20,7 +20,7 @@ export type SecondEngine = {
   readonly remove: () => Promise<void>;
 };
 
-/** Listens on ports of the namespace's loopback, and passes connections to the sockets of these names in a folder. */
+/** A script that listens on loopback ports in the second engine's network, and forwards each to the Unix socket FOLDER/PORT. */
 const relayScript = `const net = require('node:net');
 const [folder, ...ports] = process.argv.slice(1);
 for (const port of ports) {

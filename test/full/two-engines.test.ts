@@ -18,7 +18,7 @@ import { startSecondEngine, type SecondEngine } from './second-engine.ts';
 const cleanUp = new AsyncDisposableStack();
 let first: Installation;
 let engine: SecondEngine;
-/** The environment of the second host. */
+/** Environment variables for Slipway on the second host. */
 let settings: NodeJS.ProcessEnv;
 
 beforeAll(async () => {

@@ -47,8 +47,8 @@ export const anyMadeByHand = fc.constantFrom([], [on('n-0')], [on('n-1'), on('n-
 export type Mount = { readonly namespace: string; readonly pod: string; readonly kind: string };
 
 /**
- * Returns the name of a Pod's claim. Each Pod has its own, except that the first running Pod may use the single-Pod claim of the Pod being
- * scheduled.
+ * Returns the name of a Pod's PersistentVolumeClaim. Each Pod has its own claims, except that the first running Pod shares the
+ * ReadWriteOncePod claim of the Pod being scheduled.
  */
 const claimOf = ({ pod, kind }: Mount) => `${kind}-${kind === 'for-one-pod' && pod === 'p-0' ? 'asked' : pod}`;
 
@@ -58,7 +58,7 @@ export function volumesOf(mounts: readonly Mount[]): Pick<KubernetesPod['spec'],
     : { volumes: mounts.map((mount) => ({ name: mount.kind, persistentVolumeClaim: { claimName: claimOf(mount) } })) };
 }
 
-/** Returns the claims, volumes and classes that the API server has for these mounts. */
+/** Returns the PersistentVolumeClaims, PersistentVolumes and StorageClasses for the volumes that the generated Pods mount. */
 export function makeStorage(mounts: readonly Mount[], madeByHand: readonly KubernetesVolume['spec'][]) {
   const all = [...new Map(mounts.map((mount) => [`${mount.namespace}-${claimOf(mount)}`, mount])).entries()].filter(
     ([, { kind }]) => kind !== 'not-there',

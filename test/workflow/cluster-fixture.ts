@@ -67,7 +67,7 @@ export async function withWorkers<T>(env: TestWorkflowEnvironment, world: FakeWo
   return runWorkers(common, world, work);
 }
 
-/** Runs `work` with the workers of one process: one for clusters and those of its host. */
+/** Runs `work` with the Temporal workers of one Slipway process: the control queue's worker, and those of the host "local". */
 export async function runWorkers<T>(
   common: Omit<WorkerOptions, 'taskQueue'>,
   activities: { readonly control: object; readonly host: object },
@@ -124,7 +124,7 @@ export async function untilState(
   for (;;) {
     await first?.();
     const askedAt = Date.now();
-    // Only a query can end the wait, but it is not sent while the workflow's memory shows that it would not.
+    // Skips the costly query while the state in the workflow's memory is not `done`. Only a queried state ends the wait.
     const peeked = peekState(name);
     const state = peeked === undefined || done(peeked) ? await clusterHandle(env, name).query(clusterQuery).catch(ignoreLate) : peeked;
     if (state !== undefined && state !== peeked && done(state)) return state;
@@ -178,7 +178,7 @@ export function countCalls(world: FakeWorld, activity: string, machine?: string)
   return world.calls.filter((call) => call.activity === activity && (machine === undefined || call.machine === machine)).length;
 }
 
-/** Returns the positions of an activity in the list of all calls. */
+/** Returns the indexes of an activity's calls among all recorded activity calls, so that tests can check their order. */
 export function positions(world: FakeWorld, activity: string): readonly number[] {
   return world.calls.flatMap((call, index) => (call.activity === activity ? [index] : []));
 }

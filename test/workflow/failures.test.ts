@@ -36,7 +36,7 @@ test('a cluster that cannot be observed reports this, accepts commands, and cont
   expect((await until('blind', hasFailures)).failures?.[0]?.since).toBe(since);
 
   expect((await pause('blind', true)).result).toBe('started');
-  // A paused cluster is not observed, so its failure to observe is cleared.
+  // Slipway does not observe a paused cluster, so it clears the recorded observation failure.
   await until('blind', (state) => !hasFailures(state));
   world.failing.clear();
   await pause('blind', false);

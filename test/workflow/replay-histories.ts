@@ -21,8 +21,8 @@ export async function fetchHistories(
 const knownPaths = new Set<string>();
 
 /**
- * False for a step or request whose events and activities are those of an earlier one in this process, in the same order.
- * Most joins and removals are such copies. Always true for a cluster's workflow, which decides by its state.
+ * True if a history is worth replaying: this process has not yet seen the same sequence of events and activities. Most joins and removals
+ * repeat an earlier one. Always true for a cluster's workflow, whose decisions also depend on its state.
  */
 export function isNewPath({ history }: Recorded): boolean {
   const path = (history.events ?? []).map(

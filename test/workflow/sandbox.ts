@@ -45,7 +45,7 @@ export function economizeSandbox(): void {
  * which takes half a millisecond several times per task.
  */
 function runWithoutTimer(): void {
-  // Called below with the script that it belongs to.
+  // The unbound method is safe, because the wrapper below calls it with its vm.Script as `this`.
   // oxlint-disable-next-line typescript/unbound-method
   const { runInContext } = vm.Script.prototype;
   vm.Script.prototype.runInContext = function run(this: vm.Script, context, options) {

@@ -250,7 +250,7 @@ test('running drains can be skipped, all at once or a single one', async () => {
 test('a drain that does not end causes a notice, and ends by --skip or by a time limit that is applied meanwhile', async () => {
   const name = 'budget';
   const budget = 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now';
-  // The fake drain reaches its time limit at once, or hangs if it has none.
+  // The fake drain times out at once if a drain timeout is set, and otherwise hangs.
   const drainNode = async ({ drainTimeoutMs }: { readonly drainTimeoutMs: number }) => {
     if (drainTimeoutMs > 0) return { outcome: 'timeout', left: [budget] };
     for (;;) {

@@ -134,7 +134,7 @@ export async function createSimulatedWorld(
   };
 }
 
-/** The example's cluster with another name and size. */
+/** Returns the cluster of examples/in-memory.yaml with the given name and size. */
 export function simulatedDesired(name: string, controlPlanes = 3, workers = 3): DesiredCluster {
   const manifest = readFileSync(example, 'utf8')
     .replaceAll('in-memory', name)

@@ -70,8 +70,8 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
     /** Starts workers with fake activities, for `await using`. */
     startWorld,
     /**
-     * Like `startWorld`, with a cluster that exists already; `created` is its state. Its workflow starts as after a
-     * continue-as-new, so the world has seen no call of the create.
+     * Like `startWorld`, with a cluster that exists already; `created` is its state. Its workflow starts as after a continue-as-new, so the
+     * fake activities have recorded no calls from the create.
      */
     startWithCluster,
     /** Starts a simulator and workers with the product's own activities, for `await using`. */

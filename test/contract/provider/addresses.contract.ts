@@ -3,7 +3,7 @@ import { defined } from '../../../api/defined.ts';
 import { apiAddress, describeAddress, sshAddress } from '../../../domain/network/reach.ts';
 import type { ContractWorld } from '../seams/world.ts';
 
-/** Tests what the Addresses of every provider must do. */
+/** Contract tests for how every provider allocates addresses and ports to clusters and Machines. */
 export function describeAddresses(create: () => Promise<ContractWorld>): void {
   describe("a provider's allocation of addresses", () => {
     let world: ContractWorld;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ContractWorld } from '../seams/world.ts';
 
-/** Tests what the Endpoint of every provider must do. */
+/** Contract tests for the control-plane endpoint of every provider. */
 export function describeEndpoint(create: () => Promise<ContractWorld>): void {
   describe("a provider's control-plane endpoint", () => {
     let world: ContractWorld;

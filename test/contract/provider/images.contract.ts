@@ -5,8 +5,8 @@ import type { ContractWorld } from '../seams/world.ts';
 const reference = ({ name, uid }: Machine) => ({ machine: name, machineUid: uid });
 
 /**
- * Tests what the Images of every provider must do. `image` exists on the provider's host, and `carried` lists what is
- * copied to a Machine that lacks it; simulated Machines need nothing.
+ * Contract tests for how every provider copies container images to Machines. `image` exists on the provider's host. `carried` lists the
+ * images expected to be copied to a Machine that lacks it: none for simulated Machines.
  */
 export function describeImages(
   create: () => Promise<ContractWorld>,

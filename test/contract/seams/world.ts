@@ -118,7 +118,7 @@ export async function createContractWorld(backend: Backend) {
     target,
     /** Runs a stage of kubeadm. */
     run,
-    /** Writes the bootstrap data for that role as the worker's activity does. */
+    /** Writes a Machine's bootstrap data for the given role, as the worker's activity does. */
     writeBootstrapData: writeData,
     /** Returns a Machine with a name, an address and a port, which does not exist yet. */
     name: async (suffix: string, role: MachineRole): Promise<Machine> => {
@@ -152,7 +152,7 @@ export async function createContractWorld(backend: Backend) {
       await outside.machines.install?.({ ...scope, machine: name, machineUid, version: machine.version, onProgress: quiet }, signal);
       await outside.waitForSsh(target(machine), { signal, timeoutMs: 600_000, onProgress: quiet });
     },
-    /** Writes the bootstrap data, and expects these stages to succeed. */
+    /** Writes a Machine's bootstrap data, runs the given kubeadm stages on it, and expects each to succeed. */
     join: async (machine: Machine, role: BootstrapRole, stages: readonly KubeadmStage[], generation = 1001): Promise<void> => {
       await writeData(machine, role);
       for (const stage of stages) expect(await run(machine, stage, generation)).toMatchObject({ exitCode: 0 });
@@ -184,7 +184,7 @@ export async function createContractWorld(backend: Backend) {
     readNode: async (node: string): Promise<NodeState> => {
       return (await outside.workload.readNodes(access, signal)).find(({ name }) => name === node) ?? expect.unreachable(`no Node ${node}`);
     },
-    /** Returns the data from which an installation that has lost its store can find the cluster. */
+    /** Returns the cluster's UID, API addresses, CA and infrastructure, by which an installation without its store can find it. */
     whereabouts: async (): Promise<Whereabouts> => {
       const { infrastructure } = desired.controlPlane;
       const { ca } = await secrets.loadPki(cluster.uid);

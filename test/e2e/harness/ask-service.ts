@@ -84,7 +84,10 @@ async function repeat(signal: AbortSignal, everyMs: number, once: () => Promise<
   }
 }
 
-/** A worker Node behind the simulated load balancer. `doubts` counts consecutive health checks that contradict `serves`. */
+/**
+ * A worker Node behind the simulated load balancer. `serves` is true while it gets requests. `doubts` counts consecutive health checks
+ * whose result differs from `serves`.
+ */
 type Backend = { readonly name: string; readonly address: string; readonly serves: boolean; readonly doubts: number };
 
 const nodesSchema = z.object({

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { pemLines, needle, type Needle } from './secret-search.ts';
 
-/** Unique secrets for a manifest, and the list of them to search for. */
+/** Creates unique secrets for a test manifest, and lists them so that the test can search for leaks. */
 export type Canaries = {
   /** Creates a unique one-word secret for a test manifest. The search for leaks reports it under `name`. */
   readonly word: (name: string) => string;

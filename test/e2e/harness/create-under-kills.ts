@@ -13,8 +13,8 @@ import { walkKills } from './walk-kills.ts';
 export type Size = { readonly controlPlanes: number; readonly workers: number };
 
 /**
- * Creates a cluster while its worker is killed repeatedly. Checks that every kill happened, that Temporal reports
- * each, and that nothing was created twice. Then deletes the cluster.
+ * Creates a cluster while the worker process is killed repeatedly. Checks that every kill happened, that the workflow histories show each
+ * one, and that nothing was created twice. Then deletes the cluster.
  * @returns types of the activities in the create
  */
 export async function createUnderKills(installation: Installation, size: Size, kills: readonly Interruption[]): Promise<readonly string[]> {

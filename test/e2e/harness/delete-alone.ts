@@ -4,7 +4,7 @@ import { expectGone } from './expect-sound.ts';
 import type { Installation } from './installation.ts';
 import { countClaims } from './store.ts';
 
-/** Deletes the only cluster of its installation, and checks that no object and no claim is left. */
+/** Deletes the installation's only cluster, and checks that no Docker object and no reserved port or subnet is left. */
 export async function deleteAlone(installation: Installation, cluster: string): Promise<void> {
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   await expectGone(installation, cluster);

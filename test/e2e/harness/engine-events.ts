@@ -15,8 +15,8 @@ export async function engineTime(): Promise<number> {
 }
 
 /**
- * Returns the engine's events for a cluster in that period, such as "container create demo-cp-x2f9". They include
- * objects that existed only briefly. The engine stores only its last 256 events.
+ * Returns Docker's events for a cluster between `since` and `until`, such as "container create demo-cp-x2f9". They include objects that
+ * existed only briefly. Docker stores only its last 256 events.
  */
 export async function readEngineEvents(request: {
   readonly since: number;

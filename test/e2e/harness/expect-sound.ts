@@ -56,8 +56,8 @@ const firstRuns: readonly string[] = ['kubeadm-init', 'kubeadm-restore'];
 const forTheCluster = /^kubeadm-(upload-config|addons)-\d+$/;
 
 /**
- * Removes failed kubeadm runs from a Machine's list. kubeadm's timeouts for etcd and API servers may be too short on a busy machine, so a
- * failed command may run again, but not one that succeeded. The reset of a joining control plane also removes its failed run.
+ * Returns a Machine's kubeadm runs without failed ones that were retried, and without the resets of a joining control plane. Such retries
+ * are allowed, because kubeadm's timeouts for etcd and API servers may be too short on a busy machine.
  */
 function withoutFailed(machine: string, runs: readonly KubeadmRun[]): readonly KubeadmRun[] {
   const joined = runs.some(({ operation }) => operation === 'kubeadm-join-etcd');

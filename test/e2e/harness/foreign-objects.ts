@@ -37,7 +37,7 @@ export async function makeForeignObjects(storeId: string, cluster: string): Prom
   await run(`${cluster}-lb-of-hand`, owner);
 }
 
-/** Describes each Docker object that Slipway must not touch by the data that would change if Slipway touched it. */
+/** Lists the Docker objects that Slipway must not touch, containers with ID, status and start time, so that tests can detect changes. */
 export async function describeForeignObjects(storeId: string): Promise<readonly string[]> {
   const { containers, networks, volumes } = await listObjects(`${ownerLabel}=${storeId}`);
   const started = await Promise.all(

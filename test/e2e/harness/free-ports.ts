@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 
 /**
- * Ports above those of clusters and below the ephemeral range, so that no outgoing connection can take one before its
- * server has started, or while it restarts.
+ * Ports for the tests' servers. They lie above the ports of clusters and below the ephemeral range, so that no outgoing connection can take
+ * one while its server is not listening.
  */
 const range = { first: 27_000, last: 31_999 } as const;
 

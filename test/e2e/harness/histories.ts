@@ -2,7 +2,7 @@ import type { Client } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import { z } from 'zod';
 
-/** Filter for all of Slipway's workflows, including the requests that Temporal lists only on demand. */
+/** Temporal list filter for all of Slipway's workflows, including the request workflows that Temporal's list hides by default. */
 export const withRequests = 'TemporalNamespaceDivision IS NULL OR TemporalNamespaceDivision = "requests"';
 
 export type WorkflowDump = {
@@ -81,7 +81,7 @@ function scheduledType(event: HistoryEventJson): readonly string[] {
   return [String(activityType.name)];
 }
 
-/** Returns the current details that the Web UI queries from each workflow, closed ones included. They are in no history. */
+/** Queries each workflow, closed ones included, for the "current details" that Temporal's Web UI shows. No history contains them. */
 export async function readCurrentDetails(client: Client): Promise<readonly unknown[]> {
   const details: unknown[] = [];
   for await (const { workflowId, runId } of client.workflow.list({ query: withRequests })) {

@@ -92,7 +92,7 @@ export async function createInstallation(name: string): Promise<Installation> {
   };
 }
 
-/** Removes everything of the installation with this home. Its processes end first, because they could create more. */
+/** Removes an installation's processes, Docker objects and home. The processes end first, because they could create more objects. */
 export async function removeHome(root: string): Promise<void> {
   await killRecorded(localHome({ SLIPWAY_HOME: root }));
   const storeId = await readStoreId(root).catch(() => undefined);

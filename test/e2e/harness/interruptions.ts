@@ -10,8 +10,8 @@ export type Interruption = {
   /** Text that the activity's arguments must contain as JSON, such as '"stage":"serve"'. */
   readonly withArguments?: string;
   /**
-   * Time of the interruption relative to the activity's effect. "during" is `afterMs` after its start, or at its end
-   * if that comes first.
+   * When the worker is interrupted, relative to the activity's work. "during" means `afterMs` after the work starts, or when the work ends
+   * if that is sooner.
    */
   readonly place: (typeof places)[number];
   /** Signal for the worker process. After SIGSTOP and SIGCONT it continues. */
@@ -43,8 +43,8 @@ export function parseInterruption(text: string): Interruption {
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**
- * Chooses for each type of activity whether its worker is killed before, during or after it, unless `always` decides. The
- * moments rotate, beginning with one that the seed chooses.
+ * Chooses for each activity type whether the worker is killed before, during or after the activity. Types in `always` keep the moment given
+ * there. The others get the three moments in rotation, beginning with one that the seed chooses.
  */
 export function chooseKills(request: {
   readonly types: readonly string[];

@@ -42,7 +42,7 @@ export function kubeconfigNeedles(name: string, kubeconfig: string): readonly Ne
   return users.flatMap(({ user }) => privateKeyNeedles(`client key of ${name}`, Buffer.from(user['client-key-data'], 'base64').toString()));
 }
 
-/** Returns the lines of a private key in PEM format, and its secret number, which is the same in every format. */
+/** Returns what to search for to find a leaked private key: its PEM lines, and its secret number, which every key format contains. */
 export function privateKeyNeedles(name: string, pem: string): readonly Needle[] {
   const { d = '' } = createPrivateKey(pem).export({ format: 'jwk' });
   return [...pemNeedles(name, pem), needle(`${name}: secret number`, Buffer.from(d, 'base64url'))];

@@ -7,8 +7,8 @@ const owner = z.object({ pid: z.int(), identity: z.string() });
 export const ownerLabel = 'slipway.test.owner';
 
 /**
- * Describes this process. Tests store the text beside what they create, so that the next run can clean up after a
- * process that is gone.
+ * Returns the PID and identity of this test process as JSON. Tests store it with the objects that they create, so that the next run can
+ * remove the objects of a process that is gone.
  */
 export function describeOwner(): string {
   return JSON.stringify({ pid: process.pid, identity: processIdentity(process.pid) });

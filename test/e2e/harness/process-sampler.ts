@@ -30,7 +30,7 @@ for (;;) {
   await delay(5);
 }
 
-/** Returns an empty text if the process has ended or may not be read. */
+/** Reads a process's file in /proc. Returns an empty text if the process has ended or the file may not be read. */
 function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');

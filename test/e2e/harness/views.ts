@@ -49,7 +49,7 @@ export async function getOperation(installation: Installation, operation: string
   return operationSchema.parse(JSON.parse(await installation.succeed(['get', 'operation', operation, '-o', 'json'])));
 }
 
-/** Returns the output of `describe` without the warning about missing backups. */
+/** Removes the warning about missing backups from the output of `slipway describe`. */
 export function withoutBackups(tree: string): string {
   return tree.replace(/^.*BackupsHealthy: False +NoBackup.*$/m, '');
 }

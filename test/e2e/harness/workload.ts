@@ -44,7 +44,7 @@ const podSchema = z.object({
   status: z.object({ phase: z.string() }),
 });
 
-/** Returns the name of the app's Pod on that Machine as soon as one runs. */
+/** Waits until a Pod of the app runs on the Machine, and returns the Pod's name. */
 export async function untilPodRuns(kubectl: Kubectl, app: string, machine: string): Promise<string> {
   return until(`a Pod of ${app} on ${machine}`, async () => {
     const list = z.object({ items: z.array(podSchema) }).parse(JSON.parse(await kubectl('get', 'pods', '-l', `app=${app}`, '-o', 'json')));

@@ -20,7 +20,7 @@ export type SequenceWriter = {
    * time or since the beginning.
    */
   readonly longestGapMs: (since?: number) => number;
-  /** Stops writing. @returns the number of acknowledged writes, and those that the API does not have */
+  /** Stops writing. @returns the count of acknowledged writes, and the acknowledged numbers that the cluster has lost */
   readonly stop: () => Promise<{ readonly acknowledged: number; readonly lost: readonly number[] }>;
   /** Stops writing, without checking that the acknowledged writes exist. */
   readonly abort: () => void;
@@ -85,7 +85,7 @@ const listSchema = z.object({
   items: z.array(z.object({ data: z.object({ number: z.string() }) })),
 });
 
-/** Reads the numbers from a majority of etcd's members, because a list without a resourceVersion is always current. */
+/** Lists the written numbers that the cluster has. The list sets no resourceVersion, so it is a quorum read and never stale. */
 async function readNumbers(connection: KeptConnection): Promise<ReadonlySet<number>> {
   const numbers = new Set<number>();
   let next = '';

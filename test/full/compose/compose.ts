@@ -61,7 +61,7 @@ export async function makeStandIns(): Promise<void> {
   note(`made stand-ins for ${missing.join(', ')}`);
 }
 
-/** Removes the stand-ins and the images that were built from them, because they would hide the real ones. */
+/** Removes the test's substitute Docker images and the images built from them, because they would hide the real images. */
 export async function removeStandIns(): Promise<void> {
   const images = await docker.listImages({ filters: { label: [standInLabel] } });
   for (const { Id } of images.toSorted((a, b) => b.Created - a.Created)) await docker.getImage(Id).remove({ force: true });

@@ -26,7 +26,7 @@ beforeAll(async () => {
   temporal = await startAuthorizingTemporal(installation.home.root);
   await temporal.createNamespace();
   Object.assign(installation.env, temporal.env);
-  // A writer may not register search attributes, and is told the commands that do.
+  // The Temporal role "write" may not register search attributes, so `slipway up` prints the commands for an administrator.
   const refused = await installation.run(['up'], as('write'));
   const commands = refused.stderr.match(/temporal operator search-attribute create .*/g) ?? [];
   if (commands.length === 0) throw new Error(`no command was suggested: ${refused.stderr}`);

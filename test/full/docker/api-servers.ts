@@ -5,7 +5,7 @@ import { createCertificateAuthority } from '../../../activities/pki/certificate-
 import { haproxyImage } from '../../../node-image/versions.mjs';
 import { apiServerPort, lookInside, type TestCluster } from './test-cluster.ts';
 
-/** Answers every HTTPS request with its name, and /readyz with 200 or 503 depending on `setReady`. */
+/** A fake API server. It answers /readyz with 200 or 503 depending on `setReady`, and other HTTPS requests with its name. */
 export type ApiServer = { readonly backend: Backend; readonly setReady: (ready: boolean) => Promise<void> };
 
 const config = `global

@@ -164,7 +164,7 @@ test("a Machine's container mounts the folders that the manifest lists, and the 
   );
 });
 
-/** A shell command that prints the CNI configuration once the systemd unit is active. */
+/** Returns a shell command that waits until the systemd unit is active, and then lists the CNI configuration files. */
 const podNetworkOnce = (unit: string): string =>
   `until systemctl is-active --quiet ${unit} 2>/dev/null; do sleep 0.1; done; ls /etc/cni/net.d`;
 const podNetworkSchema = z.object({

@@ -71,7 +71,8 @@ test.each([
 ])('a cluster without its $lost can be adopted after the suggested command', async ({ lost, command }) => {
   const [host = ''] = names;
   const inspect = () => installed().run(['adopt', 'kubeadm', '--host', host, '--name', cluster]);
-  // Before v1.29, kubeadm wrote an admin.conf that needs no binding. Only such a cluster can lack it and still be read.
+  // Imitates kubeadm before v1.29, whose admin.conf needs no ClusterRoleBinding. Otherwise Slipway could not read the cluster once
+  // kubeadm:cluster-admins is deleted.
   await plain.run(host, 'cd /etc/kubernetes; mv admin.conf kept; cp super-admin.conf admin.conf');
   await plain.kubectl(`--namespace kube-system delete ${lost}`);
   const { stdout } = await inspect();

@@ -9,7 +9,7 @@ import { withSmallImage } from '../small-image.ts';
 import { lendHosts } from './lend-hosts.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
-/** Runs the suites for all providers on hosts that only SSH reaches. */
+/** Runs the providers' shared contract tests against the provider for SSH hosts. */
 describe('the provider for SSH hosts', () => {
   let lent: TestHosts;
   beforeAll(async () => void (lent = await startTestHosts({ count: 4, label: 'provider' })));

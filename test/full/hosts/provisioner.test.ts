@@ -30,7 +30,7 @@ afterAll(async () => {
   await docker.getNetwork(network).remove();
 });
 
-/** Returns the manual's provisioner behind a cloud that has no quota for the flavor "scarce" and keeps every CreateRequest. */
+/** Wraps examples/provisioners/containers.sh so that it records every CreateRequest and has no quota for the flavor "scarce". */
 async function createProvisioner(folder: string) {
   const limits = await createEngineLimits(docker)({ image, labels: {}, signal: AbortSignal.timeout(60_000) });
   const boot = await readFile(new URL('host-entrypoint.sh', import.meta.url), 'utf8');
@@ -68,7 +68,7 @@ exec '${example}' "$@" <<<"$request"`;
   };
 }
 
-/** Adds a provisioner to a generated manifest, and makes two node groups that start from nothing. The scarce one is preferred. */
+/** Adds a provisioner and two empty node groups to a generated manifest. The autoscaler prefers the group with the flavor "scarce". */
 function withProvisioner(generated: string, cluster: string, provisioner: object): string {
   const documents = parseAllDocuments(generated).flatMap((document) => {
     const kind = document.get('kind');
@@ -122,7 +122,7 @@ test('a cluster makes its own machines from the first to the last, and nothing i
   const deployment = { replicas: 1, selector: { matchLabels: { app: 'web' } }, template };
   await writeFile(podsFile, stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: deployment }));
   await kubectl('apply', '-f', podsFile);
-  /** Waits until the Pod runs on a Node that it has not run on before, and returns that Node and its machine. */
+  /** Names of the Nodes on which the test's Pod has run, so that `untilMoved` can wait for it to run on a new one. */
   const seen = new Set(['']);
   const untilMoved = async () => {
     const running = ['get', 'pods', '--field-selector=status.phase=Running', '-o', 'jsonpath={.items[*].spec.nodeName}'];

@@ -35,8 +35,8 @@ export type VirtualHost = {
 };
 
 /**
- * Creates a host with its own kernel and disk in the network of `lent`, with the same user and key. QEMU emulates its
- * processor, so KVM is not needed. Its disk and the output of its console are in `folder`.
+ * Creates a virtual machine in the network of the test hosts `lent`, with their user and SSH key. QEMU emulates its processor, so KVM is
+ * not needed. Its disk and the output of its console are in `folder`.
  */
 export async function createVirtualHost(
   lent: TestHosts,

@@ -19,7 +19,10 @@ const userData = z.object({
   users: z.tuple([z.literal('default'), z.object({ ssh_authorized_keys: z.tuple([z.string()]) })]),
 });
 
-/** Does what cloud-init would. Refuses connections from the engine's host, which then reaches a guest only at its floating IP. */
+/**
+ * Boot script of a container that stands in for an OpenStack server. It installs SSH keys as cloud-init would, and refuses direct
+ * connections from the Docker host, so that Slipway must use the floating IP.
+ */
 const BOOT = `(umask 077; mkdir -p /root/.ssh; echo "$OWNER_KEY" >/root/.ssh/authorized_keys; echo "$HOST_KEY" >/etc/ssh/ssh_host_ed25519_key)
 rm -f /etc/ssh/ssh_host_ed25519_key.pub
 iptables -A INPUT -s ${GUEST_NETWORK.gateway} -p tcp --syn -j REJECT
@@ -27,8 +30,8 @@ if [[ -n $NEEDS_PACKAGES ]]; then echo nameserver 127.0.0.11 >/etc/resolv.conf; 
 exec /sbin/init`;
 
 /**
- * Gives life to the servers of Nova's fake driver. Each server becomes a container of its name, with its port's address and the keys
- * of its user data. Each floating IP becomes a container that forwards SSH and the API to its port's address.
+ * Runs a container for each server of Nova's fake driver, with the server's name, its port's address and the keys of its user data. Each
+ * floating IP becomes a container that forwards SSH and the Kubernetes API to its port's address.
  */
 export async function runGuests(cloud: Cloud): Promise<{ readonly stop: () => Promise<void> }> {
   const id = `openstack-${randomBytes(3).toString('hex')}`;

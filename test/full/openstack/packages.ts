@@ -6,7 +6,7 @@ import { partDir } from '../../../node-image/tool-paths.mjs';
 
 const PACKAGES = [
   ...['keystone', 'nova', 'neutron', 'glance', 'placement', 'cinder', 'openstackclient'].map((name) => `python3-${name}`),
-  // These have the services' api-paste.ini.
+  // The -common packages contain each OpenStack service's api-paste.ini.
   ...['nova', 'neutron', 'glance', 'cinder'].map((name) => `${name}-common`),
 ];
 

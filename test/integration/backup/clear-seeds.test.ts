@@ -30,7 +30,7 @@ describe('stored data of a terminated attempt to create a cluster from a backup'
     expect(await records.isDeleted('uid-1')).toBe(true);
     await expect(secrets.internSecret('uid-1', 'late')).rejects.toMatchObject({ name: 'ClusterDeletedError' });
     await clear(nobody);
-    // The cluster's name is no longer reserved, so it gets a new UID.
+    // The cluster's name is no longer reserved, so a new cluster of that name gets another UID.
     expect(await records.reserveUid('demo')).not.toBe('uid-1');
   });
 

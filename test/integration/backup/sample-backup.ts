@@ -35,7 +35,7 @@ export const sampleSecrets: BackupSecrets = {
 };
 /** A snapshot as etcd sends it: whole pages followed by their SHA-256. */
 export const etcdSnapshot = (pages: Buffer): Buffer => Buffer.concat([pages, createHash('sha256').update(pages).digest()]);
-/** The parts of a valid backup with this snapshot. */
+/** Returns the files inside a valid backup, by path, with the given etcd snapshot. */
 export const wholeParts = (snapshot: Buffer): SampleParts => ({
   ...sampleParts(0),
   'secrets.json': Buffer.from(JSON.stringify(sampleSecrets)),
@@ -107,7 +107,7 @@ export async function sampleObject(
   return object;
 }
 
-/** Returns the file as a stream, as a destination does. */
+/** Returns a backup file's bytes as a stream of chunks, as a backup destination delivers them. */
 export const streamOf = (object: Buffer, size = 10_000): Readable =>
   Readable.from(
     (function* () {

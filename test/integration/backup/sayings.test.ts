@@ -7,7 +7,7 @@ import { describeSample, sampleParts, sampleSecrets } from './sample-backup.ts';
 
 const { manifest } = describeSample(sampleParts(10));
 
-/** A cluster record for the manifest of a backup. */
+/** Returns the store's record of the cluster that the sample backup was taken from. */
 const recordWith = (standing: ClusterRecord['standing'], machines: ClusterRecord['machines'] = []): ClusterRecord => ({
   schemaVersion: 1,
   version: manifest.recordVersion,

@@ -1,6 +1,6 @@
 import type { MachineRequest } from '../../../activities/seams/machines.ts';
 
-/** A request as the workflow makes it, with `changes` to its fields. */
+/** Returns a request to create a Docker Machine as the workflow sends it, with `changes` to its fields. */
 export function machineRequest(changes: Partial<MachineRequest> = {}): MachineRequest {
   return {
     cluster: { installation: 'installation-1', name: 'demo', uid: 'cluster-1' },

@@ -24,7 +24,7 @@ const usual = {
 
 const alarmed = (endpoint = '') => ({ endpoint, health: false, took: '4ms', error: 'Active Alarm(s): NOSPACE ' });
 
-/** Answers each command of etcdctl as `answers` says, else as usual. */
+/** Creates a fake SSH runner that answers etcdctl commands from `answers`, else with this file's default output. */
 function runnerOf(answers: Readonly<Record<string, Partial<CommandResult> & { readonly stdout: string }>> = {}) {
   const scripts: string[] = [];
   const run: CommandRunner['run'] = async (_target, script) => {

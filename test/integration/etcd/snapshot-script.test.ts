@@ -13,7 +13,7 @@ beforeEach(() => {
   for (const name of ['programs', 'operations']) mkdirSync(join(folder, name));
 });
 
-/** Runs the script on a simulated Machine with a working etcd, on which the named command fails. */
+/** Runs the script that takes an etcd snapshot, with fake programs of which the command `failing` fails. */
 function take(failing = 'nothing') {
   const answer = (command: string, then: string): string =>
     `*"${command}"*) ${command === failing ? 'echo "it cannot be done" >&2; exit 1' : then} ;;`;

@@ -9,7 +9,7 @@ import { createKeyPair, startInProcessServer, type KeyPair } from '../ssh/in-pro
 
 type Fault = { readonly change?: Partial<Host>; readonly clientKey?: KeyPair; readonly signal?: AbortSignal };
 
-/** Inspects this machine through an SSH server, as the user admin. `programs` replace those of the same names. */
+/** Runs the host check on this machine through an SSH server, as the user admin. `programs` are scripts that replace real programs. */
 async function look(programs: Readonly<Record<string, string>>, { change, signal = AbortSignal.timeout(60_000), ...keys }: Fault = {}) {
   const server = await serverOfTest({ user: 'admin', env: fakePrograms(programs) });
   const host = { name: 'rack-1', address: '127.0.0.1', port: server.target.port, user: 'admin', hostKey: server.hostKey.publicKey };

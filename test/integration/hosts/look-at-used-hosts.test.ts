@@ -54,7 +54,7 @@ test("a Machine's host that does not answer is reported, and left to the remedia
     hosts.get(name).isOff = true;
   }
   await inventory.noteMade('a', { cluster, machine: 'demo-a' }, made);
-  // Only the silent host is reported, because the other one has no Machine yet.
+  // Both hosts are off, but only "a" is reported, because the Machine on "b" has not been created yet.
   expect(await look()).toEqual([{ state: 'in use', reason: 'it does not answer by SSH' }, { state: 'in use' }]);
   expect(await switched()).toBe('');
 });

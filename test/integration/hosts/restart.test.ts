@@ -55,7 +55,7 @@ test('restarting a host with power commands switches it off and on, and reports 
   expect(await read()).toBe('off\non\n');
 });
 
-/** A host that reports these uptimes one by one; undefined means that it does not answer. */
+/** A fake host that reports these uptimes in seconds, one per query. At an undefined entry it does not answer. */
 function hostThatIsUp(...seconds: readonly (number | undefined)[]) {
   const commands: string[] = [];
   const left = [...seconds];

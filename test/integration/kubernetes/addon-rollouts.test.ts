@@ -6,7 +6,7 @@ import { addonsToCome, type AddonRollout } from '../../../domain/kubeadm/addon-r
 
 const generation = 'deprecated.daemonset.template.generation';
 
-/** kube-proxy's DaemonSet with the third version of its template. Its controller has seen it unless `observed` differs. */
+/** kube-proxy's DaemonSet at generation 3, with `desired` Pods to schedule. `observed` is its status.observedGeneration. */
 function kubeProxy(desired: number, observed = 3): V1DaemonSet {
   return {
     metadata: { name: 'kube-proxy', generation: 3, annotations: { [generation]: '3' } },

@@ -5,7 +5,7 @@ import { createApiClients } from '../../../activities/kubernetes/api-client.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import { listen } from '../../listen.ts';
 
-// The server uses the authority's own certificate, whose name is "kubernetes".
+// The fake API server uses the CA certificate itself as its serving certificate, so the CA is named "kubernetes".
 const { certificatePem: cert, privateKeyPem: key } = await createCertificateAuthority({ commonName: 'kubernetes', now: Date.now() });
 
 /** Starts an HTTPS server that answers in place of an API server until the test ends, and returns the worker's clients for it. */

@@ -8,7 +8,7 @@ type Pod = { readonly metadata: { readonly uid: string } };
 /** A timeout that outlasts the watcher's delay before it lists the objects again. */
 const patient = { timeout: 60_000 };
 
-/** Objects of the API server. Events written to `watcher` reach the current watch. */
+/** The Pods that the fake API server lists. Events written to `watcher` reach the current watch. */
 let listed: readonly string[] = [];
 let watcher: ServerResponse | undefined;
 const asked: string[] = [];

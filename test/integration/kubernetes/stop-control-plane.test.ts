@@ -8,7 +8,7 @@ import { machine, allocation } from '../../unit/domain/support/clusters.ts';
 const notAsked = async (): Promise<never> => Promise.reject(new Error('nobody asks for this'));
 const cluster = { installation: 'i', name: 'demo', uid: 'u' };
 
-/** Runs one attempt of the activity. */
+/** Runs one attempt of the activity that stops an old control plane during a recovery. `answer` fakes the Machine's response. */
 function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandResult>): Promise<unknown> {
   const activities = createRecoveryActivities({
     catalog: { open: notAsked },

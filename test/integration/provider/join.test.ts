@@ -9,7 +9,7 @@ import { scratchOfTest } from '../../scratch.ts';
 
 type Joining = Parameters<typeof joinInstallation>[0];
 
-/** Returns an installation that provider host "a" has joined, with Docker engine "first" and backup directory "shared". */
+/** Returns an installation in which the worker of host "a" has registered, with Docker engine "first" and backup directory "shared". */
 async function installation() {
   const folder = scratchOfTest();
   const store = await openFileStore(join(folder, 'store'));

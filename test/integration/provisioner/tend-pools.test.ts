@@ -14,7 +14,10 @@ import { openInventory } from '../hosts/support/open-inventory.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { poolOf } from './pool-of.ts';
 
-/** A cloud whose machines are files. It runs the file named after a request's kind, if there is one, before it answers. */
+/**
+ * A provisioner script for a fake cloud whose machines are files. To inject a fault, a test writes a shell file named after a request's
+ * kind, which the script runs before it answers.
+ */
 const script = String.raw`cd "$CLOUD"; request=$(cat)
 get() { printf %s "$request" | sed -n "s/.*\"$1\":\"\([^\"]*\)\".*/\1/p"; }
 answer() { echo "{\"apiVersion\": \"provisioner.slipway.dev/v1alpha1\", \"kind\": $1}"; exit; }

@@ -21,5 +21,5 @@ export function runnerFor(
   return runner;
 }
 
-/** Options for tests of timeouts. Other tests must not use them, because a busy machine may be silent for longer. */
+/** SSH options with a short silence limit, only for tests of timeouts: a busy machine may exceed it in any other test. */
 export const impatient = { limits: { silenceMs: 1500 } };

@@ -43,7 +43,7 @@ type ServerOptions = {
   readonly user?: string;
   /** Accepted key as a line of authorized_keys; undefined: the server's own client key. */
   readonly authorizedKey?: string;
-  /** A server that is already listening. */
+  /** A listening TCP server on which to serve SSH; undefined: a new one is started. */
   readonly server?: Server;
 };
 

@@ -20,7 +20,7 @@ test('a cluster uses the certificates that its manifest provides, and gets new o
   await secrets.ensure(identity, provided);
   const pki = await secrets.loadPki('uid-1');
   expect(pki.ca).toEqual(ca);
-  // Keys are stored in kubeadm's format, whatever their original one.
+  // The store converts a provided private key to the PEM format that kubeadm writes.
   expect(pki.serviceAccount.privateKeyPem).toMatch(/^-----BEGIN RSA PRIVATE KEY-----/);
   expect(createPublicKey(pki.serviceAccount.publicKeyPem).equals(rsa.publicKey)).toBe(true);
   expect(pki.etcdCa.certificatePem).toContain('BEGIN CERTIFICATE');

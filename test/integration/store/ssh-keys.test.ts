@@ -34,7 +34,7 @@ test('a private key has the same format as from ssh-keygen', () => {
 });
 
 test("the fingerprint of a generated SSH key is the same as OpenSSH's", () => {
-  // Fingerprint that ssh-keygen -l has printed for this line.
+  // The expected fingerprint is what `ssh-keygen -l` prints for this public key.
   const line = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPJ/eAt7/klNPpPpgBNVsuHK6wyopD0lQ1xYbOb32j+Z m-1';
   expect(sshFingerprint(line)).toBe('SHA256:bkxZ0DXrlWJUAj8cI4rkV3GqJxRWYmlbIv5RhqkO95k');
 });

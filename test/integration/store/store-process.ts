@@ -7,7 +7,7 @@ import type { StoreJob } from './processes.ts';
 /** The certificate modules load slowly, so only the job that creates secrets imports them, before this process reports ready. */
 const clusterSecrets = process.argv[2] === 'ensureSecrets' ? await import('../../../activities/store/cluster-secrets.ts') : undefined;
 
-/** Runs one job in a separate process, which the store cannot distinguish from a worker. */
+/** Runs the store operation that the parent test sends, so that tests can use one store from several processes, as workers do. */
 process.once('message', (job: StoreJob) => {
   void work(job).then((answer) => process.send?.(answer));
 });

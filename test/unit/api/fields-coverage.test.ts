@@ -4,7 +4,10 @@ import { EXAMPLES, listFields } from './support/field-examples.ts';
 import { z } from 'zod';
 import { SCHEMAS } from '../../../api/schema/manifests.ts';
 
-/** Kinds whose v1beta1 is checked. fields-in-all-versions.test.ts checks v1beta2, and the Dev kinds have the fields of the Docker kinds. */
+/**
+ * Kinds whose v1beta1 fields must all have a test. fields-in-all-versions.test.ts covers v1beta2. The Dev kinds are left out, because they
+ * have the same fields as the Docker kinds.
+ */
 const KINDS = [
   'Cluster',
   'DockerCluster',

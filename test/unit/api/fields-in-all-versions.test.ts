@@ -9,7 +9,7 @@ import { bare, makeManifest, set, withSettings, type Fields, type Setting } from
 import { asDevKind, asV1Beta2, readValues } from './support/to-v1beta2.ts';
 import { howMany, isFull } from '../../how-many.ts';
 
-/** Functions that convert a v1beta1 document with Docker kinds into an equal one in another form. */
+/** Functions that convert a v1beta1 document with Docker kinds to v1beta2, to the Dev kinds (such as DevCluster), or to both. */
 const FORMS: Readonly<Record<string, (document: Fields) => Fields>> = {
   'v1beta2 with Docker kinds': asV1Beta2,
   'v1beta2 with Dev kinds': (document) => asDevKind(asV1Beta2(document)),

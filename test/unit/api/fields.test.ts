@@ -17,7 +17,7 @@ const problemsOf = (documents: readonly Fields[]) => problemsIn(parseFields(docu
 const titled = (fields: readonly FieldExample[]) =>
   fields.map((field) => [`${field.kind} ${formatPath(field.path)}: ${JSON.stringify(field.value)}`, field] as const);
 
-/** False for entries of lists and of argument maps, where null has another meaning. */
+/** False for an example whose path leads into a list or an extraArgs map, because null does not mean "unset" there. */
 const isField = ({ path }: FieldExample): boolean => !path.includes(0) && !path.some((part) => String(part).endsWith('Args'));
 const isForbidden = (field: FieldExample): boolean => problemsOf(makeManifest(field)).every(({ reason }) => reason === 'Forbidden');
 

@@ -36,7 +36,7 @@ test('the published JSON schema of manifests equals the generated one, and each 
   const printed: unknown = JSON.parse(printManifestSchema());
   expect(printed).toEqual(schema);
   expect(JSON.stringify(printed)).not.toContain('__schema');
-  // Leaves out the names of fields, because OpenStack's kinds have fields called "description".
+  // Drops property names before the check, because OpenStack's kinds have a field named like the schema keyword "description".
   const keywords = JSON.stringify(printed, (key, value: object) =>
     key === 'properties' || key === 'definitions' ? Object.values(value) : value,
   );

@@ -18,7 +18,7 @@ type Changes = {
   readonly pool?: object;
 };
 
-/** Returns the example with other specs of its OpenStack kinds. */
+/** Returns examples/openstack.yaml with the given changes. */
 function manifest({ version = 'v1beta2', cluster, machine, secret, kubelet, pool }: Changes): string {
   const documents = [...parseAllDocuments(example)].map((document) => {
     const kind = String(document.get('kind'));
@@ -40,7 +40,7 @@ function read(text: string) {
   if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));
   const [pool] = result.pools ?? [];
   const machine = result.cluster.controlPlane.infrastructure.ssh?.parameters;
-  // The program must accept whatever a manifest is converted to.
+  // The OpenStack provisioner must accept the parameters that Slipway derives from any valid manifest.
   openStackParametersSchema.parse({ ...pool?.provisioner.parameters, ...machine });
   return { ...result, pool, machine, warned: result.warnings.map(({ path }) => path) };
 }

@@ -122,7 +122,7 @@ describe("assembling a cluster's history from its journal", () => {
     expect(items.map(({ subject, action }) => `${subject} ${action}`)).toEqual(['cluster/demo delete', 'cluster/demo DeleteCluster']);
   });
 
-  /** Returns a later entry about the operation, by another user. */
+  /** Returns a journal entry that the user bob adds later to the sample create operation. */
   const byBob = (id: string, facts: Partial<JournalEntry>): JournalEntry => ({
     ...accepted,
     id: `demo-create-1/${id}`,

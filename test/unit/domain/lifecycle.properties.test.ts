@@ -9,7 +9,7 @@ import { finish, happen, running, settle, tell, type Happening, type Passed } fr
 import { howMany } from '../../how-many.ts';
 import { testRules } from './support/properties.ts';
 
-/** Properties that hold for any order of reports, failures and commands. */
+/** Property tests of a cluster's state, for any order of step reports, failures and user commands. */
 
 const onFailure = fc.constantFrom<OnFailure>('block', 'undo', 'retain');
 const report = (...kinds: readonly ('joined' | 'done' | 'blocked' | 'cancelled' | 'late')[]) =>

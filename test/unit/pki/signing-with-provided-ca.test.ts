@@ -1,4 +1,4 @@
-// @peculiar/x509 needs it loaded first, for its side effect.
+// reflect-metadata must be loaded before @peculiar/x509, which depends on its side effect.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
 import { webcrypto, X509Certificate } from 'node:crypto';

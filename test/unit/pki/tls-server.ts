@@ -13,8 +13,8 @@ const answerSchema = z.object({
 });
 
 /**
- * Starts a TLS server that trusts the clients of one certificate authority, as an API server does, and answers with
- * what it found about the caller. It serves with the authority's own certificate, which has the needed name.
+ * Starts a TLS server that trusts the clients of one CA, as an API server does, and answers with the result of checking the client's
+ * certificate. It uses the CA certificate itself as its serving certificate.
  */
 export async function startTlsServer(ca: { readonly certificatePem: string; readonly privateKeyPem: string }) {
   const listener = createServer(

@@ -10,7 +10,7 @@ let folder: string;
 const chosen = (more?: NodeJS.ProcessEnv): string => describeEndpoint(dockerEndpoint(env(more)));
 const env = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({ DOCKER_CONFIG: folder, ...more });
 
-/** Creates a context as `docker context create` does. */
+/** Writes the files of a Docker context, as `docker context create` does. */
 const createContext = (name: string, host: string): void => {
   const at = join(folder, 'contexts/meta', createHash('sha256').update(name).digest('hex'));
   mkdirSync(at, { recursive: true });

@@ -93,8 +93,8 @@ const whenBlocked: Readonly<Record<string, Invariant>> = {
 };
 
 /**
- * Returns a line for each invariant of a cluster that is broken. "Done" checks all of them with no operation running,
- * "Blocked" only those that no failure may break and that the failure is reported.
+ * Returns a line for each broken invariant of a cluster. Besides the invariants that always hold, it checks those for an ended operation
+ * ("Done") or for a Blocked one.
  */
 export function checkInvariants(seen: Snapshot, when: 'Done' | 'Blocked'): readonly string[] {
   const invariants = { ...always, ...(when === 'Done' ? whenDone : whenBlocked) };
@@ -105,7 +105,7 @@ function hasQuorum({ voters, connected }: Membership): boolean {
   return voters.length > 0 && connected > voters.length / 2;
 }
 
-/** True if the membership differs by one member, or if a learner became a voter. */
+/** True if etcd's membership is unchanged or made one allowed change: one member was added or removed, or a learner was promoted. */
 function isOneChange(before: Membership, after: Membership): boolean {
   const voters = changes(before.voters, after.voters);
   const learners = changes(before.learners, after.learners);

@@ -45,7 +45,7 @@ export function chooseKills(runs: OperationRuns, seed: string, life: number): re
   });
 }
 
-/** Returns a share of an activity's median duration, in milliseconds. */
+/** Returns how many milliseconds into an activity to kill the worker: the fraction `share` of the activity's median duration. */
 function momentIn(durations: readonly number[], share: number): number {
   return Math.round(share * (durations.toSorted((a, b) => a - b)[Math.floor(durations.length / 2)] ?? 0));
 }

@@ -180,7 +180,7 @@ function holdsNothing({ machines, phase }: ClusterState): boolean {
   return machines.length === 0 || phase === 'Deleting';
 }
 
-/** Sends an update again if the run ended before the workflow saw it, in which case Temporal drops it. */
+/** Retries a workflow update that Temporal dropped because the workflow's run ended before it received the update. */
 async function againWhereLost<T>(send: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {

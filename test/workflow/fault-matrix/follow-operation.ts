@@ -29,10 +29,9 @@ type Followed = {
 };
 
 /**
- * Waits until an operation has ended. If a fault or the scenario makes it Blocked, removes the cause and resumes it as
- * a person would.
- * @returns the last state, and whether the operation was aborted, in which case another operation has ended
- * @throws if it is Blocked for another reason, or nothing changes any more
+ * Waits until an operation has ended. If a fault or the scenario makes it Blocked, removes the cause and resumes it as a person would.
+ * @returns the last state, and whether the operation was aborted; then the wait was for the operation that the abort started
+ * @throws if the operation is Blocked for another reason, or the cluster's state stops changing
  */
 export async function followOperation(
   followed: Followed,
@@ -115,7 +114,7 @@ async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, s
   }
 }
 
-/** Returns the owners whose paused rollout would otherwise continue now. */
+/** Returns the control plane and MachineDeployments whose rollout is waiting because it is paused. */
 function heldOwners({ rollouts, holdUps = [] }: ClusterState): readonly Owner[] {
   const paused = (rollouts?.paused ?? []).map(({ role, owner: name }): Owner => ({ role, name }));
   return paused.filter((owner) => holdUps.some((holdUp) => concerns(holdUp, owner)));

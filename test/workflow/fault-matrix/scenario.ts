@@ -26,7 +26,7 @@ export type DrivenCluster = {
   readonly apply: (change: (manifest: DesiredCluster) => DesiredCluster) => Promise<void>;
   /** Pauses the rollout of the control plane or of the workers, which starts no operation. */
   readonly pauseRollout: (role: MachineRole) => Promise<void>;
-  /** Restores the templates of an earlier revision for these Machines. */
+  /** Rolls the control plane or the workers back to the templates of an earlier revision, like `slipway rollout undo`. */
   readonly undo: (role: MachineRole, to: Pick<ClusterState, 'revision' | 'desired'>) => Promise<void>;
   readonly delete: () => Promise<void>;
   /** Returns the state of the workflow and of the simulator between two operations. */
@@ -38,7 +38,7 @@ export type DrivenCluster = {
 /** A sequence of operations that ends with the cluster's deletion. It runs several times, so that each activity in it gets every kind of fault. */
 export type Scenario = {
   readonly name: ScenarioName;
-  /** Returns the specification of the cluster for this size. */
+  /** Returns the specification of the scenario's cluster with the given numbers of control planes and workers. */
   readonly manifest: (cluster: string, size: Size) => DesiredCluster;
   readonly drive: (cluster: DrivenCluster) => Promise<void>;
   /** If true, the cluster's workflow continues as new after each pass. */

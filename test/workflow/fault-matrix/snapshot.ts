@@ -50,7 +50,7 @@ export async function readHeld(client: SimulatorClient, uid: string): Promise<He
   return client.call('control/read', { cluster: uid }, { signal: unlessItHangs(), answer: heldCluster });
 }
 
-/** Reads the part of a cluster's state that comes from Temporal and the store. */
+/** Reads a cluster's journal from the store, and from Temporal its open workflows and how often each step ran. */
 export async function readRecords(
   request: { readonly env: TestWorkflowEnvironment; readonly records: ClusterRecords },
   cluster: { readonly name: string; readonly uid: string },

@@ -17,8 +17,8 @@ const clusters = Array.from({ length: 8 }, (_, index) => `asked-${index}`);
 const { env, apply, until, untilEnded, handleOf } = useClusters();
 
 /**
- * Queries a cluster while no worker runs and one of its steps ends. The next worker sees this end with the query,
- * before the workflow task that handles it. Then another step ends. A replay sees both ends at once.
+ * While no Temporal worker runs, one step of a cluster ends and the test queries the cluster. The next worker first sees that step's result
+ * while it answers the query. Then a second step ends. A replay sees both results at once, and must still decide the same.
  */
 test("the history of a cluster's workflow that was queried while no Temporal worker ran can be replayed", async () => {
   const world = createFakeWorld();
@@ -41,8 +41,8 @@ test("the history of a cluster's workflow that was queried while no Temporal wor
       phases: [],
     });
   };
-  // Starts a worker for the clusters' workflows only, so their steps make no progress. It is created before the query, which times
-  // out after ten seconds.
+  // This worker serves only the clusters' workflows, so their steps make no progress. It is created before the query is sent, because the
+  // query times out after ten seconds.
   const control = await Worker.create({
     ...workerOptions(env()),
     workflowBundle: workflowBundle(),

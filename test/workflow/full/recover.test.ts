@@ -242,7 +242,7 @@ test('a new cluster starts from the backup of a lost cluster, or beside a runnin
     }
     const { etcd } = await read(before, uid);
     expect(etcd.values).toMatchObject({ before: 'before', after: 'after' });
-    // Applying a manifest with this name now changes the new cluster.
+    // The name "sim-copy" now has the new cluster's UID, so applying a manifest of that name would change the new cluster.
     expect(await (await openRecords(before)).reserveUid('sim-copy')).toBe(copy.identity.uid);
     expect((await check({ name: 'sim-copy', from: 'sim-old' })).checked.taken).toContain('there is a cluster sim-copy already');
     await expect(recover('sim-copy', source, true)).rejects.toMatchObject({ cause: { cause: { type: 'RecordConflictError' } } });

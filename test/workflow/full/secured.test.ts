@@ -13,7 +13,7 @@ import { namespaceOf } from '../temporal.ts';
 import { issueCertificate, startGate } from './temporal-gate.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-// Not useTemporal, because its client cannot list or replay encrypted workflows.
+// This file does not use the useTemporal fixture, whose client cannot list or replay encrypted workflows.
 const [{ address }, namespace] = [inject('temporal'), namespaceOf(import.meta.filename)];
 
 test('a worker with mutual TLS, a token and encrypted payloads follows their renewal, and exits when it is refused', async () => {

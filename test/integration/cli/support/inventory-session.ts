@@ -12,8 +12,8 @@ export type InventorySession = TemporalSession & {
 };
 
 /**
- * Creates a session with a worker that has this inventory, and a cluster that accepts every update. `tell` is called
- * with each update.
+ * Creates a fake Temporal session for the CLI, with a worker that uses this host inventory and a cluster workflow that accepts every
+ * update. `tell` is called with each update.
  */
 export function inventorySession(
   { run, box }: OpenInventory,
@@ -72,7 +72,7 @@ export function inventorySession(
   return session as unknown as InventorySession;
 }
 
-/** Converts an error to the form in which a worker's error arrives, with the name of its class. */
+/** Rethrows an activity's error wrapped as Temporal delivers it to the CLI, keeping the error's name. */
 async function asWorkflowFailure(error: unknown): Promise<never> {
   const { name, message } = z.instanceof(Error).parse(error);
   const activity = new ActivityFailure(

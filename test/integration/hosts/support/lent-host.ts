@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../../store/temporary-directory.ts';
 
 export type LentHost = Pick<InProcessServer, 'hostKey' | 'clientKey'> & {
   readonly port: number;
-  /** Changes the facts that the host reports to later checks. */
+  /** Changes what the fake host reports about itself to later checks, such as its operating system or number of CPUs. */
   readonly become: (facts: Readonly<Record<string, string>>) => Promise<void>;
   /** Makes sudo ask for a password. */
   readonly lockSudo: () => Promise<void>;

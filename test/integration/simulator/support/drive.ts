@@ -11,7 +11,7 @@ import type { SimulatedCluster, SimulatedMachine } from '../../../../simulator/r
 const uid = 'uid-1';
 const start = 1_700_000_000_000;
 
-/** A request without the cluster's UID, which the drive adds. */
+/** A request to the simulator without the cluster's UID, which this test helper adds. */
 type Fields<O extends ClusterOperation> = Omit<RequestOf<O>, 'cluster'>;
 type Times = RequestOf<'ensureMachine'>['times'];
 

@@ -30,7 +30,7 @@ export type FieldExample = {
   readonly kind: string;
   readonly path: readonly (string | number)[];
   readonly value: unknown;
-  /** The last column of a row in manifest-fields.yaml, whose meaning depends on the section. */
+  /** Third column of the example's row in manifest-fields.yaml. Its meaning depends on the section; in `agrees` it is a refused value. */
   readonly outcome: unknown;
 };
 

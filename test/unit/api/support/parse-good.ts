@@ -44,13 +44,13 @@ export const bareCluster = (kind: string): DesiredCluster => {
   return cluster;
 };
 
-/** Returns the problems of a manifest, or of what was parsed already; none if it is valid. */
+/** Returns the validation problems of a manifest's text or of a parse result; an empty list if the manifest is valid. */
 export const problemsIn = (manifest: string | ManifestResult | HostPoolsResult): readonly ManifestProblem[] => {
   const result = typeof manifest === 'string' ? parseManifest(manifest) : manifest;
   return result.ok ? [] : result.problems;
 };
 
-/** Returns each problem without its place in the text. */
+/** Returns a manifest's validation problems as text, without their positions in the file. */
 export const adviceOf = (text: string): readonly string[] =>
   problemsIn(text).map(({ path, message, expected }) => `${path}: ${message}; ${expected}`);
 

@@ -4,7 +4,7 @@ import { isMap } from '../../../../api/read/manifest-document.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Name of the object of each kind. */
+/** metadata.name of each object in the test manifest, by kind. */
 const NAMES = {
   Cluster: 'demo',
   DockerCluster: 'demo-infra',
@@ -79,7 +79,7 @@ export const readPath = (text: string): Setting['path'] =>
 
 export const set = (kind: string, field: string, value: unknown): Setting => ({ kind, path: readPath(field), value });
 
-/** Sets the spec of one of Slipway's own kinds, which all name their Cluster. */
+/** Returns a setting for the whole spec of one of Slipway's own kinds, with the `clusterName` that all of them need. */
 export const setSpec = (kind: string, spec: object): Setting => set(kind, 'spec', { clusterName: NAMES.Cluster, ...spec });
 
 /**

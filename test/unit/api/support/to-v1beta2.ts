@@ -38,7 +38,7 @@ const convertSpec = (kind: string, spec: Fields): Fields => {
   return kind === 'DockerCluster' || kind === 'SSHCluster' ? convertDomains(spec) : spec;
 };
 
-/** Converts references and arguments at any depth. */
+/** Converts object references and extraArgs maps to their v1beta2 form, at any depth. */
 const convertValues = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(convertValues);
   if (!isMap(value)) return value;

@@ -129,7 +129,7 @@ export function creatingState(): ClusterState {
   });
 }
 
-/** An observation in which everything is healthy. */
+/** Returns an observation of the cluster in which all its Machines are healthy. */
 export function goodObservation(state: ClusterState): ClusterObservation {
   const names = state.machines.map(({ name }) => name);
   return {

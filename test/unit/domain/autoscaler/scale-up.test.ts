@@ -11,12 +11,12 @@ const zoneKey = 'topology.kubernetes.io/zone';
 
 type Facts = Parameters<typeof input>[0];
 
-/** Decides for Pods of the class "web" and the empty group "md", unless `facts` has others. */
+/** Runs the autoscaler's decision. By default all Pods belong to the app "web", and the only node group is the empty "md". */
 const decide = (facts: Facts) => decideAutoscaling(input({ classes: [app('web')], nodeGroups: [group('md')], ...facts }));
 const grown = (facts: Facts) =>
   Object.fromEntries((decide(facts).scaleUp?.groups ?? []).map(({ group: name, from, to }) => [name, to - from]));
 
-/** Facts for four waiting Pods and a group of this one Node. */
+/** Returns autoscaler input with four pending Pods and a node group that has only the given Node. */
 const beside = (only: NodeFacts): Facts => ({ pods: pods(0, -1, 4), nodes: [only], nodeGroups: [group('md', { target: 1 })] });
 const zoned = (zone: string, fields: Partial<NodeGroup> = {}) =>
   group(`md-${zone}`, { manifest: { labels: { [zoneKey]: zone }, taints: [] }, ...fields });

@@ -17,7 +17,7 @@ const asked = (state: ClusterState, ...changes: readonly GroupChange[]): Cluster
   autoscale(state, { uid: state.identity.uid, changes }, now);
 const replicasOf = ({ machineDeployments }: DesiredCluster): number | undefined => machineDeployments[0]?.replicas;
 
-/** A person has scaled the same MachineDeployment, and that operation is running. */
+/** The cluster while a user's scale of the autoscaled MachineDeployment is running. */
 const scaledByPerson = scaled(atRest, poolOwner, 3);
 
 /** The cluster while a person's operation with this scope runs. */

@@ -1,7 +1,7 @@
 import type { HostFacts } from '../../../../domain/hosts/host-facts.ts';
 import type { Host } from '../../../../domain/hosts/host.ts';
 
-/** Facts of a host that just meets the minimum requirements. */
+/** Returns what a host check reads from a host that just meets Slipway's minimum requirements. */
 export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
   return {
     system: { id: 'debian', version: '13', name: 'Debian GNU/Linux 13 (trixie)' },
@@ -32,7 +32,7 @@ export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
   };
 }
 
-/** The facts that the inventory keeps of a host. */
+/** Sample of what the inventory stores from a host's last check: address, operating system and hardware. */
 export const storedFacts = {
   at: 0,
   nodeAddress: '10.0.0.1',

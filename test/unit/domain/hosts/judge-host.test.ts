@@ -11,7 +11,7 @@ const host: Host = { name: 'a', pool: 'default', address: '10.0.0.1', port: 22, 
 const good = createFacts();
 const claim: HostClaim = { cluster: { installation: 'i', name: 'demo', uid: 'u' }, machine: 'demo-cp-1', at: 1 };
 
-/** Returns the findings as lines, for example "failure disk: …". */
+/** Checks a host against Slipway's requirements, and returns each finding as a line, such as "failure disk: …". */
 function judge(
   facts: Partial<HostFacts> = {},
   more: { readonly claim?: HostClaim; readonly others?: readonly SeenHost[] } = {},

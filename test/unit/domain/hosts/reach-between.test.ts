@@ -28,7 +28,7 @@ test('the connectivity check leaves out hosts that were not inspected and hosts 
   expect(planReach([see('a'), unseen, ...twins], clusterPorts).map(({ host }) => host.name)).toEqual(['a']);
 });
 
-/** Returns the findings if every host reaches every other one, except for the `closed` connections, such as "a b UDP 8472". */
+/** Returns the findings of the connectivity check between hosts if only the `closed` connections fail, such as "a b UDP 8472". */
 function judge(hosts: readonly SeenHost[], closed: readonly string[], change: Partial<ReachTrial> = {}): readonly string[] {
   const sites = planReach(hosts, clusterPorts);
   const open = sites

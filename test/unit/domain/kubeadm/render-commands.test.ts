@@ -8,7 +8,7 @@ import { scratchOfTest } from '../../../scratch.ts';
 let folder = '';
 beforeEach(() => void (folder = scratchOfTest()));
 
-/** Runs the commands with the script that a Machine runs; `shell` is the program that acts as sh. */
+/** Renders a manifest's commands into the script that a Machine would run, and runs it locally with `shell`. */
 function run(commands: readonly string[], { shell = 'sh', hash = 'a' } = {}) {
   const script = renderCommands(commands, { state: join(folder, 'state'), hash });
   const { status, stdout, stderr } = spawnSync(shell, ['-eu'], { input: script, encoding: 'utf8', cwd: folder });

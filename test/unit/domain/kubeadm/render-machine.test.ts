@@ -8,7 +8,7 @@ const mounts = [
   ['/dev/$(id)', "/it's", 'auto', 'defaults'],
 ];
 
-/** Runs the script with shell functions instead of the real commands, and returns each call with its arguments. */
+/** Runs a Machine's setup script with stubs for mount, systemctl and others, and returns each call with its arguments. */
 function play(script: string): string {
   const commands = ['mkdir', 'mount', 'systemctl', 'sed'].map((name) => `${name}() { printf '${name}'; printf ' [%s]' "$@"; echo; }`);
   const answers = ['mountpoint() { return 1; }', 'grep() { return 0; }'];

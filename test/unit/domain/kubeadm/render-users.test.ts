@@ -18,7 +18,7 @@ const everything: BootstrapUser = {
 };
 const hostile: BootstrapUser = { name: "o'brien", groups: '$(id)', sudo: '`id`', sshAuthorizedKeys: ["ssh-ed25519 AAAA it's; rm -rf /"] };
 
-/** Runs the script with shell functions instead of the real commands, and returns each call with its arguments. */
+/** Runs the script that creates a Machine's users with stubs for useradd and others, and returns each call with its arguments. */
 function play(users: readonly BootstrapUser[], hashes: readonly (string | undefined)[]): string {
   const commands = [
     'id() { return 1; }',

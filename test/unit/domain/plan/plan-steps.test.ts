@@ -14,11 +14,11 @@ import { replaced } from '../support/commands.ts';
 type Row = {
   readonly name: string;
   readonly state: ClusterState;
-  /** Expected action, if it is not 'start'. */
+  /** The action that the planner is expected to return; undefined means 'start'. */
   readonly action?: 'wait' | 'finished';
-  /** Expected steps, as "Kind machine: reason". */
+  /** The steps that the planner is expected to start, each as "Kind machine: reason". */
   readonly start?: readonly string[];
-  /** Expected waits, as "subject: reason". */
+  /** What the planner is expected to wait for, each as "subject: reason". */
   readonly waiting?: readonly string[];
 };
 

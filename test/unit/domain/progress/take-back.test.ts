@@ -58,7 +58,7 @@ describe('an abort that cancels the removal of a Machine', () => {
     expect(aborted.machines.find((each) => each.name === name)).toMatchObject({ phase: 'Running', phaseSince: now + 1, takenBack: true });
     expect(aborted.desired).toEqual(desired(3, 2));
     expect(planSteps(aborted, healthyFacts(aborted.machines)).start).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
-    // The CLI shows this plan before it sends the abort.
+    // The CLI shows these projected steps to the user before it sends the abort.
     const { steps } = projectSteps(aborted, newestOperation(aborted).id, healthyFacts(aborted.machines));
     expect(steps).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
   });

@@ -13,7 +13,7 @@ const up: PreflightRequest = { kind: 'scaleUp', machine: cp4 };
 const missed: PreflightRequest = { kind: 'scaleUp', machine: cp4, isMissed: true };
 const down: PreflightRequest = { kind: 'scaleDown', machine: cp1 };
 const remediate: PreflightRequest = { kind: 'remediate', machine: cp2 };
-/** Three control planes, of which these have an etcd member that does not answer. */
+/** Returns three control planes. The etcd members of the named Machines do not answer. */
 const withDead = (...names: readonly string[]) =>
   view(running(3), { members: running(3).map(({ name }) => (names.includes(name) ? dead(name) : member(name))) });
 /** One control plane with this etcd version, which a Machine of Kubernetes v1.34.4 is to join. */

@@ -34,7 +34,7 @@ function blockedAt(phase: string, state: ClusterState): ClusterState {
   return endSteps(startStep(state, 'RemoveMachine', 'w-1', decidedAt), outcome, [{ name: phase, startedAt: decidedAt }], decidedAt);
 }
 
-/** Returns the cluster's state after a health check that found everything healthy except for `facts`. */
+/** Returns the cluster's state after a health check. The check finds everything healthy, unless the second argument overrides it. */
 function afterLook(state: ClusterState, facts: Partial<WatchedFacts> = {}): ClusterState {
   const conditions = [{ type: 'Ready', status: 'True', reason: '', message: '' }] as const;
   const nodes = known(state.machines.map(({ name }) => ({ name, labels: {}, annotations: {}, taints: [], conditions })));

@@ -27,7 +27,7 @@ import { howMany, isFull } from '../../../how-many.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
-/** For each setting, the full run simulates 20 clusters with 200 failures each, the normal run 2 clusters with 30. */
+/** For each remediation limit, `npm run test:full` simulates 20 clusters with 200 failures each, and `npm test` 2 clusters with 30. */
 const clusters = howMany(2, 20);
 const failures = howMany(30, 200);
 /** Random seed: fixed in normal runs, new in full runs. SLIPWAY_TEST_SEED repeats a run. */
@@ -107,7 +107,7 @@ const whileAlone = (least: number): Check => ({
   },
 });
 
-/** Fails if Slipway removes a Machine that serves, or one that may recover while fewer than `least` of its pool are healthy. */
+/** Fails if Slipway removes a healthy worker, or a faulty one that may recover while fewer than `least` of its pool are healthy. */
 function keepServing({ state, faults }: FailingWorld, machine: Machine, least: number): void {
   const staying = state.machines.filter((each) => each.owner === machine.owner && isStaying(each));
   // Removing a surplus worker is allowed: it was made as a replacement for a Machine that has recovered since.

@@ -62,7 +62,7 @@ function settle(world: World): World {
   return after.state.version === world.state.version ? after : settle(next);
 }
 
-/** Returns `state` with the plan that the user approved for each operation copied from the second state. */
+/** Returns `state` with each operation's user-approved plan taken from the same operation in the second argument. */
 function keepAgreed(state: ClusterState, { operations }: ClusterState): ClusterState {
   return {
     ...state,

@@ -17,7 +17,10 @@ import { applying } from '../support/commands.ts';
 
 type Change = { readonly before: DesiredCluster; readonly after: DesiredCluster };
 
-/** Returns a cluster of three control planes and two pools of two, before and after the field is set to its example value. */
+/**
+ * Returns a cluster's specification before and after a manifest field is set to its example value. The cluster has three control planes and
+ * two pools of two workers.
+ */
 function changeOf(field: FieldExample): Change {
   const sizes = [
     { kind: 'KubeadmControlPlane', path: ['spec', 'replicas'], value: 3 },

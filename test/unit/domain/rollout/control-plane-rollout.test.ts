@@ -162,7 +162,7 @@ describe('scaling a control plane whose rollout is paused', () => {
   });
 });
 
-/** Returns the steps that the planner begins in a healthy cluster, and the owners that get a surge Machine. */
+/** Returns the steps that the planner begins in a healthy cluster, and "new OWNER" for each surge Machine that it adds. */
 const startedIn = (state: ClusterState): readonly string[] => {
   const { start, surge = [] } = planSteps(state, factsOf(worldAt(state)));
   return [...start.map(({ kind, machine = '' }) => `${kind} ${machine}`.trim()), ...surge.map(({ owner }) => `new ${owner}`)];

@@ -99,7 +99,7 @@ describe.each(Object.entries(tables))('the rollout of a MachineDeployment: %s', 
     const decision = decideWorkerRollout(pool(machines), wanted);
     expect({ create: decision.create, remove: decision.remove.map(({ machine }) => machine) }).toEqual({ create, remove });
     expect(decision.action).toBe(create > 0 || remove.length > 0 ? 'proceed' : 'wait');
-    // The decision has reasons if and only if its action is "wait".
+    // decideWorkerRollout gives reasons if and only if the rollout has to wait.
     expect(decision.reasons.length > 0).toBe(decision.action === 'wait');
   });
 });

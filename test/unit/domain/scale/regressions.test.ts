@@ -18,7 +18,7 @@ const leading = member('cp-1', { leader: true });
 const deletion = { actor: 'ada@laptop', at: now };
 const joining = (name: string) => [{ machine: name, change: 'add' }] as const;
 
-/** A control plane in which cp-1 leads etcd, and every other Machine that has joined has a healthy voter, except for these members. */
+/** Returns a control plane with a healthy etcd voter for each joined Machine, led by cp-1. `special` replaces or adds etcd members. */
 function led(machines: readonly ControlPlaneMachine[], ...special: readonly EtcdMember[]): ControlPlaneView {
   const usual = machines.filter(hasJoined).map(({ name }) => member(name, { leader: name === 'cp-1' }));
   return view(machines, { members: [...usual.filter(({ id }) => !special.some((other) => other.id === id)), ...special] });

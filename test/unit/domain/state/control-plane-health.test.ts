@@ -133,7 +133,7 @@ test('after an outage of the API server, each report names a silent Machine unti
     seen(
       machines.map(({ name }) => ({ name, labels: {}, annotations: {}, taints: [], conditions: name === a ? conditions : ready('True') })),
     );
-  // Two health checks see each of these, because a change counts only when it is confirmed.
+  // Each observation of the Nodes is repeated, because a change counts only after a second health check confirms it.
   const looks = [unknown, nodes([]), nodes(ready('Unknown')), nodes(ready('True'))].flatMap((look) => [look, look]);
   const named: string[] = [];
   let told: HealthReport = { uid: of, lost: [] };

@@ -23,7 +23,7 @@ export function applying(
 export const scaling = (state: ClusterState, owner: Owner, replicas: number, at = now) => scale(state, { owner, replicas, actor }, at);
 export const replacing = (state: ClusterState, machine: string, at = now) => replace(state, { machine, actor }, at);
 
-// These return the state after a command, and throw if it is refused.
+// The following helpers return the cluster's state after a command, and throw if the command is refused.
 export const scaled = (...request: Parameters<typeof scaling>) => accepted(scaling(...request));
 export const replaced = (...request: Parameters<typeof replacing>) => accepted(replacing(...request));
 export const restarted = (state: ClusterState, owner: Owner, at = now + 1) => accepted(restart(state, { owner, actor }, at));

@@ -24,7 +24,7 @@ export type Passed = { readonly state: ClusterState; readonly plan: StepPlan };
 
 const evidence: Evidence = { at: 'somewhere', error: 'KubeadmFailedError', message: 'kubeadm exited with 1', attempts: 3 };
 
-/** Runs one pass of the workflow's loop without its effects: plan, start, conclude. */
+/** Simulates one pass of the cluster workflow's loop: plans steps, records them as started, and ends finished operations. */
 export function pass(before: ClusterState, now: number, facts?: PlanFacts): Passed {
   const plan = planSteps(before, facts);
   const started = plan.start.reduce((state, planned) => recordStarted(state, planned, now), before);

@@ -7,9 +7,9 @@ export function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Par
 }
 
 /**
- * Defines one test for each rule. All rules are checked on the same random stories. If one is broken, fast-check searches again for a
- * short example.
- * @param findBroken returns the rules that a story breaks
+ * Defines one test for each rule. All rules are checked on the same random scenarios (`stories`). If a rule is broken, fast-check searches
+ * again for a short counterexample.
+ * @param findBroken returns the rules that a scenario breaks
  */
 export function testRules<Story>(
   rules: readonly string[],

@@ -19,7 +19,7 @@ export function startStep(state: ClusterState, kind: StepKind, machine: string, 
   return recordStarted(state, { kind, machine, reasons: [] }, at);
 }
 
-/** Lets all running steps report this outcome. A phase that is given by its name has ended without an error. */
+/** Lets all running steps report this outcome. `passed` lists their phases; a bare name stands for a phase that succeeded. */
 export function endSteps(
   state: ClusterState,
   outcome: StepOutcome,

@@ -85,7 +85,7 @@ test('the newest known Kubernetes patch release is chosen for a minor version', 
   expect(newestOf({ major: 1, minor: 32 }, REAL)).toBeUndefined();
 });
 
-/** Matches the reason given for a decision about a version change by a part of its text. */
+/** Matches the message that explains why a version change is allowed or refused. */
 const says = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 const cluster = (

@@ -11,7 +11,7 @@ import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts'
 import { withVersion } from '../rollout/support/rolling.ts';
 import { withControlPlane } from '../rollout/support/desired-changes.ts';
 
-/** A simulated cluster, which may have any version. */
+/** Returns a cluster's specification with these versions of control plane and pools. It is in-memory, so any version is allowed. */
 const cluster = (controlPlane: string, ...pools: readonly string[]): DesiredCluster => {
   const base = desired(3, 2);
   return {

@@ -47,7 +47,7 @@ export function unreadyNode(name: string, fields: Partial<NodeFacts> = {}): Node
   return without(node(name, fields), 'readySince');
 }
 
-/** A class of Pods without an owner, which no controller would create again. */
+/** Returns the PodClass (shared description of equal Pods) of Pods without an owner, which no controller would create again. */
 export function orphan(fields: Partial<PodClass> = {}): PodClass {
   return without(app('web', fields), 'owner');
 }
@@ -57,7 +57,7 @@ function without<Fields extends object, Key extends keyof Fields>(fields: Fields
   return others;
 }
 
-/** A class of Pods of the ReplicaSet `name`, each requesting 1 core and 1 GiB. */
+/** Returns the PodClass (shared description of equal Pods) of the ReplicaSet `name`, whose Pods request 1 core and 1 GiB. */
 export function app(name: string, fields: Partial<PodClass> = {}): PodClass {
   return {
     namespace: 'default',
@@ -68,7 +68,7 @@ export function app(name: string, fields: Partial<PodClass> = {}): PodClass {
   };
 }
 
-/** `count` Pods of a class, created an hour ago, on the Node with index `on`; -1 means that they wait for a Node. */
+/** Returns `count` equal Pods, created an hour ago, on the Node with index `on`. They are pending if `on` is -1. */
 export function pods(
   podClass: number,
   on: number,

@@ -9,7 +9,7 @@ import {
 import type { EtcdMember } from '../../../../../domain/quorum/etcd-member.ts';
 import { machine, now } from '../../support/clusters.ts';
 
-/** All conditions of a control plane's components, True unless `facts` says otherwise. */
+/** Returns the conditions of a control-plane Machine's components. Each is True unless the argument gives it another status. */
 export function components(facts: Partial<Record<ComponentCondition, Condition['status']>> = {}): readonly Condition[] {
   return componentConditions.map((type) => {
     const status = facts[type] ?? 'True';

@@ -192,7 +192,7 @@ function endFaults(world: FailingWorld): FailingWorld {
   return faults.size === world.faults.size ? world : { ...world, faults };
 }
 
-/** Decides on notices as the cluster's workflow does. */
+/** Records which notifications to a person the cluster's workflow would send now, and which earlier ones no longer apply. */
 function tell(world: FailingWorld): FailingWorld {
   const { state, now: at } = world;
   const { tell: news, notices } = decideNotices(state.notices ?? [], currentNotices(state, at));

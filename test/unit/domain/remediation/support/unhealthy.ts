@@ -17,7 +17,7 @@ export const absent = (...names: readonly string[]): ControlPlaneHealth => ({
   lost: names.map((name) => ({ name, state: 'absent', since: now })),
 });
 
-/** The health of a cluster in which the Nodes of these Machines have a signal. */
+/** Returns a health report in which the Nodes of these Machines show the fault `signal`, such as "Ready=Unknown". */
 export function tells(signal: string, ...names: readonly string[]): Required<Pick<ControlPlaneHealth, 'lost' | 'nodes'>> {
   return { lost: [], nodes: names.map((machine) => ({ machine, signal, message: `${machine}: ${signal}`, since: now })) };
 }
@@ -34,7 +34,7 @@ export function withCheck(state: ClusterState, check: Partial<MachineHealthCheck
   return { ...state, desired: { ...state.desired, remediation: { healthChecks } } };
 }
 
-/** A remediation of a worker that has tried these actions, and is under way unless `facts` ends it. */
+/** Returns the record of a worker's remediation that has tried these actions. It is still running unless the last argument ends it. */
 export function remediation(machine: string, tried: Remediation['tried'], facts: Partial<Remediation> = {}): Remediation {
   const phase = tried.at(-1)?.endedAt === undefined ? phaseDuring(lastAction({ tried })) : 'Waiting';
   return {
@@ -51,7 +51,7 @@ export function remediation(machine: string, tried: Remediation['tried'], facts:
   };
 }
 
-/** A remediation whose restart has helped. */
+/** Returns the record of a finished remediation in which the Machine recovered after a restart. */
 export function restarted(machine: string, at: number, endedAt: number): Remediation {
   return remediation(machine, [{ rung: 'restart', at, endedAt }], { endedAt, phase: 'Recovered' });
 }

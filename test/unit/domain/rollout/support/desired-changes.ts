@@ -33,7 +33,7 @@ export function withControlPlane(facts: Partial<DesiredControlPlane>): (before: 
 }
 
 /**
- * Returns a change of MachineDeployments.
+ * Returns a function that sets the given fields of MachineDeployments in a cluster's specification.
  * @param name of the MachineDeployment to change; undefined changes all
  */
 export function withPools(facts: Partial<DesiredMachineDeployment>, name?: string): (before: DesiredCluster) => DesiredCluster {

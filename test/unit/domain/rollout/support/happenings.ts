@@ -46,7 +46,7 @@ export type Look = { readonly before: World; readonly plan: StepPlan; readonly a
 const who = { actor, onFailure: 'block' as const, changes: [] };
 const notReady = { phase: 'Node ready', error: 'NodeNotReadyError', message: 'its Node did not become Ready', attempts: 1 };
 
-/** Runs one pass of the workflow's loop without its effects. */
+/** Simulates one pass of the cluster workflow's loop: plans steps and records them as started, without running them. */
 export function look(world: World): Look {
   const before = nameMachines(world);
   const blind = planSteps(before.state);

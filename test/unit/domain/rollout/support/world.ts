@@ -15,8 +15,8 @@ import type { ObservedNode } from '../../../../../domain/state/observation.ts';
 import { defined } from '../../../../../api/defined.ts';
 
 /**
- * The parts of a cluster that matter to a rollout: the workflow's state, running steps and which Nodes are Ready. Time
- * passes only by events.
+ * A simulated cluster for rollout tests: the workflow's state with its running steps, and which Nodes are Ready. Its clock advances only
+ * when the test applies an event.
  */
 export type World = {
   readonly state: ClusterState;
