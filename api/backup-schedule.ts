@@ -44,7 +44,7 @@ export const usualLimits = (cron: string): Pick<BackupSchedule, 'maxAgeMs' | 'ca
   };
 };
 
-/** Returns the canonical name of a time zone; an empty object for UTC, which is never stored. */
+/** Returns `{timeZone}` with the zone's canonical name. Returns `{}` for UTC, which is never stored, and for a missing or unknown zone. */
 export const inTimeZone = (name: string | undefined): Pick<BackupSchedule, 'timeZone'> => {
   const timeZone = name === undefined ? undefined : findTimeZone(name);
   return timeZone === undefined || timeZone === 'UTC' ? {} : { timeZone };

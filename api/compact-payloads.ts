@@ -6,7 +6,7 @@ export type Payload = { readonly metadata?: Readonly<Record<string, Uint8Array>>
 
 /** Bytes from which a payload is compressed. Temporal's limit is 2 MiB. Smaller payloads stay readable in Temporal's Web UI. */
 const large = 256 * 1024;
-/** Level of deflate. The state of a thousand Machines is so repetitive that level 1 shrinks it to a tenth. */
+/** Compression level of deflate. A payload that lists a thousand Machines is so repetitive that level 1 shrinks it to a tenth. */
 const level = 1;
 const compressed = 'binary/deflate';
 

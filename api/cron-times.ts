@@ -2,7 +2,10 @@ import { readCronFields } from './validation/cron.ts';
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
-/** Number of days to search for the longest pause. 29 February can be eight years apart, so nine years contain every pause. */
+/**
+ * Days to search for the longest gap between two runs of a cron expression. Nine years suffice, because leap days are at most eight years
+ * apart.
+ */
 const DAYS = 9 * 366;
 const FIRST_DAY = Date.UTC(2096, 0, 1);
 

@@ -33,5 +33,5 @@ export const AUTHORITY_DAYS = 3650;
 /** SSH user and port of hosts for which the SSHHostPool names none. */
 export const DEFAULT_HOST = { user: 'root', port: 22 } as const;
 
-/** Limits of a provisioner whose SSHHostPool names none. */
+/** Default machine counts and timeouts of an SSHHostPool's provisioner. */
 export const DEFAULT_PROVISIONER = { minMachines: 0, maxMachines: 100, idleTimeout: '10m', timeout: '10m' } as const;

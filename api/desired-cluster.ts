@@ -147,7 +147,7 @@ export type KubeadmCommand = {
 
 export type ExtraMount = { readonly hostPath: string; readonly containerPath: string; readonly readOnly: boolean };
 
-/** Time that a simulated component takes to start, and the largest random share that is added to it. */
+/** Startup time of a simulated component. `startupJitter` is the largest fraction of that time that is added at random. */
 export type Provisioning = { readonly startupMilliseconds: number; readonly startupJitter: number };
 
 /** DevMachineTemplate.spec.template.spec.backend.inMemory. A component that is left out starts at once. */
@@ -158,7 +158,10 @@ export type InMemoryMachineSpec = {
   readonly etcd?: Provisioning;
 };
 
-/** Parameters of a provisioner. Slipway reads the named ones too, for groups that have no Node yet. */
+/**
+ * Parameters for a provisioner. Slipway itself also reads cpu, memory, zone and labels, for example to autoscale a node group that has no
+ * Node yet.
+ */
 export type KnownParameters = Readonly<Record<string, unknown>> & {
   readonly cpu?: string | number | undefined;
   readonly memory?: string | number | undefined;
@@ -232,7 +235,7 @@ export type DesiredControlPlane = {
   readonly init?: KubeadmCommand;
   readonly join?: KubeadmCommand;
   readonly bootstrap: BootstrapSpec;
-  /** The safeguards of the whole cluster. */
+  /** The cluster's security settings, such as encryption of Secrets. They apply to the whole cluster, not only to the control plane. */
   readonly safeguards?: Safeguards;
   /** Number of the key that encrypts Secrets; 0: none does. In a stored cluster it is set exactly if secretsEncryption is on. */
   readonly secretsKey?: number;
@@ -314,7 +317,7 @@ export type FailureDomain = {
 
 /** SSHCluster.spec: address at which the API servers of a cluster of hosts are reached. */
 export type DesiredEndpoint = {
-  /** Host at which the API servers are reached: an IP address or DNS name. undefined: the provisioner of `ordered` chooses it. */
+  /** IP address or DNS name at which the API servers are reached. undefined: the provisioner of the pool in `ordered` chooses it. */
   readonly host?: string;
   readonly port: number;
   /** Load balancer that Slipway runs on machines which it orders from this pool. Never set together with `loadBalancer`. */

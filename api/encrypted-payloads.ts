@@ -10,7 +10,7 @@ export type PayloadKeys = {
   readonly all: ReadonlyMap<string, KeyObject>;
 };
 
-/** The file of keys is malformed, or a payload cannot be decrypted with them. The message contains no key. */
+/** Thrown if the payload key file is malformed, or if its keys cannot decrypt a Temporal payload. The message contains no key. */
 export class PayloadKeyError extends Error {
   override readonly name = 'PayloadKeyError';
 }

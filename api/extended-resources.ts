@@ -10,7 +10,7 @@ export type ExtendedResources = Readonly<Record<string, number>>;
 export const isExtendedResource = (name: string): boolean =>
   name.includes('/') && isQualifiedName(name) && !name.includes('kubernetes.io/') && !name.startsWith('requests.');
 
-/** Returns the extended resources in these annotations; undefined if their annotation cannot be read. */
+/** Parses a Machine template's annotation for extended resources. Returns undefined if its value is malformed. */
 export const readExtendedResources = (annotations: Readonly<Record<string, string>>): ExtendedResources | undefined => {
   const parts = (annotations[EXTENDED_RESOURCES_ANNOTATION] ?? '').split(',').filter((part) => part.trim() !== '');
   const pairs = parts.flatMap((part) => {

@@ -14,7 +14,7 @@ export type HostPower = {
 /** Package repository that apt uses instead of the host's own sources. */
 export type PackageRepository = {
   readonly uri: string;
-  /** undefined: the codename of the host's release. A suite that ends with "/" is a folder and has no components. */
+  /** Suites of the apt source; undefined: the codename of the host's release. A suite that ends with "/" is a folder without components. */
   readonly suites?: readonly string[];
   readonly components?: readonly string[];
   /** Armoured OpenPGP public keys; undefined: the keys that apt on the host trusts. */
@@ -40,7 +40,7 @@ export type WantedHost = {
   readonly hostKeyFingerprint?: string;
   readonly failureDomain?: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Commands for switching the host, with placeholders replaced by its name and address. */
+  /** Commands that power the host on and off. Their placeholders are already replaced by the host's name and address. */
   readonly power?: HostPower;
   /** Package repository of the host's SSHHostPool. */
   readonly packageRepository?: PackageRepository;
@@ -55,9 +55,9 @@ export type Provisioner = {
   /** Environment variables of the program. `isSecret`: the value comes from a Secret and is removed from messages. */
   readonly env: readonly { readonly name: string; readonly value: string; readonly isSecret?: true }[];
   readonly parameters: KnownParameters;
-  /** Number of machines that each cluster of the pool keeps, idle ones included. */
+  /** Smallest number of machines, idle ones included, that the pool keeps for each cluster that uses it. */
   readonly minMachines: number;
-  /** Largest number of machines of all clusters together. */
+  /** Largest number of machines in the pool, over all clusters. */
   readonly maxMachines: number;
   readonly idleTimeoutMs: number;
   /** Timeout for one call of the program, and for a new machine to answer SSH. */
@@ -67,7 +67,7 @@ export type Provisioner = {
 /** An SSHHostPool that has a provisioner. It holds secrets, so it leaves a process only encrypted. */
 export type ProvisionedPool = {
   readonly name: string;
-  /** Login that the user data creates on each machine. */
+  /** SSH user that cloud-init's user data creates on each machine of the pool. */
   readonly user: string;
   readonly port: number;
   readonly packageRepository?: PackageRepository;
@@ -77,6 +77,6 @@ export type ProvisionedPool = {
 /** Kubernetes' type of Secrets that hold an SSH private key, and the name of the key's entry in the Secret. */
 export const SSH_KEY_SECRET = { type: 'kubernetes.io/ssh-auth', key: 'ssh-privatekey' } as const;
 
-/** Returns a host's name from its pool, else its address. */
+/** Returns the name that a host has in its SSHHostPool, or its address if it has no name. */
 export const nameHost = ({ name, address }: { readonly name?: string | undefined; readonly address: string }): string =>
   name ?? address.toLowerCase();

@@ -1,6 +1,6 @@
 type Texts = Readonly<Record<string, string>>;
 
-/** The fields of Kubernetes' KubeletConfiguration that a manifest may set for the Machines of one owner. */
+/** The fields of Kubernetes' KubeletConfiguration that a manifest may set for a control plane or MachineDeployment. */
 export type KubeletSettings = {
   readonly kubeReserved?: Texts;
   readonly systemReserved?: Texts;

@@ -7,7 +7,7 @@
  */
 
 /**
- * Facts about a minor version of Kubernetes.
+ * Component versions, end of support and dropped features of one minor version of Kubernetes.
  * @typedef {object} KubernetesMinor
  * @property {string} release patch release that Slipway builds and tests; upgrades to later minor versions go through it
  * @property {string} endOfSupport last day on which Kubernetes publishes patch releases, such as "2027-10-28"

@@ -54,7 +54,7 @@ export const LIMITS = {
   /** Largest number of a provisioner's environment variables, and the longest value in characters. Linux allows 128 KiB for one. */
   variables: 100,
   variableLength: 100_000,
-  /** Largest size of a provisioner's parameters in characters of JSON. Each Machine and each order has a copy. */
+  /** Largest size of a provisioner's parameters in characters of JSON. Each Machine and each order for a machine stores a copy. */
   parametersLength: 8192,
   /** Largest number of hosts that run the load balancer of a cluster's endpoint. */
   loadBalancerHosts: 10,

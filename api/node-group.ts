@@ -35,7 +35,7 @@ export type GroupAnnotations = {
 };
 
 type ReadGroup = {
-  /** undefined if the MachineDeployment is not a node group. The autoscaler then ignores it. */
+  /** Autoscaler settings of the MachineDeployment; undefined if it is not a node group, so that the autoscaler ignores it. */
   readonly group?: GroupAnnotations;
   /** Annotations with invalid values. Manifests with them are refused, but clusters made by older releases may have them. */
   readonly problems: readonly { readonly annotation: string; readonly wrong: Wrong }[];

@@ -3,13 +3,13 @@ import { z } from 'zod';
 /** Name of the provisioner for OpenStack, which comes with Slipway. */
 export const OPENSTACK_PROGRAM = 'slipway-openstack';
 
-/** Environment variables that give the program the content of a clouds.yaml and of a CA certificate instead of their files. */
+/** Environment variables that pass the content of a clouds.yaml and of a CA certificate to slipway-openstack, in place of files. */
 export const OPENSTACK_VARIABLES = { clouds: 'OS_CLOUDS_YAML', authority: 'OS_CACERT_PEM' } as const;
 
 /** Keys of the Secret that an OpenStackCluster names. */
 export const CLOUDS_SECRET = { clouds: 'clouds.yaml', authority: 'cacert' } as const;
 
-/** Returns the name of the pool that an OpenStackCluster stands for. */
+/** Returns the name of the host pool that Slipway creates for a cluster on OpenStack. */
 export const nameOpenStackPool = (cluster: string): string => `${cluster}-openstack`;
 
 export const DEFAULT_OPENSTACK_CIDR = '10.6.0.0/24';
@@ -76,7 +76,7 @@ export const openStackParametersSchema = z
     schedulerHints: z.record(word, z.string()),
     port: z.strictObject({ network: selector, subnet: selector, vnicType: word, allowedAddresses: words }).partial(),
 
-    // Slipway itself reads these.
+    // Slipway itself reads cpu, memory, zone and labels from the parameters of every provisioner.
     cpu: z.unknown(),
     memory: z.unknown(),
     zone: z.unknown(),

@@ -11,7 +11,7 @@ export type ProviderAbilities = {
   readonly hasApi: boolean;
   /** True if Slipway must install Kubernetes' software on the Machines first. */
   readonly lacksSoftware?: true;
-  /** True if there may be no room for another Machine. Slipway then upgrades the existing Machines in place. */
+  /** True if the provider may have no spare machine for a replacement. Slipway then upgrades the existing Machines in place. */
   readonly upgradesInPlace?: true;
   /** True if Slipway can update the packages of the Machines' operating system. Undefined: the system comes from an image. */
   readonly takesPatches?: true;

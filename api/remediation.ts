@@ -24,8 +24,8 @@ export type RemediationRule = {
 };
 
 /**
- * An object whose Machines a MachineHealthCheck selects. It selects all of them, because a template gives them the same
- * labels.
+ * A KubeadmControlPlane or MachineDeployment whose Machines a MachineHealthCheck selects. The check selects all of these Machines, because
+ * they have the same labels.
  */
 export type HealthCheckedOwner = { readonly role: 'control-plane' | 'worker'; readonly name: string };
 

@@ -16,7 +16,7 @@ export type SafeguardName = keyof typeof SAFEGUARDS;
 export const SAFEGUARD_NAMES = Object.keys(SAFEGUARDS).filter((name): name is SafeguardName => name in SAFEGUARDS);
 
 /**
- * Safeguards by name. In a manifest, a missing name means "no choice". In a stored cluster it means "off", and no value is false, so
- * that clusters of releases without safeguards keep their template hashes.
+ * Which security settings of a cluster are on. In a manifest, a missing name means that the user has not chosen. A stored cluster omits
+ * those that are off instead of storing false, so that clusters from Slipway releases without safeguards keep their template hashes.
  */
 export type Safeguards = { readonly [Name in SafeguardName]?: boolean };

@@ -6,7 +6,7 @@ export type StoreAddress =
   | { readonly kind: 'directory'; readonly path: string; readonly shown: string }
   | { readonly kind: 'postgres'; readonly url: string; readonly shown: string; readonly hasPassword: boolean };
 
-/** The text is no address of a store. The message does not quote it, because it may contain a password. */
+/** Thrown for an invalid store address. The message does not quote the address, because it may contain a password. */
 export class StoreAddressError extends Error {
   override readonly name = 'StoreAddressError';
 }

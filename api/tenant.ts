@@ -4,7 +4,7 @@ export const TENANT_LABEL = 'slipway.dev/tenant';
 /** Label and taint of the Nodes in a tenant's pool. A kubelet may not give its own Node a label of this domain. */
 export const POOL_KEY = 'node-restriction.kubernetes.io/tenant';
 
-/** Longest name of a tenant. It leaves room for the prefixes of its objects and of its admin's name in a certificate. */
+/** Longest name of a tenant. It leaves room for the prefixes that Slipway adds in object names and in the admin's certificate. */
 export const TENANT_NAME_LENGTH = 40;
 
 /** Returns the group whose members administer the tenant's Namespaces. */

@@ -44,7 +44,7 @@ const shapes = [
   { name: 'large', count: 1000, cpu: 95, memory: 190 },
 ];
 
-/** The workload for which Cluster Autoscaler has published the duration of a decision. */
+/** Returns the workload for which Cluster Autoscaler has published how long one scaling decision takes. */
 export function publishedCase(): AutoscalerInput {
   const classes = shapes.map(({ name, cpu, memory }): PodClass => ({
     namespace: 'default',

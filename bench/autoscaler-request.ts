@@ -1,6 +1,6 @@
 /**
- * Measures the time from a decision of the autoscaler to the request for the first new Machine. The input has the size
- * of a thousand Nodes. It is stored, and a simulated cluster gets the decision as from the worker. Prints wall time by
+ * Measures the time from a decision of the autoscaler to the request for the first new Machine. The autoscaler's input has
+ * a thousand Nodes. The benchmark stores it and sends the decision to a simulated cluster, as the worker would. Prints wall time by
  * activity.
  *
  *   npm run bench:autoscaler-request -- [--rounds 5] [--port 19410]

@@ -16,7 +16,7 @@ export type ByHand = AsyncDisposable & {
   readonly measure: (size: Size) => Promise<number>;
 };
 
-/** Prepares clusters made by hand with kubeadm, using the images and container rights of Slipway's machines. */
+/** Prepares the baseline: clusters made with plain kubeadm, in containers with the images and privileges of Slipway's Machines. */
 export async function prepareByHand(): Promise<ByHand> {
   const folder = await mkdtemp(join(tmpdir(), 'slipway-bench-by-hand-'));
   const addon = join(folder, 'network-addon.json');
@@ -49,7 +49,7 @@ export async function prepareByHand(): Promise<ByHand> {
   };
 }
 
-/** Returns the container rights of Slipway's Machines as flags of `docker run`. */
+/** Returns the container privileges of Slipway's Machines as flags of `docker run`. */
 function runFlags(limits: EngineLimits): readonly string[] {
   const rights = machineRights(limits);
   return [

@@ -8,7 +8,7 @@ import type { Installation } from './installation.ts';
 import type { Interval } from './intervals.ts';
 import type { Size } from './size.ts';
 
-/** Applies a generated manifest of Machines in Docker, and returns the seconds until they match it. */
+/** Generates and applies a manifest for a Docker cluster, and returns the seconds until the cluster matches it. */
 export async function applyGenerated(
   installation: Installation,
   name: string,

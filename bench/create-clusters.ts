@@ -16,7 +16,7 @@ type Wanted = {
   readonly names: readonly string[];
   /** Number of clusters created at the same time. */ readonly parallel: number;
   /** Number of workers in each cluster; undefined: 3. */ readonly workers?: number;
-  /** Sends a request, and may repeat it. Undefined: once. */ readonly send?: Send;
+  /** Wraps each request, for example to retry it. undefined: each is sent once. */ readonly send?: Send;
 };
 
 /** Creates simulated clusters with one control plane and some workers. Resolves when all are provisioned. */
@@ -93,7 +93,7 @@ async function watchProvisioned(client: Client): Promise<void> {
         underWay.delete(workflowId);
       }
     } catch (error) {
-      // A server without CPU time may time out on its own query.
+      // Ignores errors of Temporal's server, because it may time out on this query when the CPU is overloaded.
       if (!(error instanceof ServiceError)) throw error;
     }
     await delay(500);

@@ -85,18 +85,18 @@ async function timeCreates(how: string, created: readonly string[]): Promise<voi
   print(`${created.length} clusters ${how}: ${seconds.toFixed(0)} s, ${(created.length / seconds).toFixed(2)} a second`);
 }
 
-/** Adds a worker to each cluster. Does not wait for the work, because the check must find each acknowledged command done. */
+/** Adds a worker Machine to each cluster. Waits only for the acknowledgement; the final check verifies that each scale was completed. */
 async function scaleAll(scaled: readonly string[]): Promise<void> {
   await inLanes(scaled, 1, async (name) => {
     const request = { owner: { role: 'worker', name: `${name}-md-0` }, replicas: 4, actor: 'bench' } as const;
     const handle = client.workflow.getHandle(clusterWorkflowId(name));
     await send(() => handle.executeUpdate(commandUpdate('scale'), { updateId: 'scale', args: [request] }));
-    // Spreads the commands over the faults.
+    // The pause spreads the scale commands over the time in which faults are injected.
     await delay(1_000);
   });
 }
 
-/** Kills the workers in turn. Between the first kills of every six comes each other fault. */
+/** Kills the two Temporal workers alternately. In every six rounds, each of the other faults is also injected once, before a kill. */
 async function injectFaults(signal: AbortSignal): Promise<void> {
   const others = Object.entries(installation.faults);
   const isDue = (): Promise<boolean> => delay(every * 500, true, { signal }).catch(() => false);
@@ -108,7 +108,7 @@ async function injectFaults(signal: AbortSignal): Promise<void> {
       lasting.push(inject(Math.floor(round / 6) % 2));
     }
     if (!(await isDue())) break;
-    // On a slow machine no worker would ever finish its start.
+    // Skips the kill while a worker is starting, because on a slow machine no worker would otherwise finish its start.
     if (!areStarted()) continue;
     workers[(injected.get('worker killed') ?? 0) % 2]?.kill();
     count('worker killed');
@@ -121,7 +121,7 @@ function count(fault: string): void {
   say(`${new Date().toISOString()} ${fault}`);
 }
 
-/** Compares what the cluster's workflow, the store and the simulator have. Returns what is wrong. */
+/** Checks that a cluster's workflow, the store and the simulator agree about the cluster. Returns the problems found. */
 async function check(name: string): Promise<readonly string[]> {
   const verbs = calm.includes(name) ? ['create', 'scale'] : ['create'];
   const { identity, machines, operations } = await until(`the operations of ${name} to end`, async () => {
@@ -171,7 +171,7 @@ async function measureRest(): Promise<void> {
     const costs = await Promise.all(all.map(async (each) => ({ ...each, ...(await readProcessCost(each.pid).catch(() => undefined)) })));
     return new Map(costs.map((cost) => [cost.pid, cost]));
   };
-  // A worker that was restarted first asks each cluster for its state.
+  // Waits before measuring the idle cost, because a restarted worker first queries every cluster workflow.
   await delay(idle * 1000);
   const before = await read();
   await delay(idle * 1000);

@@ -13,7 +13,7 @@ import { findFreePorts } from '../test/e2e/harness/free-ports.ts';
 import { untilTrue } from '../test/e2e/harness/until.ts';
 import { startPostgres } from '../test/integration/store/postgres-server.ts';
 
-/** Longer than the ten seconds after which Temporal gives up an activity without heartbeats. */
+/** Duration of a network cut. It exceeds the ten seconds after which Temporal times out an activity without heartbeats. */
 const cutMs = 15_000;
 const postgresAwayMs = 3_000;
 
@@ -61,7 +61,7 @@ export async function startFaultyInstallation(root: string, started: AsyncDispos
       SLIPWAY_STORE: store,
       SLIPWAY_SIMULATOR: accessFile,
       TEMPORAL_ADDRESS: `127.0.0.1:${linkPort}`,
-      // Simulated clusters need no engine.
+      // Points to a socket that does not exist, because simulated clusters need no Docker engine.
       DOCKER_HOST: `unix://${join(root, 'no-docker.sock')}`,
     }),
   }));
@@ -73,7 +73,7 @@ export async function startFaultyInstallation(root: string, started: AsyncDispos
     postgres,
     processes: { temporal, simulator, ...Object.fromEntries(workers.map((worker, index) => [`worker ${index + 1}`, worker])) },
     workers,
-    /** Faults besides killed workers. Each resolves when it is over. */
+    /** Functions that inject the faults other than killing a worker. Each resolves when its fault is over. */
     faults: {
       'PostgreSQL restarted': () => postgres.restart(() => delay(postgresAwayMs)),
       'network cut': async (worker: number) => workers[worker]?.link.cut(),

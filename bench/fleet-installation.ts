@@ -18,14 +18,14 @@ const bin = fileURLToPath(new URL('../cli/bin.mjs', import.meta.url));
 /** Temporal's dev server in memory, a worker and the simulator, for a benchmark with many clusters. */
 export type FleetInstallation = AsyncDisposable & {
   readonly client: Client;
-  /** Process IDs by role. */
+  /** Process IDs of Temporal, the worker, the simulator and the benchmark's client. */
   readonly processes: Readonly<Record<'temporal' | 'worker' | 'simulator' | 'client', number>>;
   /** Runs a `slipway` command to its end, and returns its result with its duration. */
   readonly slipway: (...args: readonly string[]) => Promise<Timed>;
 };
 
 /**
- * Starts the installation. If a part fails, the others are stopped, because a remaining worker would take tasks of the
+ * Starts Temporal, the worker and the simulator. If one fails to start, stops the others, because a leftover worker would take tasks of the
  * next run.
  */
 export async function startFleetInstallation(options: { readonly port: number; readonly speed: string }): Promise<FleetInstallation> {

@@ -34,7 +34,7 @@ print(
   `fleet-1: ${workflows} workflows, ${events} events, ${workflowTasks} workflow tasks, ${activities} activities, ${signals} signals, ${(bytes / 1024).toFixed(0)} KiB`,
 );
 if (options.idle > 0) {
-  // This pause keeps the queries above and the cleanup after the creates out of the measurement.
+  // Waits before measuring the idle cost, so that it excludes the benchmark's own queries and the cleanup after cluster creation.
   await delay(restMs);
   const rested = await readCosts(fleet);
   await delay(options.idle * 60_000);

@@ -39,8 +39,8 @@ export function perHost(rounds: readonly HostRound[]): readonly PerHost[] {
 }
 
 /**
- * Compares the CPU seconds of one host among many with those among few. Their times cannot be compared, because all
- * hosts share the cores of this machine.
+ * Compares the CPU seconds per host when many hosts join at once with those when few do. Wall times cannot be compared, because all hosts
+ * share the cores of this machine.
  */
 export function compareHosts(rounds: readonly HostRound[]): { readonly ratio: number; readonly met: boolean } {
   const all = perHost(rounds);

@@ -3,7 +3,7 @@ import type { ClusterState } from '../domain/state/cluster-state.ts';
 import type { Step } from '../domain/state/step.ts';
 import type { Span } from './critical-path.ts';
 
-/** The parts of a history event that are read. 64-bit numbers are objects of a library or plain numbers. */
+/** A 64-bit integer in a Temporal history event: a Long object or a plain number. */
 type Whole = { toString(): string } | null;
 type End = { readonly scheduledEventId?: Whole; readonly startedEventId?: Whole } | null;
 type Event = {
@@ -20,7 +20,7 @@ type Event = {
 };
 type Activity = Omit<Span, 'step' | 'machine' | 'phase'> & { readonly id: string; readonly type: string };
 
-/** Returns every activity of a cluster's create with its phase, from the histories. */
+/** Reads from the workflow histories every activity that ran to create a cluster, each with its phase. */
 export async function readSpans(client: Client, state: ClusterState): Promise<readonly Span[]> {
   const own = await readActivities(client, `cluster/${state.identity.name}`);
   // A step that runs in the cluster's own workflow has no history of its own. Its activities there have the step's ID.

@@ -52,7 +52,7 @@ function renderPeer(results: SizeResults): readonly string[][] {
   return [[results.size, formatSeconds(median(measured)), formatSeconds(slipway), (slipway / median(measured)).toFixed(2)]];
 }
 
-/** Returns the round with the median duration, or the next longer one. */
+/** Returns the round in which Slipway took the median time; for an even number of rounds, the slower of the two in the middle. */
 export function middleRound({ rounds }: SizeResults): Round | undefined {
   return rounds.toSorted((a, b) => a.slipway - b.slipway)[Math.floor(rounds.length / 2)];
 }

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 
-/** Durations in seconds, in the order of their measurement. */
+/** Measurements of one round of bench:create. Times of the creations and of the deletion are in seconds. */
 const round = z.object({
   byHand: z.number(),
-  /** The program given with --peer. */
+  /** Seconds that the tool given with --peer took to create the cluster. */
   peer: z.number().exactOptional(),
   slipway: z.number(),
   delete: z.number(),
-  /** See PathSummary. */
+  /** Timings of the critical path of Slipway's create; PathSummary describes the fields. */
   path: z.object({
     totalMs: z.number(),
     outsideMs: z.number(),

@@ -37,7 +37,7 @@ export function printTable(header: readonly string[], rows: readonly (readonly s
   print(renderTable({ header, rows }));
 }
 
-/** Ctrl-C also stops the running command. Its failure then leads to the removal of everything that was created. */
+/** Keeps the benchmark alive after SIGINT or SIGTERM. Ctrl-C also stops the running command, whose failure triggers the cleanup. */
 export function removeOnSignals(): void {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => say(`${signal}: stopping when the command that runs has ended`));

@@ -42,7 +42,7 @@ async function measureScale(): Promise<ScaleRound> {
   return { oneToThree, threeToFive, fiveToThree, threeToOne, workerJoin, writeGap, load };
 }
 
-/** @throws if an acknowledged write is lost, because then no measured time counts */
+/** Scales the control plane down while a client writes to the cluster. @throws if an acknowledged write is lost */
 async function shrinkUnderWrites(kubeconfig: string, shrink: () => Promise<number>): Promise<Pick<ScaleRound, 'threeToOne' | 'writeGap'>> {
   const writer = writeSequence(kubeconfig);
   try {
@@ -56,7 +56,7 @@ async function shrinkUnderWrites(kubeconfig: string, shrink: () => Promise<numbe
   }
 }
 
-/** Three clusters of about a hundred Machines each make 300. The last one to be filled, bench-many, grows. */
+/** Sizes of the simulated clusters. For the case of 300 Machines, three clusters have about a hundred each, and bench-many is scaled. */
 const few = { name: 'bench-few', workers: 2 };
 const many = { name: 'bench-many', workers: 98 };
 const others = [

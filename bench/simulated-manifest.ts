@@ -7,7 +7,7 @@ const example = readFileSync(new URL('../examples/in-memory.yaml', import.meta.u
 
 type Simulated = {
   readonly version?: string;
-  /** Seconds of simulated time until each part of a Machine has started. A part that is left out takes no time. */
+  /** Simulated seconds that each component of a Machine takes to start. A component that is left out starts at once. */
   readonly startup?: Readonly<Partial<Record<'vm' | 'node' | 'apiServer' | 'etcd', number>>>;
   /** maxSurge of the workers. */
   readonly maxSurge?: string;
@@ -28,7 +28,7 @@ export function simulatedManifest(name: string, size: Size, how: Simulated = {})
   });
 }
 
-/** Sets fields by kind and by their path below `spec`. */
+/** Returns the manifest with fields overwritten. `byKind` has the values by kind of document and by path below `spec`. */
 function setFields(manifest: string, byKind: Readonly<Record<string, Readonly<Record<string, unknown>>>>): string {
   const documents = [...parseAllDocuments(manifest)];
   for (const document of documents) {

@@ -72,7 +72,7 @@ function kubernetesRelease(version, platform, program) {
 function kubernetesBuild(release, programs) {
   const version = release.kubernetes;
   const [, major = '', minor = ''] = /^v(\d+)\.(\d+)\./.exec(version) ?? [];
-  // Without these values kubeadm reports version v0.0.0 and refuses every configuration.
+  // Version values for the linker. Without them kubeadm reports version v0.0.0 and refuses every configuration.
   const stamps = { gitVersion: version, gitMajor: major, gitMinor: minor, gitTreeState: 'clean' };
   return {
     set: machineModules(release),

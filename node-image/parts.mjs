@@ -58,8 +58,8 @@ import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
 
 /**
  * Returns the programs that a Machine image needs, apart from Debian's packages.
- * @param {{release: KubernetesRelease, arch: string, probe: string, pause: string}} wanted arch in Go's words; versions
- *   of the two programs of this repository
+ * @param {{release: KubernetesRelease, arch: string, probe: string, pause: string}} wanted `arch` is a GOARCH value;
+ *   `probe` and `pause` are the versions of the two Go programs in this repository
  * @returns {Part[]}
  */
 export function machineParts({ release, arch, probe, pause }) {
@@ -78,7 +78,7 @@ export function machineParts({ release, arch, probe, pause }) {
 }
 
 /**
- * Returns the programs that run on this host.
+ * Returns the tools that set-up installs on the host itself: Temporal's CLI and kubectl.
  * @param {{release: KubernetesRelease, platform: string}} wanted
  * @returns {Part[]}
  */

@@ -15,7 +15,7 @@ import { planSteps, removeLeftWork } from './setup/steps.mjs';
 import { isComplete, survey } from './setup/survey.mjs';
 import { cacheDir } from './tool-paths.mjs';
 
-/** Milliseconds to wait for another set-up. A first set-up can take this long on two cores. */
+/** Milliseconds to wait for the lock that another set-up holds. A first set-up can take this long on two cores. */
 const lockWaitMs = 60 * 60_000;
 
 /** @param {number} holder */

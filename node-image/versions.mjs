@@ -16,7 +16,7 @@ export const versions = Object.freeze({
   temporal: 'v1.5.1',
   /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
   flannel: 'v0.28.4',
-  /** Like flannel's, this version must not be raised: the same DaemonSets use its image. */
+  /** Version of kube-network-policies. It must not be raised, because the flannel DaemonSets of existing clusters use this image. */
   networkPolicies: 'v0.8.0',
   nodeProblemDetector: 'v1.36.0',
   /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
@@ -54,7 +54,7 @@ export function supportedMinors() {
 }
 
 /**
- * Returns the versions that belong to a Kubernetes version.
+ * Returns the versions of the components, such as etcd and CoreDNS, that Slipway uses with a Kubernetes version.
  * @param {string} [kubernetes] full version such as v1.34.4; defaults to versions.kubernetes
  * @returns {Readonly<KubernetesRelease>}
  * @throws {RangeError} if the text is not a full version, or its minor version is not supported

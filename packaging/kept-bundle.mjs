@@ -27,13 +27,13 @@ export function readBundle(root, file) {
     const bundle = JSON.parse(readFileSync(path, 'utf8'));
     return Object.entries(bundle.sources).some(([source, state]) => hasChanged(join(root, source), state)) ? undefined : bundle;
   } catch {
-    // The record or one of its modules does not exist.
+    // The bundle's record of its sources, or one of these source files, does not exist.
     return undefined;
   }
 }
 
 /**
- * Records a bundle and the state of its source modules. The write is atomic, so that no other process reads a partial record.
+ * Records a bundle and fingerprints of its source files. The write is atomic, so that no other process reads a partial record.
  * @param {string} root
  * @param {string} file
  * @param {{readonly modules: readonly string[], readonly code?: string}} made `modules`: their paths

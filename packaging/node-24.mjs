@@ -4,8 +4,8 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 
 /**
- * Returns the path of Node from the optional package for this system. The package needs no install script, which npm
- * may not run by default.
+ * Returns the path of the Node 24 binary in the optional npm package for this platform. That package works without install scripts, which
+ * npm may not run by default.
  */
 function bundledNode() {
   const { resolve } = createRequire(import.meta.url);

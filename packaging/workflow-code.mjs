@@ -1,5 +1,5 @@
 // @ts-check
-/** Prints the bundle of the workflows that the module in its argument exports. */
+/** Bundles the Temporal workflows of the module whose path is the first argument, and prints the bundle. */
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 
 const [workflowsPath = ''] = process.argv.slice(2);

@@ -25,7 +25,7 @@ const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? valu
 
 const NETWORK = 'spec.clusterNetwork';
 
-/** Fields of a cluster, by the beginning of their path. The first entry that matches a path applies. */
+/** Maps the fields of a DesiredCluster to their manifest names and effects. The first entry whose path is a prefix of a field's applies. */
 export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['name'], field: 'metadata.name', effect: 'immutable' },
   { path: ['namespace'], field: 'metadata.namespace', effect: 'immutable' },
@@ -62,7 +62,7 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
 /** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
 export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
 
-/** Fields that are read only when a Machine is removed, so changing them needs no other work. */
+/** Returns the entries for deletion timeouts. They are read only when a Machine is removed, so a change is only stored. */
 const deletionFields = (owner: string): readonly Field[] => [
   { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.deletion.nodeDrainTimeoutSeconds`, effect: 'record', show: inSeconds },
   {

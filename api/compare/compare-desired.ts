@@ -89,7 +89,7 @@ const viewCluster = ({
   backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
 });
 
-/** Leaves out validityDays, because manifests set it in the KubeadmControlPlane and not in the Cluster. */
+/** Returns a cluster's `pki` for the diff of the Cluster. Leaves out validityDays, because manifests set it in the KubeadmControlPlane. */
 const selectProvided = ({ validityDays: _days, ...pki }: ProvidedPki = {}): Pick<DesiredCluster, 'pki'> =>
   Object.keys(pki).length === 0 ? {} : { pki };
 
@@ -151,7 +151,7 @@ const compareFields = (owner: string, fields: readonly Field[], previous: unknow
 
 const asItIs = (value: unknown): unknown => value;
 
-/** Returns all rules of a RemediationPolicy with the built-in ones, so that adding or removing a policy shows what changes. */
+/** Returns a RemediationPolicy for the diff. Includes the built-in rules, so that adding or removing a policy shows which rules change. */
 const viewPolicy = ({ off, rules = [], problemDetector }: DesiredRemediation = {}) => ({
   remediation: off === true ? 'off' : 'on',
   rules: Object.fromEntries([...BUILT_IN_RULES, ...rules].map((rule) => [rule.signal, viewRule(rule)])),

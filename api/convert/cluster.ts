@@ -94,7 +94,7 @@ const convertMetadata = (manifest: MetaManifest | undefined): Metadata => ({
   annotations: manifest?.annotations ?? {},
 });
 
-/** Returns the labels and annotations of the object itself; an empty object if it has none. */
+/** Returns `{metadata}` with the labels and annotations of a KubeadmControlPlane or MachineDeployment itself; `{}` if it has none. */
 const ownMetadata = (manifest: MetaManifest): { readonly metadata?: Metadata } => {
   const metadata = convertMetadata(manifest);
   const isEmpty = Object.keys(metadata.labels).length + Object.keys(metadata.annotations).length === 0;
@@ -136,7 +136,10 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
   };
 };
 
-/** Returns only what the manifest chooses. The rest depends on whether the cluster exists; see settleSafeguards. */
+/**
+ * Returns the safeguards that the manifest's ClusterSafeguards sets. settleSafeguards fills in the others later, because their values
+ * depend on whether the cluster exists.
+ */
 const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlPlane, 'safeguards' | 'secretsKey'> => {
   const spec = findResource(resources, 'ClusterSafeguards')?.manifest?.spec;
   if (spec === undefined) return {};

@@ -46,7 +46,7 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
     }));
   });
 
-/** Returns the pools in checked documents that have a provisioner: SSHHostPools, and that of an OpenStackCluster. */
+/** Returns the host pools that have a provisioner: such SSHHostPools of a validated manifest, and the pool for its OpenStackCluster. */
 export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] => {
   const pools = ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
     if (manifest?.spec.provisioner === undefined) return [];
@@ -83,7 +83,7 @@ const powerOf = (host: NonNullable<PoolSpec['hosts']>[number], commands: PoolSpe
   return { on: fill(commands.on) ?? [], ...defined({ off: fill(commands.off), status: fill(commands.status) }) };
 };
 
-/** Returns a package repository in one canonical form, because the inventory of hosts is compared with it. */
+/** Returns a package repository in canonical form, so that another spelling does not differ from the one in the host inventory. */
 const convertRepository = (repository: PoolSpec['packageRepository']): PackageRepository | undefined => {
   if (repository === undefined) return undefined;
   const { uri, suites, components, signingKey } = repository;

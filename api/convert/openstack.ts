@@ -15,8 +15,8 @@ export const findOpenStackPool = (resources: readonly Resource[]): string =>
   nameOpenStackPool(findManifest(resources, 'Cluster').metadata.name);
 
 /**
- * Returns `pools` with the pool of the manifest's OpenStackCluster. If `pools` has one of that name, its settings apply where the
- * OpenStackCluster has none.
+ * Adds the host pool for the manifest's OpenStackCluster to `pools`. If an SSHHostPool has the same name, the two are merged, and the
+ * OpenStackCluster's settings take precedence.
  */
 export const withOpenStackPool = (
   resources: readonly Resource[],
@@ -36,7 +36,7 @@ export const withOpenStackPool = (
     { name: 'OS_REGION_NAME', value: region ?? '' },
   ];
   const poolName = findOpenStackPool(resources);
-  // As in Cluster API, a server goes with its Machine.
+  // The idle timeout is 0, so that an OpenStack server is deleted together with its Machine, as in Cluster API.
   const usual = { name: poolName, ...DEFAULT_HOST, provisioner: withDefaults({ command: OPENSTACK_PROGRAM, idleTimeout: '0s' }) };
   const pool: ProvisionedPool = pools.find((one) => one.name === poolName) ?? usual;
   const provisioner = {

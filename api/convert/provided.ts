@@ -16,8 +16,8 @@ import { findManifest } from '../read/find-manifest.ts';
 import { defined } from '../defined.ts';
 
 /**
- * Converts ClusterResourceSets, the choice of network add-on and certificates. Adds no field for those that the manifest lacks,
- * so that the result still equals a cluster that was stored without these fields.
+ * Returns a DesiredCluster's `resourceSets`, `networkAddon` and `pki` from a manifest. Omits each field that the manifest does not set, so
+ * that the result still equals a cluster that was stored without that field.
  */
 export const convertProvided = (
   resources: readonly Resource[],

@@ -5,7 +5,7 @@ export type ClusterKind = Exclude<Kind, 'ConfigMap' | 'Secret'>;
 
 type Target = { readonly kind: ClusterKind; readonly name: string; readonly namespace: string };
 
-/** The parts of a generated manifest that depend on who provides the machines. */
+/** The infrastructure kinds of a generated manifest and their specs. They differ between Docker and SSH hosts. */
 type Infrastructure = {
   readonly infrastructureCluster: ClusterKind;
   readonly machineTemplate: ClusterKind;
@@ -13,7 +13,7 @@ type Infrastructure = {
   readonly machineSpec: Fields;
 };
 
-/** The parts of a generated manifest that depend on the version of Cluster API's kinds. Machines are Docker containers. */
+/** The kinds and fields of a generated manifest for Docker that differ between Cluster API's v1beta1 and v1beta2. */
 type Form = Infrastructure & {
   /** Fields of the control plane's kubeadmConfigSpec. */
   readonly initAndJoin: Fields;

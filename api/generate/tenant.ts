@@ -41,7 +41,7 @@ const namespaceOf = (namespace: string, { name, hasPool }: TenantRequest) => {
   };
 };
 
-/** Kinds of which a tenant may have only so many, because each object takes room in etcd. */
+/** Resources whose number of objects a tenant's quota limits, because each object takes room in etcd. */
 const COUNTED = [
   'configmaps',
   'secrets',
@@ -122,7 +122,10 @@ const adminsOf = (namespace: string, { name }: TenantRequest) => ({
 
 const IS_CLUSTER_ADMIN = "authorizer.group('').resource('resourcequotas').namespace(request.namespace).check('delete').allowed()";
 
-/** What the ClusterRole admin allows and a tenant must not do. Each rule has the expression that an allowed request fulfils. */
+/**
+ * Admission rules that forbid a tenant some requests that the ClusterRole admin allows. A request passes if the rule's expressions are
+ * true.
+ */
 const RULES = [
   {
     rule: 'network',
@@ -131,7 +134,8 @@ const RULES = [
       { expression: IS_CLUSTER_ADMIN, message: "only the cluster's administrators may change the NetworkPolicies of a tenant" },
     ],
   },
-  // Otherwise a tenant could create this RoleBinding again with another role, and Kubernetes would refuse to restore it.
+  // Protects the RoleBinding of the tenant's admins. A tenant could otherwise recreate it with another role, and Slipway could not restore
+  // it, because roleRef is immutable.
   {
     rule: 'admins',
     match: { apiGroups: ['rbac.authorization.k8s.io'], resources: ['rolebindings'], operations: ['UPDATE', 'DELETE'] },

@@ -29,14 +29,14 @@ type CheckedManifest = {
 
 /**
  * Validates the documents of a manifest.
- * @param needed the kind that the caller reads from it, and the problem if there is none
+ * @param needed the kind of object that the manifest must contain, and the problem to report if it has none
  */
 export const checkManifest = (
   { documents, problems }: ReadDocuments,
   needed: { readonly kind: Kind; readonly problem: ManifestProblem },
 ): CheckedManifest => {
   const { resources, problems: shape, hasUnreadable, hasOtherKinds } = readResources(documents);
-  // If a document could not be read, an object that seems to be missing may be in it.
+  // Missing objects are reported only if all documents could be read, because an unreadable document may contain them.
   const isComplete = problems.length === 0 && !hasUnreadable;
   return {
     resources,

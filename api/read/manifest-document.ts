@@ -111,6 +111,6 @@ export const problemAt = (
   };
 };
 
-/** Returns the result of a check as a list: its problem, or nothing. */
+/** Returns a list with one problem at `path` if a validation check has failed (`wrong` is set), else an empty list. */
 export const problemsAt = (document: ManifestDocument, path: Path, wrong: Wrong | undefined): readonly ManifestProblem[] =>
   wrong === undefined ? [] : [problemAt(document, path, wrong)];

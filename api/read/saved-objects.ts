@@ -14,8 +14,8 @@ const WRITTEN: readonly Path[] = [
 ];
 
 /**
- * Field that the infrastructure controller fills in if the user has not set it. It is removed only from objects saved
- * from a server, and never from an SSHCluster, where the user sets it.
+ * Path of controlPlaneEndpoint, which Cluster API fills in if the user has not set it. Slipway removes the field only from objects saved
+ * from an API server, and never from an SSHCluster, where the user sets it.
  */
 const ENDPOINT: Path = ['spec', 'controlPlaneEndpoint'];
 

@@ -27,7 +27,7 @@ export type SecretSource = {
   readonly path: Path;
   readonly secret: string;
   readonly key: string | undefined;
-  /** What the value is: a user's password hash, an environment variable, or a file's content in this encoding. */
+  /** How the Secret's value is used: as a password hash, as an environment variable, or as a file's content in the given encoding. */
   readonly use: 'passwd' | 'variable' | Encoding;
 };
 

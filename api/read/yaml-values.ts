@@ -17,7 +17,7 @@ export type Budget = { nodes: number; readonly depth: number };
 type Place = { readonly value: number; readonly key: number; readonly below: Places };
 type Places = Map<string | number, Place>;
 
-/** Location of a YAML value: its path, the offset of its key, and the map of its parent in which its own offsets are recorded. */
+/** Location of a YAML value: its path and the offset of its key. The value's own offsets are recorded in `siblings`. */
 type Where = { readonly path: Path; readonly keyOffset: number; readonly siblings: Places };
 
 const KEY_NOT_TEXT: Wrong = describeSyntaxError('NON_STRING_KEY');
@@ -127,7 +127,7 @@ export const toValues = ({
     siblings.set(path.at(-1) ?? '', { value: offset, key: keyOffset, below });
     if (node === null || node === undefined) return null;
     if (isAlias(node)) {
-      // Reported here, because the YAML library reports a missing anchor only when it creates the values itself.
+      // Reports an alias without an anchor, because the YAML library does so only in its own conversion to values, which is not used.
       if (anchors.has(node.source)) return visit(anchors.get(node.source), where);
       find(offset, describeSyntaxError('UNRESOLVED_ALIAS'));
       return undefined;

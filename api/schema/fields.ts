@@ -33,7 +33,7 @@ export const object = <Fields extends z.ZodRawShape>(fields: Fields) =>
 export const checked = <Schema extends z.ZodType>(schema: Schema, ...checks: readonly Check<z.output<Schema>>[]) =>
   schema.superRefine((value, context) => addWrong(context, [], findWrong(checks, value)));
 
-/** Reports the result of a check at a path below the value that is being parsed. */
+/** Adds a zod issue if a validation check has failed (`wrong` is set). `path` is relative to the value that is being parsed. */
 export const addWrong = (context: z.RefinementCtx, path: (string | number)[], wrong: Wrong | undefined): void => {
   if (wrong !== undefined) context.addIssue({ code: 'custom', message: wrong.message, path, params: { wrong } });
 };

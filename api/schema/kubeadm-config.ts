@@ -134,7 +134,7 @@ const joinConfiguration = {
   ...joinFields,
 };
 
-/** Accepted without effect; validation/warnings.ts reports it. v1beta2 no longer has this field. */
+/** Schema of useExperimentalRetryJoin, which only v1beta1 has. It has no effect; validation/warnings.ts warns about it. */
 const useExperimentalRetryJoin = z.boolean().optional().describe('No effect: Slipway retries a failed join itself.');
 
 export const controlPlaneConfigSchema = object({

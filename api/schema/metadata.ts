@@ -83,5 +83,5 @@ export const headOf = <K extends Kind>(kind: K, version?: Version<K>) => {
 /** Schema of a template's metadata. In v1beta1 it has only labels and annotations. */
 export const templateMeta = object({ labels: labels.optional(), annotations: annotations.optional() });
 
-/** Schema of `status`, which objects contain that were saved from an API server. */
+/** Schema of the field `status`, which appears in objects that were saved from an API server. */
 export const status = writtenByServer;

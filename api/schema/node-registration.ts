@@ -38,7 +38,7 @@ export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
     taints: list(taint, { max: LIMITS.taints, key: ({ key, effect }) => `${key}:${effect}` })
       .optional()
       .describe("On a control plane these replace kubeadm's default taint; [] means no taints."),
-    // checkOpenStack checks the arguments for a cloud, because that depends on other documents.
+    // Accepts the kubelet's cloud provider flags here. checkOpenStack checks them, because only manifests for OpenStack may have them.
     kubeletExtraArgs: extraArgs((name) => (CLOUD_ARGUMENTS.includes(name) ? () => undefined : checkKubeletArgument(name)))
       .optional()
       .describe('Extra arguments. Those that kubeadm or Slipway set are refused.'),

@@ -181,7 +181,10 @@ const toParameters = ({ apiServer, managedSecurityGroups: groups, managedSubnets
     tags: spec.tags,
   });
 
-/** Returns warnings for fields whose effect depends on their value or on another field. */
+/**
+ * Returns warnings for fields of an OpenStackCluster that Slipway ignores or treats differently, depending on their value or on other
+ * fields.
+ */
 const listOverridden = (spec: Spec, balancer: readonly string[]): readonly Warning[] => {
   const { allowedCIDRs } = spec.apiServer?.managedLoadBalancer ?? {};
   const isManaged = !isUnset(spec.managedSubnets);
@@ -208,7 +211,7 @@ const listOverridden = (spec: Spec, balancer: readonly string[]): readonly Warni
   return cases.filter(([applies]) => applies).map(([, path, wrong]) => ({ path: ['spec', ...path], wrong }));
 };
 
-/** Converts a spec to the parameters of slipway-openstack, and to what Slipway itself needs of it. */
+/** Converts an OpenStackCluster's spec to the parameters of slipway-openstack, plus credentials reference, endpoint and zones. */
 const convertSpec = (spec: Spec, warnings: readonly Warning[]) => ({
   identityRef: spec.identityRef,
   parameters: toParameters(spec),

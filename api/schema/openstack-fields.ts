@@ -9,7 +9,7 @@ import { checked, isUnset, list, notSupported, object, only, text } from './fiel
 
 /** Schemas that OpenStackCluster and OpenStackMachineTemplate share. */
 
-/** Parsed value of a field that is set and has no effect. */
+/** Marks a field that the manifest sets and Slipway ignores. It replaces the field's parsed value and holds the reason for the warning. */
 class Ignored {
   readonly reason: string;
 
@@ -40,7 +40,7 @@ const checkWord = checkThat(/^[^\p{Cc}-]\P{Cc}{0,254}$/u, {
 
 export const word = text(checkWord);
 
-/** Schema of a text that templates leave empty if their variable is not set. */
+/** Schema of an optional word that may also be "", because clusterctl's templates leave a field empty if its variable is not set. */
 export const optionalWord = text((value) => (value === '' ? undefined : checkWord(value))).optional();
 
 export const words = list(word, { max: 50 }).optional();
@@ -62,7 +62,7 @@ type Filter = Exclude<OpenStackSelector, string>;
 const toFilter = ({ name, projectID, cidr, tags, tagsAny, notTags, notTagsAny }: Filter): Filter =>
   withoutEmpty({ name, projectID, cidr, tags, tagsAny, notTags, notTagsAny });
 
-/** Schema of `{id}` or `{filter}`. The result is undefined if both are empty. */
+/** Schema that selects an OpenStack resource by `id` or `filter`. It parses to undefined if both are empty. */
 export const selectorOf = (filter: z.ZodType<Filter>, others: z.ZodRawShape = {}) =>
   object({ ...others, id: optionalWord, filter: filter.optional() })
     .transform(({ id, filter: written }): OpenStackSelector | undefined => {
@@ -84,7 +84,7 @@ export const subnetSelector = selectorOf(
   }),
 );
 
-/** Schema of a list of which Slipway supports one entry. */
+/** Schema of a list that may have at most one entry, because Slipway supports no more. */
 export const atMostOne = <Schema extends z.ZodType>(schema: Schema, message: string) =>
   checked(z.array(schema), (items) =>
     items.length > 1

@@ -127,7 +127,7 @@ const toParameters = (spec: Spec, flavor: string | undefined): OpenStackParamete
   });
 };
 
-/** Converts a spec to the parameters of slipway-openstack. */
+/** Converts an OpenStackMachineTemplate's machine spec to the parameters of slipway-openstack. */
 const convertSpec = (spec: Spec, flavor: string | undefined) => ({
   parameters: toParameters(spec, flavor),
   identityRef: spec.identityRef,

@@ -33,7 +33,7 @@ const quantity = checked(z.union([z.string(), z.number()]), (value) =>
   (parseQuantity(value) ?? 0) > 0 ? undefined : { message: 'is not a quantity', expected: 'write one such as 4 or 16Gi' },
 );
 
-/** Schema of a provisioner's parameters: any map. Slipway reads four of its keys itself. */
+/** Schema of a provisioner's parameters: any map. Slipway itself reads cpu, memory, zone and labels. */
 export const parameters = checked(
   z.looseObject({
     cpu: quantity.optional().describe('CPUs of a machine. With `memory`, it lets the autoscaler grow a group that has no Node.'),

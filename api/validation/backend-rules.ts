@@ -10,7 +10,7 @@ const BACKENDS = {
   OpenStack: 'servers of OpenStack',
 };
 
-/** Backends that have kinds of their own, whose names begin with the backend's. */
+/** Backends whose name is the prefix of their kinds, as in SSHCluster and OpenStackMachineTemplate. */
 const WITH_OWN_KINDS = ['SSH', 'OpenStack'] as const;
 
 /**

@@ -12,7 +12,7 @@ export const CA_VALIDITY: Path = [...CLUSTER_CONFIGURATION, 'caCertificateValidi
 const ALGORITHM: Path = [...CLUSTER_CONFIGURATION, 'encryptionAlgorithm'];
 const DNS_TAG: Path = [...CLUSTER_CONFIGURATION, 'dns', 'imageTag'];
 
-/** Paths in v1beta1 and v1beta2 of the number of days before the expiry of its certificates at which a Machine is replaced. */
+/** Paths of a KubeadmControlPlane's field certificatesExpiryDays in v1beta1 and v1beta2. */
 const EXPIRY_DAYS: readonly Path[] = [
   ['spec', 'rolloutBefore', 'certificatesExpiryDays'],
   ['spec', 'rollout', 'before', 'certificatesExpiryDays'],

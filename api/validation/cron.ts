@@ -70,7 +70,7 @@ export const checkCron: Check<string> = (text) => {
     return { message: `the ${name} must be within ${min} and ${max}, and is ${JSON.stringify(parts[index])}`, expected: EXPECTED };
   }
   const [, , [firstDay = 1] = [], months = []] = values;
-  // An expression that names weekdays always runs, because they match as well.
+  // A cron expression that names weekdays runs on those even if its day of the month never occurs.
   const comesNever = parts[4] === '*' && months.every((month) => firstDay > (DAYS[month - 1] ?? 0));
   return comesNever ? { message: 'never runs: none of its months has such a day', expected: EXPECTED } : undefined;
 };

@@ -27,7 +27,7 @@ export const checkDeploymentRules = (resources: readonly Resource[]): readonly M
   const clusters = ofKind(resources, 'Cluster');
   const [first] = clusters;
   if (first === undefined || first.name === '') return [];
-  // Only the cloud knows the zones of an OpenStackCluster.
+  // Skips OpenStackClusters, because their failure domains are the cloud's availability zones, which validation cannot know.
   const domains = INFRASTRUCTURE_CLUSTERS.filter((kind) => kind !== 'OpenStackCluster')
     .flatMap((kind) => ofKind(resources, kind))
     .flatMap(({ manifest }) => Object.keys(manifest?.spec?.failureDomains ?? {}));

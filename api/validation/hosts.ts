@@ -34,7 +34,7 @@ export const checkEndpointHost: Check<string> = (host) => {
   };
 };
 
-/** Checks the address that moves between the hosts of a load balancer. "" means that none is set. */
+/** Checks the virtual IP address that VRRP moves between the hosts of a load balancer. "" means that the manifest sets none. */
 export const checkSharedAddress: Check<string> = (host) => {
   if (ipaddr.IPv4.isValidFourPartDecimal(host)) return undefined;
   const expected = "write an unused IPv4 address of the hosts' network";
@@ -52,8 +52,8 @@ export const checkLogin = checkThat(/^[A-Za-z_][\w.@-]{0,63}$/, {
 const KEY_EXPECTED = 'write the line of its /etc/ssh/ssh_host_ed25519_key.pub: "ssh-ed25519 AAAA…"';
 
 /**
- * Returns only "ssh-ed25519 AAAA…", without a comment and without the address that known_hosts and ssh-keyscan put
- * before it.
+ * Returns the key type and key ("ssh-ed25519 AAAA…") from a line with a host key. Drops the comment, and the address that known_hosts and
+ * ssh-keyscan put first.
  */
 export const readHostKey = (line: string): string => /ssh-ed25519\s+\S+/.exec(line)?.[0].replace(/\s+/, ' ') ?? line;
 

@@ -48,7 +48,7 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
   ]);
   return (
     paths
-      // Ignores the labels with the cluster's name and for `clusterctl move`, because every object may have them.
+      // Gives no warning for the cluster-name label and the label for `clusterctl move`, because every object may have them.
       .filter((path) =>
         Object.keys(textsAt(document, path)).some(
           (key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && !(kind === 'MachineHealthCheck' && key === PAUSED_ANNOTATION),

@@ -60,7 +60,7 @@ export const checkProvidedReferences = (resources: readonly Resource[]): readonl
   return [...dangling, ...unused];
 };
 
-/** Returns the Secrets that hold the cluster's certificates, by their names. */
+/** Returns the Secrets that hold the cluster's certificates. They are recognised by their names, such as "demo-ca". */
 export const findCertificateSecrets = (resources: readonly Resource[]) => {
   const cluster = findResource(resources, 'Cluster');
   if (cluster === undefined) return [];

@@ -69,7 +69,7 @@ export const placeOf = ({ document }: Resource, key: string): Path => [
   key,
 ];
 
-/** Returns the problem of a Secret that must have the type `right`, because it is `what`. */
+/** Returns the problem for a Secret of the wrong type. `what` describes the Secret's purpose, and `right` is the type that it needs. */
 export const wrongType = (what: string, right: string): Wrong => ({
   reason: 'Unsupported value',
   message: `is not the type of ${what}`,
@@ -137,7 +137,7 @@ const checkSources = (resources: readonly Resource[]): readonly ManifestProblem[
 
 const checkSecretValue = (value: Uint8Array, use: SecretSource['use']): Wrong | undefined => {
   if (use === 'passwd') return checkPasswordHash(decodeText(value)?.trimEnd() ?? '');
-  // Bytes that are not UTF-8 are refused like a NUL character.
+  // A value that is not UTF-8 is checked as "\0", so that it is refused with the same message as a NUL character.
   if (use === 'variable') return checkVariableValue(decodeText(value) ?? '\0');
   return decodeContent(value, use) === undefined
     ? { message: `is not encoded as ${use}`, expected: 'encode it again, or leave encoding out' }

@@ -35,7 +35,7 @@ const REFERENCES: readonly Reference[] = [
   { from: 'MachineDeployment', path: ['spec', 'template', 'spec', 'infrastructureRef'], to: MACHINE_TEMPLATES },
 ];
 
-/** Kinds whose objects are unused unless a document refers to them. The others name or select their cluster, or belong to none. */
+/** Kinds that have an effect only if another document refers to them, such as machine templates. */
 const REFERRED: ReadonlySet<Kind> = new Set(REFERENCES.flatMap(({ to }) => to));
 
 /** Checks that the documents of a manifest belong together: one cluster, no duplicates and one namespace. */
@@ -141,7 +141,7 @@ export const notFound = (kind: Kind, nearest: string | undefined): Wrong => {
   return { reason: 'Not found', message: `there is no ${kind} of this name in the manifest`, expected };
 };
 
-/** Checks that something refers to each document that has no effect otherwise. */
+/** Reports objects, such as templates, that have an effect only through a reference and to which no document refers. */
 export const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const references = resources.flatMap((resource) =>
     referencesOf(resource).map((reference) => ({ to: reference.to, target: readTarget(resource, reference) })),

@@ -4,7 +4,7 @@ import { numberAt, problemAt, problemsAt, textAt, valueAt, type Path } from '../
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 
-/** Checks fields of a rollout that depend on other fields. */
+/** Checks the Cluster's approval gates, the control plane's maxSurge and each MachineDeployment's progress deadline. */
 export const checkRolloutRules = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...ofKind(resources, 'Cluster').flatMap(checkGates),
   ...ofKind(resources, 'KubeadmControlPlane').flatMap(checkSurge),

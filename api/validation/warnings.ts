@@ -25,7 +25,7 @@ import type { Wrong } from './wrong.ts';
 import { labelsOfCluster } from '../read/machine-owners.ts';
 import { isUnset } from '../schema/fields.ts';
 
-/** Unlike in `isUnset`, 0 and a map with any field count as set, because a user has written them. */
+/** Returns whether the user has set a field. Unlike in `isUnset`, 0 and a map with any field count as set. */
 const isSet = (value: unknown): boolean => value === 0 || (isMap(value) ? Object.keys(value).length > 0 : !isUnset(value));
 
 /** Paths of a MachineDeployment's strategy in v1beta1 and v1beta2. */

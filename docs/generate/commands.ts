@@ -6,7 +6,7 @@ import { cell, code, page, table } from './markdown.ts';
 
 const HEAD = ['argument or flag', ''];
 
-/** Returns the reference of commands from their help, and of exit codes. */
+/** Returns the reference page of the CLI: each command's help text, and the exit codes. */
 export async function printCommands(): Promise<string> {
   const commands: Command[] = [];
   for (const { verb } of verbs) {

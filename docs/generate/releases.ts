@@ -57,8 +57,8 @@ const paths = [
 ];
 
 /**
- * Updates the releases that a file names: its newest one becomes the newest that Slipway knows, and an older one becomes
- * the release before that.
+ * For each file, a function that returns its text with current Kubernetes releases. The newest release in the text becomes the newest that
+ * Slipway supports, and older ones become the release of the minor version before it.
  */
 export const withCurrentReleases: Readonly<Record<string, () => string>> = Object.fromEntries(
   paths.map((path) => [path, () => renewReleases(readFileSync(new URL(`../${path}`, import.meta.url), 'utf8'))]),

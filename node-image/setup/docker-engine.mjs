@@ -15,7 +15,7 @@ const oldestEngine = 20;
 const startMs = 60_000;
 
 /**
- * Facts from which decideEngine chooses what to do about a Docker engine.
+ * Properties of this host from which decideEngine chooses whether to use, start or install a Docker engine.
  * @typedef {object} EngineFacts
  * @property {EngineState} engine
  * @property {NodeJS.Platform} os

@@ -34,7 +34,7 @@ export const costs = Object.freeze({
 const small = { cpu: 2, alone: 5 };
 
 /**
- * Returns the estimated seconds on an idle host as fast as the one on which the table was measured: the total work
+ * Returns the estimated seconds on an idle host as fast as the reference host of the step timings: the total work
  * divided by the cores, or the longest chain of steps if that takes longer.
  * @param {readonly {cost: string, name: string, after: readonly string[]}[]} steps
  * @param {number} cores

@@ -23,8 +23,8 @@ const oneCoreEach = cores <= 4;
 export const compileFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', ...(oneCoreEach ? [`-p=${cores}`] : [])];
 
 /**
- * The compiler spends a third of its time on garbage collection. With four times the memory it is 30 % faster; more
- * memory does not help. The limit applies to each of about four parallel processes.
+ * Environment for the Go compiler, which spends a third of its time on garbage collection. GOGC=400 makes it 30 % faster; higher values do
+ * not help. GOMEMLIMIT applies to each of about four parallel processes.
  */
 export const forCompiler = { GOGC: '400', GOMEMLIMIT: `${Math.floor(totalmem() / 8)}`, ...(oneCoreEach ? { GOMAXPROCS: '1' } : {}) };
 

@@ -116,7 +116,7 @@ export async function tryCommand(command, args, options) {
   }
 }
 
-/** Ends all running programs. Only programs that clean up may start afterwards. */
+/** Ends all child processes of set-up. Afterwards only cleanup commands may start. */
 export function endAllCommands() {
   stop.abort();
   for (const child of running) endGroup(child);

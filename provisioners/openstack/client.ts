@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { OpenStackSelector } from '../../api/openstack-parameters.ts';
 import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
 
-/** The cloud cannot serve the request now. This is an answer of the protocol, not a failure. */
+/** Thrown if the cloud cannot serve a request now, for example because of a quota. Slipway gets it as a refusal, not as a failure. */
 export class Refused extends Error {
   readonly reason: ProvisionerRefusal['reason'];
 
@@ -33,7 +33,7 @@ export type Client = {
 /** Compute API of OpenStack Pike. It is the first that takes tags for a new server. */
 const COMPUTE_API = '2.52';
 
-/** Runs OpenStack's command line client in this environment. */
+/** Returns a client that runs the `openstack` program with the environment variables `env`. */
 export function createClient(env: NodeJS.ProcessEnv): Client {
   const call = (command: string, flags: Flags, names: readonly string[]): Promise<string> => {
     const args = [`--os-compute-api-version=${COMPUTE_API}`, ...command.split(' '), ...toArguments(flags), ...names];
@@ -43,7 +43,7 @@ export function createClient(env: NodeJS.ProcessEnv): Client {
         else if (error.code === 'ENOENT') reject(new Error('the program "openstack" is not on PATH: install python-openstackclient'));
         else reject(toError(`openstack ${command}: ${stderr.trim() || `ended with ${error.signal ?? error.code}`}`));
       });
-      // The client would wait for a missing password.
+      // Closes standard input, because `openstack` would otherwise wait at its prompt if the password is missing.
       child.stdin?.end();
     });
   };
@@ -63,7 +63,7 @@ const toArguments = (flags: Flags): readonly string[] =>
     return value === true ? [`--${name}`] : [value].flat().map((one) => `--${name}=${one}`);
   });
 
-/** Milliseconds between two looks at a resource that the cloud is still working on. */
+/** Milliseconds between two polls of a resource that OpenStack is still creating or deleting. */
 export const POLL_MS = 3_000;
 
 export const withID = z.object({ id: z.string() });

@@ -7,7 +7,10 @@ import { ensureFloatingIP, ensurePort, findFloatingIPs, ofCluster, type Owner } 
 type PrepareRequest = Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>;
 type CleanUpRequest = Extract<ProvisionerRequest, { kind: 'CleanUpRequest' }>;
 
-/** Schema of what `prepare` hands on to `create`. The maps have IDs by role; the security group "all" is for every machine. */
+/**
+ * Schema of the OpenStack resources that a cluster's machines share; `prepare` returns them for `create`. The maps hold IDs by machine
+ * role, and the security group "all" is for every machine.
+ */
 export const sharedSchema = z.object({
   network: z.string(),
   subnet: z.string(),
@@ -15,7 +18,7 @@ export const sharedSchema = z.object({
   floatingNetwork: z.string().optional(),
   securityGroups: z.record(z.string(), z.string()),
   serverGroups: z.record(z.string(), z.string()),
-  /** Address of the endpoint's port. */
+  /** IP address of the Neutron port that is reserved for the cluster's API endpoint. */
   virtualAddress: z.string().optional(),
 });
 
@@ -49,7 +52,7 @@ export async function prepare(
       description: owner.description,
       tag: parameters.tags,
     });
-    // Members accept everything from each other, because the ports of Pod networks and of VRRP vary.
+    // The cluster's machines accept all traffic from each other, because the ports and protocols of Pod networks and of VRRP vary.
     const ofMembers = role === undefined ? [{ remoteGroupID: group }] : [];
     for (const rule of [...ofMembers, ...rules.filter((one) => one.role === role)]) await addRule(client, group, rule);
     securityGroups[role ?? 'all'] = group;
@@ -152,7 +155,7 @@ async function addRule(client: Client, group: string, rule: OpenStackRule): Prom
   }
 }
 
-/** Removes what `prepare` has made. It finds everything by name, so it also removes the rest of a `prepare` that failed. */
+/** Removes a cluster's shared OpenStack resources. It finds them by name, so it also removes what a failed `prepare` left behind. */
 export async function cleanUp(client: Client, request: CleanUpRequest): Promise<void> {
   const owner = ofCluster(request);
   const removeOwn = async (kind: ResourceKind): Promise<void> => remove(client, kind, await findAll(client, kind, { name: owner.name }));

@@ -5,8 +5,8 @@ import { readCloud } from '../../api/read/clouds-yaml.ts';
 import { OPENSTACK_VARIABLES } from '../../api/openstack-parameters.ts';
 
 /**
- * Returns the client's environment. If a variable holds the content of a clouds.yaml, the client gets only that cloud, and none of
- * the OS_ variables that the worker may have for another.
+ * Returns the environment for the `openstack` program. If OS_CLOUDS_YAML is set, the program gets only the chosen cloud from it, and none
+ * of the OS_ variables that the worker may have for another cloud.
  */
 export function prepareEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { [OPENSTACK_VARIABLES.clouds]: clouds, [OPENSTACK_VARIABLES.authority]: authority, ...rest } = env;
@@ -15,7 +15,7 @@ export function prepareEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { cloud, wrong } = readCloud(clouds, env['OS_CLOUD'] ?? '');
   if (cloud === undefined) throw new Error(`${OPENSTACK_VARIABLES.clouds} ${wrong.message}; ${wrong.expected} (OS_CLOUD names the cloud)`);
   const settings = {
-    // Cluster API recognises an application credential by its fields, whereas the client needs its type.
+    // Adds auth_type for an application credential. Cluster API infers it from the fields, but the `openstack` program does not.
     ...('application_credential_secret' in cloud.auth ? { auth_type: 'v3applicationcredential' } : {}),
     ...cloud,
     ...(cacert === undefined ? {} : { cacert }),

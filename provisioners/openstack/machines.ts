@@ -30,7 +30,7 @@ export async function listMachines(client: Client, request: Request<'ListRequest
   });
 }
 
-/** Makes the port, the floating IP and the server of an order, unless they exist, and waits until the server runs. */
+/** Creates the port, floating IP and server of one ordered machine, unless they exist, and waits until the server runs. */
 export async function createMachine(
   client: Client,
   request: Request<'CreateRequest'>,
@@ -87,7 +87,7 @@ async function describePort(
     network: await select(client, 'network', network ?? shared.network),
     'fixed-ip': subnet === undefined ? undefined : `subnet=${await select(client, 'subnet', subnet)}`,
     'security-group': [...['all', role].flatMap((name) => shared.securityGroups[name] ?? []), ...groups],
-    // Neutron drops the packets of an address that is neither the port's own nor one of these.
+    // Neutron drops packets from any address that is neither the port's own nor listed as an allowed address.
     'allowed-address': [...virtual, ...allowedAddresses].map((address) => `ip-address=${address}`),
     'vnic-type': vnicType,
     tag: parameters.tags,
@@ -113,7 +113,7 @@ async function waitUntilBuilt(client: Client, id: string): Promise<void> {
   }
 }
 
-/** Removes the server, floating IP, port and root volume of an order. */
+/** Removes the server, floating IP, port and root volume of one ordered machine. */
 export async function deleteMachine(client: Client, request: Request<'DeleteRequest'>): Promise<void> {
   const owner = ofOrder(request);
   const ids = (await findServers(client, request)).map(({ ID }) => ID);

@@ -13,7 +13,7 @@ Name it as the provisioner of an SSHHostPool, or apply a manifest with an OpenSt
 
 async function serve(request: ProvisionerRequest): Promise<object> {
   const client = createClient(prepareEnvironment(process.env));
-  // Only requests that make something check the parameters, so that a wrong one never keeps a machine from being removed.
+  // Only requests that create resources validate the parameters, so that an invalid parameter never blocks the removal of a machine.
   const readParameters = () => check(openStackParametersSchema, request.parameters, 'the parameters are not valid');
   switch (request.kind) {
     case 'PrepareRequest':
@@ -44,11 +44,11 @@ async function readRequest(): Promise<ProvisionerRequest> {
   try {
     value = JSON.parse(await text(process.stdin));
   } catch {
-    // The parser's message would quote the request, which holds a private key.
+    // Drops the JSON parser's message, because it would quote the request, which holds a private key.
     throw new Error(`standard input is not JSON. ${USAGE}`);
   }
   const request = check(provisionerRequestSchema, value, 'the request is not valid');
-  // Without its tags, a request would select servers of others.
+  // Requires Slipway's tags, because without them a request would also match the servers of other installations, pools or clusters.
   const needed = ['installation', 'pool', ...('order' in request ? ['order'] : []), ...('cluster' in request ? ['cluster'] : [])];
   const missing = needed.find((name) => !request.tags[`slipway-${name}`]);
   if (missing !== undefined) throw new Error(`the request lacks the tag slipway-${missing}. Nothing was changed.`);

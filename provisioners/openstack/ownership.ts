@@ -19,7 +19,7 @@ export const ofOrder = ({ order, tags }: { readonly order: string; readonly tags
 
 function toOwner(prefix: string, tags: Tags, own: string): Owner {
   const description = ['slipway-installation', 'slipway-pool', own].map((name) => `${name}=${tags[name]}`).join(' ');
-  // The digest keeps installations and pools apart that share a project.
+  // The digest makes names unique when several Slipway installations or pools share an OpenStack project.
   return { name: `${prefix}-${createHash('sha256').update(description).digest('hex').slice(0, 12)}`, description };
 }
 
@@ -67,7 +67,7 @@ export async function ensureFloatingIP(
 const fixedIPs = z.array(z.object({ ip_address: z.string() }));
 const ports = z.array(z.object({ ID: z.string(), Name: z.string().nullable(), 'Fixed IP Addresses': fixedIPs }));
 
-/** Returns the ID and IPv4 address of the owner's port. Creates the port with the flags that `describe` returns if it does not exist. */
+/** Returns the ID and IPv4 address of a cluster's or machine's Neutron port. Creates a missing port with the flags from `describe`. */
 export async function ensurePort(
   client: Client,
   { name, description }: Owner,

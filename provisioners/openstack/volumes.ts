@@ -6,7 +6,7 @@ import type { Owner } from './ownership.ts';
 
 const volumes = z.array(z.object({ ID: z.string(), Name: z.string().nullable(), Status: z.string() }));
 
-/** Compares the names itself, because Cinder silently drops a filter that the cloud's settings do not allow. */
+/** Returns the volumes with a machine's name. Filters the list again, because Cinder silently drops a filter that the cloud forbids. */
 const findVolumes = async (client: Client, { name }: Owner) =>
   (await client.read(volumes, 'volume list', { name })).filter(({ Name }) => Name === name);
 
@@ -42,7 +42,7 @@ export async function removeVolumes(client: Client, owner: Owner): Promise<void>
   if (left !== undefined) throw new Error(`Cinder could not delete the volume ${left.ID} (status: ${left.Status})`);
 }
 
-/** Returns the owner's volumes when Cinder has finished its work on them. */
+/** Polls until none of a machine's volumes is in a transitional status, such as "creating", and returns them. */
 async function waitUntilSettled(client: Client, owner: Owner): Promise<z.output<typeof volumes>> {
   for (;;) {
     const found = await findVolumes(client, owner);
