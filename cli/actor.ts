@@ -14,7 +14,7 @@ export function setReason(reason: string | undefined): void {
   givenReason = reason;
 }
 
-/** Returns the part of every request that says who sends it and why. */
+/** Returns the fields `actor` and `reason` of a request: who runs the command, and the value of --reason. */
 export function currentCaller(): Pick<Caller, 'actor' | 'reason'> {
   return { actor: currentActor(), ...defined({ reason: givenReason }) };
 }

@@ -72,7 +72,7 @@ export class SetupError extends CliError {
   readonly kind = 'setup';
 }
 
-/** Temporal's administrator must run the commands that the error lists. */
+/** An error that only Temporal's administrator can fix, by running the commands that it lists. */
 export class NeedsAdministratorError extends SetupError {}
 
 export class NotAllowedError extends CliError {
@@ -108,7 +108,7 @@ export class BackupDestinationError extends CliError {
   readonly kind = 'backupDestination';
 }
 
-/** The host key is not the expected one, or Slipway cannot log in. */
+/** An SSH host was refused, for example because its host key is not the expected one or Slipway cannot log in. */
 export class HostUnfitError extends CliError {
   readonly kind = 'hostUnfit';
 }

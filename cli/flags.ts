@@ -15,13 +15,13 @@ export const ownerClusterFlag = [
   'the cluster, if several have a control plane or MachineDeployment of that name',
 ] as const;
 
-/** The argument that names a cluster in one word. The action gets the name. */
+/** Definition of the argument <cluster>, which accepts "cluster/NAME" or "NAME". The command's handler gets only the name. */
 export const clusterArgument = ['<cluster>', 'cluster/NAME or NAME', (text: string) => parseNameOf('cluster', [text])] as const;
 
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
 export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly host?: string };
 
-/** With `yes`, create does not ask, even if a cluster of that name exists and would change. */
+/** Flags of `slipway create`. With `yes`, it asks for no confirmation, even if a cluster of that name exists and would change. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
 
 /** Flags of an apply that shows its plan first. */
@@ -55,8 +55,8 @@ export function addApplyFlags(command: Command): Command {
 }
 
 /**
- * Returns what to do if a create fails. Without a terminal it is undone, because no user is there to decide about a
- * Blocked operation.
+ * Returns the value of --on-failure or its default: "block" on a terminal, else "undo", because no user is there to resume a Blocked
+ * operation.
  */
 export function onFailureOrDefault({ onFailure }: ApplyFlags): Pick<ApplyRequest, 'onFailure' | 'onFailureByDefault'> {
   return onFailure === undefined

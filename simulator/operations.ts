@@ -22,7 +22,7 @@ import { chooseTiming } from './rules/timing.ts';
 import type { Operation, RequestOf, AnswerOf } from './protocol.ts';
 
 type Handler<Request, Answer> = (cluster: SimulatedCluster, request: Request) => Outcome<Answer>;
-/** A handler that also gets the Machine which the request names. */
+/** Handler of a simulator request that also receives the simulated Machine that the request names. */
 type MachineHandler<Request, Answer> = (cluster: SimulatedCluster, request: Request, machine: SimulatedMachine) => Outcome<Answer>;
 type OfMachine = { readonly machine: string };
 
@@ -75,7 +75,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
     const isUp = machine !== undefined && isReachable(cluster, machine);
     return answer(cluster, isUp ? { done: true } : { done: false, waitingFor: `sshd of ${name}` });
   },
-  /** Records only the kind of bootstrap data, which stays until `kubeadm reset`. */
+  /** Simulates writing kubeadm's input files. Records only the role for which they were written, until `kubeadm reset`. */
   writeFiles: overSsh((cluster, { role }, machine) =>
     done(role === undefined ? cluster : replaceMachine(cluster, { ...machine, bootstrapData: role })),
   ),

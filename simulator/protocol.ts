@@ -46,8 +46,8 @@ const workloadObject = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * fail: the call returns an error. hang: the call gets no answer. With `after`, the operation takes effect nevertheless.
- * late: the operation takes effect, but the answer is delayed.
+ * Effect of an injected fault. fail: the call returns an error. hang: the call gets no answer. With `after`, both happen after the
+ * operation has taken effect. late: the operation takes effect, but the answer is delayed.
  */
 const effect = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('fail'), after: z.boolean().exactOptional(), message: z.string().max(1000).exactOptional() }),
@@ -160,7 +160,7 @@ const requests = {
   /** Sets how many spare machines the simulated provider reports. With 0, Slipway upgrades in place, as on hosts without a spare one. */
   'control/setFreeMachines': z.object({ cluster, count: z.number().int().min(0) }),
   'control/setEtcdVersion': z.object({ ...machine, version: name }),
-  /** Sets a condition as a problem detector on the Machine would. */
+  /** Sets a condition of a Node, as node-problem-detector would. */
   'control/setCondition': z.object({
     ...node,
     type: name,
@@ -175,7 +175,7 @@ const requests = {
   'control/addFault': z.object({
     cluster,
     id: name,
-    /** "ensureMachine", "runCommand", or "kubeadm/etcd-promote" for a phase within kubeadm. */
+    /** Operation that the fault affects, such as "ensureMachine" or "runCommand", or a kubeadm phase such as "kubeadm/etcd-promote". */
     operation: name,
     /** Name of the only Machine that the fault affects. Undefined affects all. */
     machine: name.exactOptional(),
@@ -184,7 +184,7 @@ const requests = {
     times: z.union([z.number().int().min(1), z.literal('always')]),
   }),
   'control/clearFaults': z.object({ cluster }),
-  /** Causes random faults. Rates are shares of all calls. */
+  /** Injects random faults. `failureRate` and `lateRate` are the probabilities that a call fails or is answered late. */
   'control/setChaos': z.object({
     cluster,
     seed: name,
@@ -218,7 +218,7 @@ type Snapshot = { readonly revision: number; readonly values: Readonly<Record<st
 type ListedMachine = Omit<RequestOf<'ensureMachine'>, 'cluster' | 'uid' | 'times'> & { machineUid: string; state: 'running' | 'stopped' };
 type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
 
-/** The answers that workers read. The compiler checks the simulator's handlers and the workers' calls against them. */
+/** Types of the simulator's answers, by operation. The compiler checks the simulator's handlers and the workers' calls against them. */
 type Answers = {
   allocate: { subnet: string; gateway: string; loadBalancerAddress: string; apiServerHostPort: number };
   claimPorts: Readonly<Record<string, number>>;

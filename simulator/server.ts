@@ -5,11 +5,16 @@ import type { SimulatedClock } from './clock.ts';
 import { isOperation, parseRequest, type Operation } from './protocol.ts';
 import type { Answer, Simulator } from './simulator.ts';
 
-/** Fields of answers that are converted to real time. `changedAt` is not, because workers recognize a change by its exact value. */
+/**
+ * Timestamp fields that the server converts from simulated to real time in its answers. `changedAt` is not converted, because workers
+ * recognize a change by its exact value.
+ */
 const moments: ReadonlySet<string> = new Set(['readySince', 'deletingSince']);
 const maxBodyCharacters = 2 * 1024 * 1024;
 
-/** Creates the simulator's HTTP server. It checks the token and the form of each request, and passes it on. */
+/**
+ * Creates the simulator's HTTP server. It checks the bearer token and the schema of each request, and passes the request to the simulator.
+ */
 export function createSimulatorServer(deps: {
   readonly simulator: Simulator;
   readonly clock: SimulatedClock;

@@ -155,7 +155,7 @@ function isUnfinished(answer: Answer): boolean {
   return typeof value === 'object' && value !== null && 'done' in value && value.done === false;
 }
 
-/** Returns whether a simulated cluster has changed in more than its time. Waiting calls have timers of their own for that. */
+/** Returns whether a simulated cluster has changed in any field but its clock. Long polls notice passing time through their own timers. */
 function hasChanged(before: SimulatedCluster, after: SimulatedCluster): boolean {
   const earlier = new Map<string, unknown>(Object.entries(before));
   return Object.entries(after).some(([field, value]) => field !== 'at' && earlier.get(field) !== value);

@@ -70,7 +70,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
       nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
       details: [details],
-      // Temporal neither logs nor counts a benign failure, and a cluster that waits for ordered hosts asks often.
+      // A cluster that waits for a provisioner's hosts causes this error often. As a benign failure, Temporal neither logs nor counts it.
       ...(error instanceof HostsOrderedError && { category: 'BENIGN' }),
     });
     failure.stack = '';

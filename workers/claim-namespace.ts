@@ -13,11 +13,11 @@ export class ForeignStoreError extends Error {
 }
 
 /**
- * Binds a Temporal namespace to one store and its first provider host. The first worker writes both into the namespace's
- * data, and workers with other ones refuse to start. They would not know the clusters' keys, and would consider
- * Machines on another host's engine lost. A copy of a store has the same ID, so the namespace also records the newest
- * copy that a worker has used, and refuses older ones and the original. It records the newest key of payloads too,
- * because a worker without that key would fail every task that it takes.
+ * Binds a Temporal namespace to one store and its first provider host. The first worker writes both into the namespace's data. A worker
+ * with another store or host refuses to start, because it would not know the clusters' keys, or would consider the Machines on another
+ * host's Docker engine lost. A copy of a store has the same ID, so the namespace also records the newest copy that a worker has used, and
+ * refuses older copies and the original. It records the newest payload encryption key too, because a worker without that key would fail
+ * every task that it takes.
  */
 export async function claimNamespace(request: {
   readonly connection: Connection;

@@ -204,7 +204,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     host,
     /** Health checks of this host's control planes. */
     watch,
-    /** Sources that report immediately when a machine of a cluster has stopped. */
+    /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
     /** Cleans hosts that answer again, and orders and removes machines of provisioners, until the signal aborts. */
     tendHosts: async (signal: AbortSignal) => {
@@ -217,7 +217,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     store,
     /** Provider hosts of the store's clusters. */
     clusterHosts: await listClaimedHosts(store),
-    /** True if the store is shared and has a first provider host. */
+    /** True if several provider hosts can share the store (PostgreSQL), and at least one is recorded in it. */
     admitsHosts: isShared && (await listProviderHosts(store)).length > 0,
     /** Records this provider host in a shared store. @throws ForeignHostError */
     join: async () => {
@@ -282,7 +282,7 @@ function composeAutoscaler({ client, ...deps }: AutoscalerDependencies): Autosca
         workflowId: `${clusterWorkflowId(cluster.name)}/autoscaler`,
         taskQueue: hostTaskQueue(deps.host),
         args: [input],
-        // A cluster carries out one autoscaler decision at a time, because each changes the input of the next.
+        // Only one autoscaler workflow runs for a cluster at a time, because each scaling changes the input of the next.
         workflowIdConflictPolicy: 'USE_EXISTING',
         typedSearchAttributes: [{ key: clusterNameKey, value: cluster.name }],
         staticSummary: `decision ${decided.id}`,

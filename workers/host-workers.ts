@@ -7,8 +7,8 @@ const atWork = 40;
 const waiting = 1000;
 
 /**
- * Creates the Temporal worker of the control queue. It also does all the work of clusters over SSH, which includes
- * waiting, so it has enough slots for both.
+ * Creates the Temporal worker of the control queue. It also runs all activities of clusters on SSH hosts, so it has enough slots for both
+ * working and waiting activities.
  */
 export function createControlWorker(
   common: Omit<WorkerOptions, 'taskQueue'>,

@@ -7,10 +7,7 @@ import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { cacheDir } from '../node-image/tool-paths.mjs';
 
-/**
- * Access to the hosts of the inventory. `runner` logs in with the keys that users gave for their hosts, also if a host
- * carries a Machine.
- */
+/** Access to the SSH hosts of the inventory. `runner` logs in with the key that the user gave for a host, even if it runs a Machine. */
 export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware };
 
 export function createHostAccess(deps: { readonly store: Store; readonly box: SecretBox; readonly docker: Docker }): HostAccess {

@@ -46,7 +46,7 @@ export function createProviders(deps: {
   };
 }
 
-/** Completes a provider whose Machines are reached over SSH. kubeadm, etcd and Kubernetes are the same on all of them. */
+/** Builds a provider from its infrastructure by adding the clients for kubeadm, etcd and Kubernetes that all SSH-based providers share. */
 export function overSsh(
   infrastructure: Infrastructure,
   {

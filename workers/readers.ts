@@ -22,7 +22,8 @@ export function readerSinks(client: WorkflowClient): InjectedSinks<ReaderSinks> 
   return {
     readers: {
       start: {
-        // Temporal's SDK may count a query as a replay. Queries are not in the history, so none runs twice.
+        // The sink must also run during replay, because Temporal's SDK may count a query as one. Queries are not in the history, so none
+        // runs twice.
         callDuringReplay: true,
         async fn(_workflow, read) {
           await startUnlisted((typedSearchAttributes) =>

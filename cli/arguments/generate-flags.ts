@@ -70,7 +70,9 @@ export function refuseWrong(flag: string, wrong: Wrong | undefined): void {
   if (wrong !== undefined) throw new UsageError({ what: `${flag}: ${wrong.message}`, next: [wrong.expected] });
 }
 
-/** Converts problems of the generated manifest to problems of flags, because the user has not seen that manifest. */
+/**
+ * Reports validation errors of the generated manifest as errors of the flags that caused them, because the user has not seen the manifest.
+ */
 function wrongFlags(problems: readonly ManifestProblem[]): UsageError {
   const wrong = problems.map((problem) => ({ ...problem, flag: flagOf(problem) }));
   const state = ({ flag, reason, value, message }: (typeof wrong)[number]): string =>

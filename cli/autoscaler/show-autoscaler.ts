@@ -14,7 +14,7 @@ import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
 import { viewAutoscaler } from '../views/autoscaler-view.ts';
 
-/** The timeout for a question to the autoscaler is long, because the worker may first have to list all objects of a large cluster. */
+/** Timeout for a request to the autoscaler. It is long, because the worker may first have to list all objects of a large cluster. */
 const timeoutMs = 90_000;
 
 type Question = Omit<InputOf<'simulateAutoscaling'>, 'host' | 'cluster'>;
@@ -28,7 +28,7 @@ async function askAutoscaler(cluster: string, question: Question = {}): Promise<
   });
 }
 
-/** Prints what the autoscaler does, or with `question` what it would do. */
+/** Prints the autoscaler's status. With `question`, which has the flags of `slipway autoscaler simulate`, prints a simulation instead. */
 export async function showStatus(cluster: string, { output }: OutputFlags, question?: Question): Promise<void> {
   const seen = await askAutoscaler(cluster, question);
   if (output !== 'table') return writeValue(viewAutoscaler(cluster, seen), output);

@@ -3,7 +3,7 @@ import { DEFAULT_BACKUP_SCHEDULE, RETENTION_LIMITS, type BackupRetention } from 
 
 const expected = 'use for example 3, which keeps the newest three, or "last=4,hourly=24,daily=7".';
 
-/** Parses --keep. "3" keeps only the newest three. In "last=4,hourly=24,daily=7", missing parts have their defaults. */
+/** Parses --keep. "3" keeps only the newest three backups. In the form "last=4,hourly=24,daily=7", an omitted count gets its default. */
 export function keepArgument(text: string): BackupRetention {
   if (/^\s*\d+\s*$/.test(text)) return { last: within('last', Number(text)), hourly: 0, daily: 0 };
   const keep: Record<keyof BackupRetention, number> = { ...DEFAULT_BACKUP_SCHEDULE.keep };

@@ -6,7 +6,7 @@ import { listClusterNames } from '../temporal/clusters.ts';
 import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
-/** For each request about a cluster's backups: the last part of its workflow ID, and what differs from other requests. */
+/** Settings for each kind of request about backups: a name for its workflow ID, and optionally a timeout and a text for errors. */
 const questions = {
   listBackups: { id: 'backups' },
   describeBackup: { id: 'describe-backup' },

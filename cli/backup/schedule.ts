@@ -48,8 +48,8 @@ type ScheduleChange =
   | { readonly kind: 'trigger' };
 
 /**
- * Changes a backup schedule, if a change is requested, and prints it. The cluster's state stores the settings and
- * passes them on to Temporal.
+ * Changes a cluster's backup schedule if the flags ask for it, and prints the schedule. The cluster workflow stores the settings and
+ * updates the Temporal Schedule.
  */
 export async function changeSchedule(cluster: string, flags: ScheduleFlags): Promise<void> {
   const change = readChange(flags);
@@ -70,7 +70,7 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
 
 /**
  * Sends a change of the backup schedule to the cluster workflow, which stores it.
- * @returns the request that the caller sends to the Temporal Schedule next. It is "show" if the workflow has made the change
+ * @returns the request that the caller sends to the Temporal Schedule next: "show" if the cluster workflow has made the change
  */
 async function keepWithCluster(session: TemporalSession, cluster: string, change: ScheduleChange): Promise<ScheduleQuestion> {
   if (change.kind === 'show' || change.kind === 'trigger') return change;

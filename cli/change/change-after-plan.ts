@@ -83,8 +83,8 @@ const errorOf = {
 } as const satisfies Record<RefusalType, unknown>;
 
 /**
- * Removes a Machine after confirmation; its owner creates another one.
- * @param first runs after the user has confirmed
+ * Removes a Machine after confirmation; its KubeadmControlPlane or MachineDeployment then creates another one.
+ * @param first runs after the user has confirmed and before the Machine is removed
  * @returns whether the user has confirmed
  */
 export async function replaceMachine(

@@ -21,7 +21,7 @@ export function register(command: Command): void {
       const cluster = clusterOfOperation(operationId);
       const request = { operationId, ...currentCaller() };
       await withTemporal((session) => carryOut(session, { cluster, command: 'cancel', request }, flags)).catch(
-        // Other commands fail if their operation is cancelled; for this one it is a success.
+        // A cancelled operation is an error for other commands, but a success for `slipway cancel`.
         onlyFor(OperationCancelledError, ({ facts }) =>
           writeStory([facts.what, facts.unchanged].filter((text) => text !== undefined).join('; ')),
         ),

@@ -38,8 +38,8 @@ export function register(command: Command): void {
 }
 
 /**
- * Parses what to recover.
- * @returns the ID of a backup, or the name of a cluster
+ * Parses the source of a recovery: "cluster/NAME" or the ID of a backup.
+ * @returns the cluster's name or the backup's ID
  */
 function sourceArgument(text: string): string {
   if (isBackupId(text)) return text;

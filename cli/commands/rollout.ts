@@ -8,7 +8,7 @@ import type { StatusFlags } from '../rollout/show-status.ts';
 
 const targetHelp = `${ownerHelp}; or cluster/NAME for all of a cluster`;
 
-/** Returns the advice for a wrong argument: the command with a MachineDeployment, and with another kind. */
+/** Returns two example commands for a usage error of `slipway rollout`: one for a MachineDeployment and one for `kind`. */
 const usage = (verb: string, kind: string) => [`slipway rollout ${verb} machinedeployment/NAME`, `slipway rollout ${verb} ${kind}/NAME`];
 
 /** Loads the code of each subcommand only when it runs, so that other commands start faster. */

@@ -6,7 +6,7 @@ import { SetupError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 
 const program = fileURLToPath(new URL('../../node-image/setup.mjs', import.meta.url));
-/** Exit codes of set-up that have the same meaning here: 0 done, 1 --check found something missing, 2 usage, 130 stopped. */
+/** Exit codes that mean the same in the set-up program and in the CLI: 0 done, 1 --check found something missing, 2 usage, 130 stopped. */
 const shared = [0, 1, 2, 130];
 
 const stay = (): void => undefined;
@@ -17,7 +17,7 @@ export function register(command: Command): void {
       "Prepares this host: installs a Docker engine (as root), and builds the machine and load balancer images, Temporal's CLI and kubectl.\n" +
         'Skips what exists already. The same as `npm run setup` in a checkout.',
     )
-    // Set-up parses its flags itself, because it must also run before anything is installed.
+    // The set-up program parses its flags itself, because it must also run before anything is installed.
     .allowUnknownOption()
     .argument('[flags...]', '`slipway setup -- --help` lists them: --check, --only WHAT, --kubernetes-version VERSION')
     .action(async (flags: readonly string[]) => {
@@ -29,7 +29,7 @@ export function register(command: Command): void {
 /** Runs the set-up program, which prints its own errors. */
 async function runSetup(flags: readonly string[]): Promise<number> {
   const child = spawn(process.execPath, [program, ...flags], { stdio: 'inherit' });
-  // The terminal sends Ctrl-C to both processes. Set-up cleans up and decides how to end.
+  // The terminal sends Ctrl-C to both the CLI and the set-up program. That program cleans up and chooses the exit code.
   process.on('SIGINT', stay);
   try {
     await once(child, 'close');

@@ -26,8 +26,8 @@ export function register(command: Command): void {
 }
 
 /**
- * Returns the command that repairs the unhealthy components. For Docker that is `slipway setup`, because `slipway up`
- * does not start it. Set-up starts only the default engine.
+ * Returns the advice that `slipway status` prints for unhealthy components. For the default Docker engine it is `slipway setup`, because
+ * `slipway up` does not start Docker. The user has to start an engine that DOCKER_HOST names.
  */
 function nextStep({ components }: LocalStatus): string {
   const disk = components.find(({ name }) => name === 'disk');

@@ -74,7 +74,7 @@ function describeFacts(facts: RemoteFacts | undefined): { readonly uid?: string;
 }
 
 /**
- * Reports parts that are missing in a support bundle.
+ * Reports the files that could not be collected for a support bundle.
  * @throws PartialError if there are any, so that a script does not treat the bundle as complete
  */
 function tellMissing(bundle: Bundle, file: string): void {

@@ -6,7 +6,7 @@ export type Candidate = { readonly value: string; readonly description?: string 
 
 export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' | 'host';
 
-/** What a shell can complete at the cursor. */
+/** The candidates that shell completion offers for the word at the cursor. */
 export type Completion = {
   /** Completion candidates that the CLI knows without Temporal, such as commands and flags. */
   readonly candidates: readonly Candidate[];
@@ -158,7 +158,7 @@ function kindOf(text: string): 'cluster' | 'machine' | 'operation' | undefined {
   return text === 'kubeconfig' ? 'cluster' : kindNamed(text, ['cluster', 'machine', 'operation']);
 }
 
-/** Returns the flag with a name such as "--output" or "-o" from the first command that has it. */
+/** Looks up a flag by its long or short name, such as "--output" or "-o", in `commands`. The first match wins. */
 function findFlag(commands: readonly Command[], name: string): Option | undefined {
   return commands.flatMap(({ options }) => options).find(({ long, short }) => long === name || short === name);
 }

@@ -49,8 +49,8 @@ export async function describeCluster(asked: {
 }
 
 /**
- * Lists a cluster's operations and webhook notices. Waits and suggested commands come last, because users read the end of the
- * output first.
+ * Returns the text about a cluster's operations and webhook notices. Reasons for waiting and suggested commands come last, because users
+ * read the end of the output first.
  */
 function describeOperations(progress: Progress, colors: Colors): string {
   const { state, at } = progress;

@@ -8,7 +8,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 type Asked = { readonly cluster: string; readonly operationId?: string; readonly machine: string | undefined };
 
 /**
- * Fetches the waits for Pods or volumes that `slipway resume --skip` would end in running drains.
+ * Fetches the drains that wait for Pods or volumes and that `slipway resume --skip` would let continue.
  * @throws ConflictError if `machine` has no wait that can be skipped
  */
 export async function findWaits(session: TemporalSession, asked: Asked): Promise<readonly SkippedPhase[]> {

@@ -10,9 +10,9 @@ const ofBalancer = 'LoadBalancerComplete';
 const ofMachines = 'HostsAnswer';
 
 /**
- * Returns conditions for hosts of a cluster that do not work. They would otherwise stay unnoticed: a load balancer
- * continues without one of its hosts, and a worker whose address has changed still has a Ready Node. Empty if all hosts
- * work, or if the cluster has no hosts.
+ * Returns conditions that report a cluster's broken SSH hosts; none if all hosts work or the cluster has none. Such hosts would otherwise
+ * stay unnoticed: a load balancer continues without one of its hosts, and a worker Machine whose address has changed still has a Ready
+ * Node.
  */
 export async function observeCarriers(
   session: TemporalSession,

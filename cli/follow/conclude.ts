@@ -80,7 +80,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
   }
 }
 
-/** Returns the delete operation that replaced this one. The cluster still exists for a few seconds after that. */
+/** Returns the cluster's delete operation if it has superseded `operation`. The cluster still exists for a few seconds after that. */
 function removalAfter(operation: Operation, { state }: Progress): Operation | undefined {
   const newest = state.operations.at(-1);
   return operation.phase === 'Superseded' && newest?.verb === 'delete' ? newest : undefined;
@@ -110,7 +110,7 @@ function halfRemoved(operation: Operation, { state }: Progress): readonly string
   return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);
 }
 
-/** Returns the error for an operation that was rolled back. Without `evidence`, the message of a failure, the user cancelled it. */
+/** Returns the error for a rolled-back operation. `evidence` is the message of its failure; undefined if the user cancelled it. */
 function undone(operationId: string, evidence: string | undefined): OperationFailedError | OperationCancelledError {
   if (evidence === undefined) {
     return new OperationCancelledError({ what: `${operationId} was cancelled and undone`, unchanged: 'nothing of it is left' });

@@ -67,7 +67,7 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   const shown = shownSteps(state, operation);
   if (operation?.verb === 'patch') return [...failureRows(progress), ...patchRows(operation, shown, progress)];
   const steps = new Map(shown.filter((step) => step.state !== 'Done').map((step) => [step.machine, step]));
-  // If several reasons concern one Machine, the progress tree shows the planner's first one.
+  // If the planner gives several reasons why a Machine waits, the progress tree shows only the first.
   const plan = planSteps(state);
   const { waiting } = plan.operations.get(operation?.id ?? '') ?? plan;
   const waits = new Map(waiting.toReversed().map(({ subject, reasons }) => [subject, reasons]));

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { TimeoutError, type ErrorFacts } from '../errors.ts';
 import { Patience, type Silence } from './silence.ts';
 
-/** What all commands need that follow something until it ends. */
+/** Options of the polling loop with which a command follows an operation, a rollout or a list of objects. */
 export type Polling = {
   /**
    * Returns whether any worker polls Temporal.

@@ -31,7 +31,7 @@ export type ActivityProgress = {
   readonly heartbeat?: HeartbeatDetails;
 };
 
-/** An activity that has not completed. `id`: if the cluster's workflow runs it for a step, the ID of that step. */
+/** An activity that has not completed. `id` is the step's ID if the activity belongs to a step that runs inside the cluster workflow. */
 type PendingActivity = ActivityProgress & { readonly id: string };
 
 export type StepProgress = {

@@ -38,9 +38,8 @@ export class Patience {
   }
 
   /**
-   * Handles a failed request.
-   * @throws `error` if it does not mean that an answer is missing, or if Temporal has not answered for longer than a
-   * restart takes
+   * Handles a failed poll. Returns whether Temporal or the workers do not answer, and for how long.
+   * @throws `error` if it has another cause, or if Temporal has not answered for longer than a restart takes
    */
   async endure(error: unknown): Promise<Silence> {
     if (!(error instanceof TemporalUnreachableError || error instanceof NoWorkerError)) throw error;

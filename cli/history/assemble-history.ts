@@ -45,9 +45,7 @@ function isDecision(id: string): boolean {
   return /\/(word|decision)-\d+$/.test(id);
 }
 
-/**
- * Returns the history item of a command. Uses the journal entry for its end if there is one, because that repeats the entry for its start.
- */
+/** Returns the history item of a command. Prefers the journal entry for the command's end, which repeats the data of its start entry. */
 function commandItem(operation: string, entries: readonly JournalEntry[], state: ClusterState | undefined): HistoryItem {
   const own = entries.filter((entry) => isCommand(entry) && entry.operation === operation);
   const ended = own.find(({ endedAt }) => endedAt !== undefined);

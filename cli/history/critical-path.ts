@@ -12,7 +12,7 @@ export function criticalPath<T extends Span>(spans: readonly T[]): readonly T[] 
   while (current !== undefined) {
     path.unshift(current);
     const { start } = current;
-    // The span before it on the critical path must start strictly earlier, or spans of length zero would make this loop endless.
+    // The preceding span must start strictly earlier than the current one, or spans of length zero would make this loop endless.
     current = latest(spans.filter((span) => span.end <= start && span.start < start));
   }
   return path;

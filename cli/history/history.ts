@@ -12,7 +12,7 @@ import type { Waiting } from '../../domain/status/waiting.ts';
  */
 export type HistoryOutcome = 'accepted' | 'running' | 'done' | 'blocked' | 'cancelled' | 'failed';
 
-/** One line of a history: a command with its end, or a step. Times are in epoch milliseconds of the workflow. */
+/** One line of `slipway history`: a user's command with its result, or a step. Times are epoch milliseconds of the workflow's clock. */
 export type HistoryItem = {
   readonly id: string;
   readonly kind: 'command' | 'step';

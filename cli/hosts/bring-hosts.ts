@@ -13,9 +13,8 @@ import { sendHosts } from './send-hosts.ts';
 export type HostsOfFile = { readonly hosts: readonly WantedHost[]; /** Name of the manifest in messages. */ readonly source: string };
 
 /**
- * Returns the hosts of a manifest that are missing or different in the inventory. Does not connect to them, because
- * hosts that match the manifest may be off.
- * @throws HostUnfitError, after printing all problems, if a host needs the user's decision
+ * Returns the manifest's hosts that are missing or different in the inventory. Connects to no host, because unchanged hosts may be off.
+ * @throws HostUnfitError, after printing all problems, if a host conflicts with the inventory or lacks an SSH key or host key
  */
 export async function findNewHosts(session: TemporalSession, { hosts, source }: HostsOfFile): Promise<readonly HostWithKey[]> {
   const entries = await askInventory(session, 'listHosts', {});
@@ -66,8 +65,8 @@ export async function bringHosts(
 }
 
 /**
- * Returns whether a host in the inventory matches its description. SSH keys and power commands are not compared,
- * because the worker never returns them.
+ * Returns whether a host has the same settings in the inventory as in the manifest. SSH keys and power commands are not compared, because
+ * the worker never returns them.
  */
 function isSame(
   { hostKey }: DescribedHost,

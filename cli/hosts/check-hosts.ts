@@ -35,7 +35,7 @@ export async function checkHosts(args: readonly string[], flags: CheckFlags): Pr
   if (flags.clean !== true && unclean.length > 0) writeStory(renderNext([`slipway host check ${unclean.join(' ')} --clean`]));
 }
 
-/** Returns whether an unused host still has traces of a cluster. */
+/** Returns whether an unclaimed host needs cleaning: it is in quarantine, or its check found leftovers of a Kubernetes cluster. */
 function isUnclean({ host, claim }: HostEntry): boolean {
   return claim === undefined && (host.quarantined !== undefined || host.findings?.some(({ check }) => check === 'cluster') === true);
 }

@@ -11,10 +11,10 @@ import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
 
-/** A host with the content of its private key file. `place`: where the host is described, for messages. */
+/** A host to add to the inventory, with the content of its private key file. `place`: where the user listed the host, for messages. */
 export type HostWithKey = { readonly described: DescribedHost; readonly key: string; readonly place: string };
 
-/** Default SSH user, key and pool for hosts whose description does not name them. */
+/** Default SSH user, key file and pool for hosts that the user lists without them. */
 export type HostDefaults = { readonly user?: string; readonly keyFile?: string; readonly pool?: string };
 
 type ReadHosts = { readonly hosts: readonly HostWithKey[]; readonly pools: readonly ProvisionedPool[] };
@@ -51,7 +51,7 @@ async function readPools({ text, source }: ManifestText, { keyFile }: HostDefaul
   return { hosts, pools: result.pools };
 }
 
-/** Converts a host of an SSHHostPool to a description. `key`: its private key, if the pool names one. */
+/** Converts a host of an SSHHostPool to the form that is sent to the inventory. `key`: its private SSH key, if the pool names one. */
 export function describeWanted({ privateKey, hostKeyFingerprint, hostKey = hostKeyFingerprint, ...host }: WantedHost): {
   readonly described: DescribedHost;
   readonly key?: string;

@@ -49,7 +49,7 @@ export async function sendHosts(
   return { refusals, areFit };
 }
 
-/** Stores pools that have a provisioner. Returns the names of those that are new or changed. */
+/** Saves the host pools that have a provisioner in the inventory. Returns the names of the pools that are new or changed. */
 export async function savePools(
   session: TemporalSession,
   pools: readonly ProvisionedPool[],

@@ -57,7 +57,7 @@ export async function fetchKubeconfig(session: TemporalSession, name: string, ho
 }
 
 /**
- * Returns the reference with which the worker finds the cluster's API.
+ * Returns a cluster's identity and network addresses, which the worker needs to reach its API server.
  * @throws ConflictError if the cluster has no network yet
  */
 export function accessTo(state: ClusterState): ClusterAccessReference {

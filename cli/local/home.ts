@@ -31,7 +31,7 @@ export function localHome(env: NodeJS.ProcessEnv = process.env): LocalHome {
 }
 
 /**
- * Creates the folders of SLIPWAY_HOME. Only the user can read them, because logs and the database contain facts about clusters.
+ * Creates the folders of SLIPWAY_HOME. Only the user can read them, because logs and Temporal's database contain data about clusters.
  * @throws SetupError if a folder cannot be created or belongs to another user
  */
 export function prepareHome(home: LocalHome): void {

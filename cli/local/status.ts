@@ -11,7 +11,7 @@ import { isRunning, readRecord, runningRecord, type LocalProcessName, type Proce
 import { hasStuckDatabase } from './stuck-database.ts';
 import { describeInstallation } from './worker.ts';
 
-/** Timeout for a worker's status report. It exceeds the time for which that worker waits for a worker on another provider host. */
+/** Timeout for a worker's status report. It is longer than that worker's own timeout for reaching a worker on another provider host. */
 const WORKER_TIMEOUT_MS = 12_000;
 
 export type ComponentStatus = {

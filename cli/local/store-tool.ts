@@ -4,8 +4,8 @@ import { ConflictError, GeneralError } from '../errors.ts';
 import { ownProgram } from './own-program.ts';
 
 /**
- * Runs workers/store-tool.ts with a request, because the CLI never opens a store itself. `unchanged`: what an error reports as
- * unchanged.
+ * Runs workers/store-tool.ts with a request, because the CLI never opens a store itself.
+ * @param unchanged sentence for error messages that says what the failed command has left unchanged
  * @throws ConflictError if the program refuses; GeneralError if it fails
  */
 export async function runStoreTool(request: StoreToolRequest, unchanged: string): Promise<StoreToolAnswer> {

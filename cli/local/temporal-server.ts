@@ -22,10 +22,9 @@ export const searchAttributes = {
 } as const;
 
 /**
- * Settings of Slipway's own Temporal server that differ from the defaults; other servers work without them. The first
- * returns an activity together with the answer to the workflow task if both use the same queue, which saves requests
- * (default since Temporal 1.32). The second caches search attributes as production servers do; the development server
- * would read them again for each entry.
+ * Dynamic config of Slipway's own Temporal server; other servers work without it. Eager activity execution saves requests if workflow and
+ * activity use the same queue (default since Temporal 1.32). Search attributes are cached as on production servers, because the development
+ * server would otherwise read their definitions again and again.
  */
 export const dynamicConfigArgs = [
   '--dynamic-config-value=system.enableActivityEagerExecution=true',

@@ -108,7 +108,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   return operationId;
 }
 
-/** Adds advice if the cluster was deleted: its data can only be recovered into a new cluster. */
+/** Adds to a DeletedClusterError the advice to recover the backup into a new cluster. Returns other errors unchanged. */
 export function adviseNewCluster(name: string, error: unknown): unknown {
   if (!(error instanceof DeletedClusterError)) return error;
   return new DeletedClusterError({

@@ -18,10 +18,7 @@ type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;
 
 const unchanged = 'nothing was created, and no cluster was touched';
 
-/**
- * Creates a new cluster from the backup of another one. Checks the backup, shows the result, asks for confirmation, and
- * follows the work.
- */
+/** Creates a new cluster from another cluster's backup. Checks the backup, asks for confirmation, and shows the recovery's progress. */
 export async function recoverOnto(name: string, flags: RecoverOntoFlags): Promise<void> {
   const source = sourceOf(flags);
   if (source.from === name) {
@@ -37,8 +34,7 @@ export async function recoverOnto(name: string, flags: RecoverOntoFlags): Promis
 }
 
 /**
- * Returns the source of a recovery: the name of a cluster, with a backup if it is not the newest, or only the ID of a
- * backup.
+ * Reads --from and --backup. Returns the name of the backed-up cluster, the ID of a backup, or both. No ID means the newest backup.
  * @throws UsageError
  */
 export function sourceOf({ from, backup }: Pick<RecoverOntoFlags, 'from' | 'backup'>): Source {

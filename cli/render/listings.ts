@@ -87,7 +87,7 @@ export function renderBreakfix(tickets: readonly BreakfixView[], { wide, now }: 
   });
 }
 
-/** Returns the phase of a cluster, followed by the state that needs the most attention, named as in `describe`. */
+/** Returns a cluster's phase, followed in parentheses by the first that applies of Blocked, Paused, Repairing and its rollout's state. */
 function phaseOf({ phase, operation, paused, rollout, repairing }: ClusterView): string {
   const goesOn = repairing === undefined ? rollout : 'Repairing';
   const beside = operation?.phase === 'Blocked' ? 'Blocked' : paused === undefined ? goesOn : 'Paused';

@@ -11,7 +11,7 @@ export function renderRollout({ cluster, owners, waitsFor }: ShownRollout, color
     VERSION: ({ version }) => version,
     REPLICAS: ({ replicas }) => replicas,
     UPDATED: ({ updated }) => updated,
-    // These two are unknown if the Nodes could not be observed.
+    // The numbers of ready and available Machines are unknown if the Nodes could not be observed.
     READY: ({ ready }) => ready ?? '?',
     AVAILABLE: ({ available }) => available ?? '?',
     OUTDATED: ({ outdated }) => outdated,
@@ -28,8 +28,8 @@ export function renderRollout({ cluster, owners, waitsFor }: ShownRollout, color
 }
 
 /**
- * Returns the status of a rollout as lines. Each line is complete for one control plane or MachineDeployment, so that it can be printed
- * alone when it changes.
+ * Returns the status of a rollout with one line for each control plane or MachineDeployment, and one for each reason why the cluster waits.
+ * Each line can be printed alone when it changes.
  */
 export function describeRollout({ cluster, owners, waitsFor }: ShownRollout): readonly string[] {
   return [...owners.map(describeOwnerRollout), ...waitsFor.map((reason) => `cluster ${cluster} waits: ${printableLine(reason)}`)];

@@ -1,6 +1,8 @@
 import type { PhaseRecord, Step, StepKind } from '../../domain/state/step.ts';
 
-/** What each kind of step is called while it runs, and in a history, where its subject has a column of its own. */
+/**
+ * Display names of each kind of step: `progress` while it runs, and `history` for the history table, which names the subject separately.
+ */
 const names: Readonly<Record<StepKind, { readonly progress: string; readonly history: string }>> = {
   EnsureInfrastructure: { progress: 'infrastructure', history: 'create' },
   ProvisionMachine: { progress: 'provision', history: 'provision' },

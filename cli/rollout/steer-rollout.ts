@@ -28,7 +28,7 @@ export async function pauseRollout(owner: Owner, flags: { readonly paused: boole
 export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<void> {
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
-    // The restart is not tied to the hash of the plan that the user saw, because that hash covers the restart's time, which differs.
+    // Unlike a rollback, a restart sends no hash of the confirmed plan, because the hash covers the restart's time and would not match.
     return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...currentCaller() }, what: 'a restart' }, flags);
   });
 }

@@ -3,19 +3,16 @@ import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts'
 import { messageOf, NotFoundError } from '../errors.ts';
 import type { Bundle } from './bundle.ts';
 
-/** Requests one part of a support bundle from a worker. */
+/** Requests one group of a support bundle's files from a worker, such as those of one Machine. */
 export type AskPart = (part: SupportPart) => Promise<SupportAnswer>;
 
-/**
- * Number of parts of a support bundle that are requested at once. It is small, so that the requests do not overload a worker with two
- * cores.
- */
+/** Number of parallel requests for a support bundle's files. It is small, so that they do not overload a worker with two cores. */
 const atOnce = 4;
 
 export type RemoteFacts = { readonly uid: string; readonly deletedAt?: number };
 
 /**
- * Adds to a support bundle the parts that only a worker can provide. If a part fails, lists it as missing and continues.
+ * Adds to a support bundle the files that only a worker can provide. If a request fails, lists its files as missing and continues.
  * @throws NotFoundError if the store has never had the cluster
  */
 export async function collectRemote(

@@ -1,7 +1,7 @@
 import { NoWorkerError, type ErrorFacts } from '../errors.ts';
 import type { TemporalSession } from './session.ts';
 
-/** Facts about a request for error messages: the workflow ID, what stays unchanged, and what to do next. */
+/** Context of a request for its error messages: the workflow ID, what stays unchanged, and what the user can do next. */
 export type Attempt = Pick<ErrorFacts, 'where' | 'unchanged' | 'next'> & {
   readonly session: Pick<TemporalSession, 'target'>;
   readonly notFound?: ErrorFacts;

@@ -15,7 +15,7 @@ export async function explainRefusal(error: unknown): Promise<CliError | undefin
       cause: error,
     });
   }
-  // The commands for an administrator help more than general advice about roles.
+  // A NeedsAdministratorError is not replaced, because the commands that it lists help more than general advice about roles.
   if (!isDenied(error) || error instanceof NeedsAdministratorError) return undefined;
   const reader = await findReader();
   if (reader !== undefined) {

@@ -42,7 +42,7 @@ const listed: ReadonlySet<WorkflowType> = new Set([
 
 type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
   readonly type: Type;
-  /** Beginning of the workflow's ID. A random end makes the ID unique. */
+  /** Prefix of the workflow's ID. A random suffix makes the ID unique. */
   readonly idPrefix: string;
   readonly input?: InputOf<Type>;
   readonly timeoutMs?: number | undefined;

@@ -8,7 +8,7 @@ type SealedType = { [Type in WorkflowType]: ResultOf<Type> extends SealedAnswer 
 type SealedQuestion<Type extends SealedType> = {
   readonly type: Type;
   readonly idPrefix: string;
-  /** Context of the sealed box with the answer, for example "support". The box opens only with the same context. */
+  /** Label to which the answer's encryption is bound, for example "support". Decryption works only with the same label. */
   readonly context: string;
   readonly input: (recipient: string) => InputOf<Type>;
   readonly timeoutMs?: number;

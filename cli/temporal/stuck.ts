@@ -2,7 +2,7 @@ import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { ClusterUnreadableError } from '../errors.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
 
-/** Number of attempts from which a workflow task counts as stuck. A lost worker costs only one attempt. */
+/** Number of attempts after which a workflow task counts as stuck. A crashed worker causes only one failed attempt. */
 const STUCK_ATTEMPTS = 5;
 
 /**

@@ -37,7 +37,7 @@ export function viewMachineConditions(state: ClusterState, { machine, conditions
   return { ...viewMachine(state, machine), conditions: conditions.map(viewCondition) };
 }
 
-/** Returns a wait for the JSON output of `describe cluster` and `history`. */
+/** Returns one reason why a cluster's work waits, for the JSON output of `describe cluster` and `history`. */
 export function viewWaiting({ kind, subject, what, why, waitsFor, person, since, until, next }: Waiting): object {
   return {
     kind,

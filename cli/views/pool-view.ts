@@ -1,7 +1,10 @@
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import { describePhase, setbackOf, type PoolState } from '../../domain/hosts/order.ts';
 
-/** Returns a pool for JSON and YAML output. `machines` has those that are not hosts: on their way, or unknown to every cluster. */
+/**
+ * Returns a host pool for JSON and YAML output. `machines` lists the provisioner's machines that are not hosts in the inventory: those that
+ * are still being delivered, and those that no cluster knows.
+ */
 export function viewPool(pool: PoolState, entries: readonly HostEntry[]) {
   const { name, minMachines, maxMachines, orders, uses, listing } = pool;
   const hosts = new Set(entries.map(({ host }) => host.name));

@@ -12,8 +12,8 @@ export type ShownRollout = {
 };
 
 /**
- * Returns the rollout status of the whole cluster, or of one control plane or MachineDeployment. The status of one also includes problems
- * that stop the whole cluster.
+ * Returns the rollout status of the whole cluster, or only of `owner`, a control plane or MachineDeployment. Problems that stop the whole
+ * cluster are included in both cases.
  */
 export function selectShown(state: ClusterState, nodes: Observed<readonly ObservedNode[]>, owner: Owner | undefined): ShownRollout {
   const status = rolloutStatus(state, nodes);

@@ -184,7 +184,7 @@ function finishInit(cluster: SimulatedCluster, { version }: SimulatedMachine): S
   return { ...applyObject(cluster, kubeProxy), uploadedVersion: version, addonsVersion: version };
 }
 
-/** The role whose bootstrap data each stage with a preflight check needs. */
+/** For each kubeadm stage with a preflight check: the role for which kubeadm's input files must have been written to the Machine. */
 const dataFor: Partial<Record<KubeadmStage, BootstrapRole>> = {
   init: 'init',
   restore: 'init',

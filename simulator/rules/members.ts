@@ -41,7 +41,10 @@ export function isHealthy(cluster: SimulatedCluster, member: EtcdMemberState): b
   return !member.learner && serves(cluster) && isConnected(cluster, member);
 }
 
-/** Returns from when on etcd accepts another member, or undefined while a voting member is disconnected. A single one need not wait. */
+/**
+ * Returns the earliest time at which etcd accepts a new member; undefined while a voting member is disconnected. An etcd with a single
+ * connected voter accepts one at once.
+ */
 export function addableFrom(cluster: SimulatedCluster): number | undefined {
   const all = voters(cluster);
   if (all.length === 1) return all.some((member) => isConnected(cluster, member)) ? -Infinity : undefined;
@@ -49,7 +52,7 @@ export function addableFrom(cluster: SimulatedCluster): number | undefined {
   return connectedSince === Infinity ? undefined : connectedSince + protocolTimes.memberHealth;
 }
 
-/** Returns from when on etcd promotes this learner, or undefined if it has not started. */
+/** Returns the earliest time at which etcd promotes this learner; undefined if the learner has not started. */
 export function promotableFrom(member: EtcdMemberState): number | undefined {
   const { catchUp } = member;
   return catchUp === undefined ? undefined : catchUp.from + promotableShare * (catchUp.until - catchUp.from);

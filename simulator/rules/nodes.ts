@@ -84,7 +84,7 @@ export function nextNodeTimes(cluster: SimulatedCluster): readonly number[] {
   });
 }
 
-/** The message of real kubelets until containerd has a network configuration. */
+/** Message of a real Node's Ready condition while containerd has no CNI configuration. */
 const noNetwork =
   'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized';
 

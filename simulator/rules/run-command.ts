@@ -8,14 +8,14 @@ import type { KubeadmRun, SimulatedCluster, SimulatedMachine } from './state.ts'
 type CommandRequest = RequestOf<'runCommand'>;
 
 /**
- * Attempts of one step share a block of this many generation numbers. A failed kubeadm command returns its failure to all of them, and runs
- * again only for a later block.
+ * Temporal's retries of one activity use generation numbers from one block of this size. A failed kubeadm command returns its failure to
+ * all of these retries, and runs again only for a later block.
  */
 const block = 1000;
 
 /**
- * Runs kubeadm as a durable command. A call attaches to a running command, returns the result of one that has ended,
- * and is refused if a later attempt has called.
+ * Simulates a kubeadm command that outlives its caller. A call attaches to the running command or returns the result of the ended one. It
+ * is refused if a later attempt has already called.
  */
 export function runCommand(cluster: SimulatedCluster, request: CommandRequest, machine: SimulatedMachine): Outcome<AnswerOf<'runCommand'>> {
   const known = findRun(machine, request.operation);
@@ -56,7 +56,7 @@ function start(cluster: SimulatedCluster, machine: SimulatedMachine, request: Co
   const { operation, stage, generation, version, backup } = request;
   const { run: last, ...rest } = machine;
   const others = [...machine.earlierRuns, ...(last === undefined ? [] : [last])].filter((run) => run.operation !== operation);
-  // After `kubeadm reset`, the Machine's other commands may run again. Their outdated attempts are still refused.
+  // After `kubeadm reset`, the Machine's earlier kubeadm commands may run again. Calls from outdated attempts are still refused.
   const earlierRuns = stage === 'reset' ? others.map((run) => undo(cluster, run)) : others;
   const [phase] = phasesOf[stage];
   const run = { operation, stage, ...defined({ version, backup }), generation, latest: generation, phase, phaseSince: cluster.at };

@@ -6,7 +6,10 @@ import { nextNodeTimes, updateNodes } from './nodes.ts';
 import { nextPodTimes, updatePods } from './pods.ts';
 import type { SimulatedCluster, MembershipEntry } from './state.ts';
 
-/** The simulator's rules, ordered so that causes come before their effects. Each brings one aspect of a cluster up to its time. */
+/**
+ * The simulator's rules, ordered so that causes come before their effects. Each updates one aspect of a cluster, such as etcd or its Nodes,
+ * to the cluster's simulated time.
+ */
 const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
 
 /** Maximum number of passes over the simulator's rules at one point in time. More mean that two rules keep reverting each other. */

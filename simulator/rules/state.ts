@@ -5,8 +5,8 @@ import type { NodeCondition } from '../../domain/state/observation.ts';
 import type { RequestOf } from '../protocol.ts';
 
 /**
- * A simulated cluster as a plain JSON value. All times are simulated epoch milliseconds. The current state is computed
- * from facts and their times, so no timer has to run.
+ * A simulated cluster as a plain JSON value. All times are simulated epoch milliseconds. The simulator computes the current state from the
+ * recorded times of events, so no timer has to run.
  */
 export type SimulatedCluster = {
   readonly uid: string;
@@ -72,7 +72,7 @@ export type SimulatedMachine = {
   readonly update?: 'installed' | 'in effect';
   /** The latest kubeadm command on the Machine. */
   readonly run?: KubeadmRun;
-  /** The last run of each kubeadm command on the Machine except the latest, kept to refuse outdated attempts. */
+  /** The last run of each earlier kubeadm command on the Machine. They are kept so that calls from outdated attempts can be refused. */
   readonly earlierRuns: readonly KubeadmRun[];
   /** The etcd member whose data is on the Machine, and when its process starts to serve if the Machine stays on. */
   readonly etcd?: { readonly memberId: string; readonly upAt: number };

@@ -2,7 +2,9 @@ import type { InMemoryMachineSpec } from '../../api/desired-cluster.ts';
 import { draw } from './random.ts';
 import type { Timing } from './state.ts';
 
-/** Durations of the real components' protocols in milliseconds. The manifest does not change them. */
+/**
+ * Timeouts and intervals of etcd, HAProxy, Kubernetes and kubeadm that the simulator imitates, in milliseconds. They are not configurable.
+ */
 export const protocolTimes = {
   /** How long all voting members must have been connected before etcd adds another one (HealthInterval). */
   memberHealth: 5000,
@@ -27,7 +29,9 @@ export const certificateLifetime = 365 * 24 * 60 * 60_000;
 /** Share of the leader's log that a learner must have copied before etcd promotes it. */
 export const promotableShare = 0.9;
 
-/** Chooses a Machine's durations. They are 0 unless the manifest sets them, as with Cluster API's in-memory provider. */
+/**
+ * Chooses the start-up times of a simulated Machine. They are 0 unless the manifest sets them, as with Cluster API's in-memory provider.
+ */
 export function chooseTiming(times: InMemoryMachineSpec, seed: string): Timing {
   const duration = (what: keyof InMemoryMachineSpec): number => {
     const { startupMilliseconds = 0, startupJitter = 0 } = times[what] ?? {};

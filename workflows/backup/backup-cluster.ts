@@ -29,8 +29,8 @@ type Requests = ReturnType<typeof createBackupRequestActivities>;
 type HostActivities = ReturnType<typeof createBackupActivities>;
 
 /**
- * Takes one backup of a cluster. It does not wait for changes of the control plane, because it only reads, and from a
- * member that no step is removing. Older backups are removed only after this one is complete.
+ * Takes one backup of a cluster. It does not wait for changes of the control plane, because it only reads from an etcd member that no step
+ * is removing. Older backups are removed only after the new one is complete.
  */
 export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   const id = input.id ?? makeBackupId({ at: Date.now(), random: uuid4() });
@@ -115,7 +115,7 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   }
 }
 
-/** Removes the snapshot from the Machine. A failure does not fail the backup, because a later backup removes it too. */
+/** Removes the temporary etcd snapshot from the Machine. An error does not fail the backup, because a later backup removes the file too. */
 async function discard(taskQueue: string, task: Parameters<HostActivities['discardSnapshot']>[0]): Promise<void> {
   try {
     const summary = `${task.cluster.name}: remove the temporary snapshot from ${task.machine.name}`;

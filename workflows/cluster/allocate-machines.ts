@@ -25,10 +25,9 @@ import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 
 /**
- * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. This is
- * recorded before anything is created. Otherwise, a name or address that only a half-created container has could be
- * given to a second Machine.
- * @returns the waits of owners whose hosts a provisioner has not delivered yet
+ * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. These are recorded before
+ * anything is created, because a second Machine could otherwise get the name or address of a half-created container.
+ * @returns the reasons for waiting of control planes and MachineDeployments whose hosts a provisioner has not delivered yet
  * @throws if the store or the provider host does not answer. The caller then tries again.
  */
 export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly PlannedSurge[] = []): Promise<readonly Wait[]> {
@@ -51,7 +50,7 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
     }
     const evidence = allocationEvidence(error, state);
     const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
-    // A rollout waits for a provisioner that cannot deliver. Removing a Machine first would not bring a host, and may lose one.
+    // If the provisioner cannot deliver a host, the rollout waits. Removing an old Machine first would not bring a host, and may lose one.
     if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
       return waitsOf(missing, evidence);
     }
@@ -73,8 +72,8 @@ export function allocationEvidence(error: unknown, { identity }: ClusterState): 
 }
 
 /**
- * Allocates names and addresses for the Machines that Running operations still need. With `as`, the caller can count another operation as
- * Running.
+ * Allocates names and addresses for the Machines that Running operations still need. `as` transforms the cluster's state for this
+ * calculation only, so that the caller can count another operation as Running.
  */
 export async function allocateFor(
   inbox: ClusterInbox,
@@ -104,7 +103,7 @@ export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wa
     return [];
   } catch (error) {
     inbox.update((current) => ({ ...current, claimsUnsure: true }));
-    // No free host is not an error while an operation already waits for one. The replacement is allocated when that operation continues.
+    // A lack of free hosts is no error while an operation already waits for one. The replacement Machine is allocated when it continues.
     if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return [];
     if (isFailure(error, 'HostsOrderedError') || isFailure(error, 'NotProvisionedError')) {
       return waitsOf(missing, allocationEvidence(error, state));
@@ -113,7 +112,7 @@ export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wa
   }
 }
 
-/** Allocates everything that a new cluster needs in one activity. */
+/** Allocates a new cluster's subnet, endpoint and the SSH ports of its Machines in a single activity. */
 async function allocateAll(inbox: ClusterInbox): Promise<void> {
   const { identity, desired, machines } = inbox.current();
   const { podCIDR, serviceCIDR, apiServerPort } = desired.network;
@@ -158,7 +157,7 @@ async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, su
   inbox.update(({ claimsUnsure: _settled, ...state }) => (named.length === 0 ? state : addMachines(state, named)));
 }
 
-/** Returns the requirements for hosts, by the names of the Machines. Undefined: the Machines are not hosts. */
+/** Returns, by Machine name, what each Machine requires of its SSH host. Undefined if none of the Machines runs on an SSH host. */
 function hostsFor(missing: readonly NamedMachine[]): HostRequests | undefined {
   const requests = missing.flatMap(({ name, role, failureDomain, infrastructure: { ssh: requirements } }) =>
     requirements === undefined ? [] : [[name, { requirements, role, ...defined({ failureDomain }) }] as const],

@@ -8,8 +8,8 @@ import type { ClusterWorkflowInput } from '../contracts/contracts.ts';
 import { ClusterSignals } from './signals.ts';
 
 /**
- * Holds the cluster's state and the only ways to change it. Commands are decided, recorded and answered immediately,
- * and the main loop does the work afterwards, because Temporal allows only ten updates in progress.
+ * Holds the cluster's state; all changes go through this class. It validates, records and answers a command immediately and leaves the work
+ * to the main loop, because Temporal allows only ten updates in progress.
  */
 export class ClusterInbox {
   #state: ClusterState | undefined;

@@ -23,7 +23,7 @@ export class ClusterRecorder {
     this.#inbox = inbox;
   }
 
-  /** True if a user's command or decision has not been written to the cluster's journal in the store yet. */
+  /** True if a user's request, such as a command, a pause or an approval, is not yet in the cluster's journal in the store. */
   owesWord(): boolean {
     return wordsOf(this.#inbox.current()).some(({ id }) => !this.#journaled.has(id));
   }
@@ -56,15 +56,15 @@ export class ClusterRecorder {
 }
 
 /**
- * Blocks the operations whose state the store refused, so that nothing is created that the store does not know. The
- * next version of the state is sent again. The operations are not undone automatically, because another writer may own
- * the cluster that would be removed.
+ * Blocks the running operations after the store has refused to save the cluster's state, so that nothing is created that the store does not
+ * know. The next change of the state tries to save again. The operations are not undone automatically, because another writer may own the
+ * cluster that would be removed.
  */
 function blockUnrecorded(
   state: ClusterState,
   { unrecorded, evidence }: { readonly unrecorded: ClusterState; readonly evidence: Evidence },
 ): ClusterState {
-  // Blocks only operations in the state that the store refused, not those accepted since.
+  // Blocks only the operations that the refused save contained, not those accepted since.
   const refused = state.operations.filter(
     ({ id, phase, verb }) => phase === 'Running' && verb !== 'delete' && unrecorded.operations.some((operation) => operation.id === id),
   );

@@ -103,8 +103,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
         ),
       );
     }
-    // If the last pass has only started a short step, it did not wait for anything. Whether a signal has arrived by now
-    // depends on timing, so the signal is left for the next pass, to keep replays deterministic (ADR 12).
+    // Takes no signal if the main loop's last pass started a step inside this workflow, because that pass awaited nothing. Whether a signal
+    // has arrived by now depends on timing, so it is left for the next pass, to keep replays deterministic (ADR 12).
     const isChanged = inbox.current().version !== untilDue.seen;
     const report = shortSteps.hasJustStarted() ? undefined : inbox.signals.takeNext();
     if (!isChanged && report !== undefined && isForLater(inbox.current(), report)) {
@@ -114,8 +114,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     }
     summary.withdrawOld(inbox.current());
     const seen = inbox.current().version;
-    // Saves commands and users' decisions to the store at once, without delaying the next steps. Reports of steps are saved later, together
-    // with the steps that follow from them.
+    // Saves users' requests, such as commands and approvals, to the store at once, without delaying the next steps. Reports of steps are
+    // saved later, together with the steps that follow from them.
     const early = recorder.owesWord() ? recorder.save() : undefined;
     // The store is saved before Temporal's schedule changes, so that the schedule can be restored if Temporal's
     // database is lost.

@@ -37,8 +37,8 @@ export class Failures {
   }
 
   /**
-   * Returns the milliseconds until the next retry of a failed background task. Undefined: none has failed. Commands do not have
-   * to wait for it.
+   * Returns the milliseconds until the next retry of a failed background task; undefined if none has failed. This delay does not hold up
+   * users' commands.
    */
   recheckMs(): number | undefined {
     const pauses = [...this.#failures.values()].map(failurePauseMs);

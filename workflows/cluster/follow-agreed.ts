@@ -65,8 +65,8 @@ type Checked = { readonly action: 'go' | 'lookAgain' | 'stop'; readonly reasons:
 const go: Checked = { action: 'go', reasons: [] };
 
 /**
- * Compares the confirmed plan with the current one once, when the operation starts.
- * @param seen facts that the current plan is based on; undefined: they are read now
+ * Compares the plan that the user confirmed with the current plan, once, when the operation starts.
+ * @param seen observed state of Nodes, etcd and infrastructure on which the current plan is based; undefined: it is read now
  */
 async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | undefined): Promise<Checked> {
   const { allocation, operations } = inbox.current();

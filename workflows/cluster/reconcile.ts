@@ -82,7 +82,7 @@ function forgetWhatIsOver(state: ClusterState, facts: PlanFacts | undefined): Cl
   return facts?.etcd.known === true && !hasLostQuorum(facts.etcd.value) ? forgetQuorumLost(state) : state;
 }
 
-/** Plans the cluster's next steps. If the plan depends on facts from the running cluster, reads them first and returns them too. */
+/** Plans the cluster's next steps. If the planner needs the live state of Nodes, etcd and infrastructure, reads it and returns it too. */
 async function planWithFacts(
   inbox: ClusterInbox,
   awaited: readonly Wait[],
@@ -94,8 +94,8 @@ async function planWithFacts(
   const seen = await observePlanFacts(factsRequest(inbox.current(), allocation));
   const facts = withNewcomers(seen, machines, inbox.current().machines);
   inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts.freeHosts));
-  // A command may have changed the state while the facts were being read. They are still valid, so the plan is made
-  // again with them.
+  // A command may have changed the cluster's state while Nodes and etcd were being read. The observations are still valid, so the planner
+  // combines them with the newest state.
   return { plan: planSteps(inbox.current(), facts, awaited), facts };
 }
 

@@ -15,9 +15,8 @@ const { seedNewCluster } = proxyActivities<Activities>(transfer);
 const { concludeSeed } = proxyActivities<Activities>(persistent);
 
 /**
- * Creates a new cluster from another cluster's backup. Fills its part of the store and then starts the cluster
- * workflow, which restores the first control plane instead of initializing it. If this fails, everything is removed
- * again.
+ * Creates a new cluster from another cluster's backup. Writes the new cluster's records to the store and then starts its workflow, which
+ * restores the first control plane instead of initializing it. If the workflow cannot be started, the records are removed again.
  */
 export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLostResult> {
   const { name, checked } = input;

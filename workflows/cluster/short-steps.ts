@@ -21,9 +21,8 @@ export const shortWork: Partial<Readonly<Record<StepKind, Work>>> = {
 type Running = { readonly scope: CancellationScope; readonly progress: StepProgress };
 
 /**
- * Runs steps inside the cluster workflow (see `isOneActivity`). Each has exactly one activity. A second one would be
- * requested outside of the main loop, in an order that depends on which results arrive together, and a replay could
- * differ (ADR 12).
+ * Runs steps inside the cluster workflow (see `isOneActivity`). Each step has exactly one activity. A second activity would be scheduled
+ * outside of the main loop, in an order that depends on which results arrive together, and a replay could differ (ADR 12).
  */
 export class ShortSteps {
   readonly #signals: Pick<ClusterSignals, 'report' | 'reserve'>;

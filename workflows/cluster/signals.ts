@@ -43,7 +43,7 @@ export class ClusterSignals {
     this.#hear((state, now) => applyReport(state, report, now), report);
   }
 
-  /** Returns the handler of a signal whose content `record` applies to the state when its turn comes. */
+  /** Returns a signal handler that queues the signal. When the main loop takes it, `record` applies its content to the cluster's state. */
   handler<Content>(record: (state: ClusterState, content: Content, now: number) => ClusterState): (content: Content) => void {
     return (content) => this.#hear((state, now) => record(state, content, now));
   }

@@ -144,7 +144,7 @@ export function machinesFor(
   return machines.filter((machine) => machine.name === step.machine || machine.role === 'control-plane');
 }
 
-/** Informs running steps about phases that a person wants to skip. Sending it twice does no harm. */
+/** Signals to running steps which of their phases a user wants to skip. A repeated signal does no harm. */
 export class SkipMessenger {
   readonly #told = new Set<string>();
 

@@ -20,7 +20,7 @@ import { clusterNameKey } from '../contracts/search-attributes.ts';
 const { sendNotice } = proxyActivities<ReturnType<typeof createNoticeActivities>>({ ...stubborn, summary: 'send the notice' });
 
 /**
- * Delivers one notice to people. It is a separate workflow, so that the cluster workflow does not wait for the delivery
+ * Sends one notice about a cluster to the webhook. It is a separate workflow, so that the cluster workflow does not wait for the delivery
  * and a restart does not repeat it.
  */
 export async function tellPeople({ cluster, notice }: NoticeInput): Promise<DeliveryReport> {

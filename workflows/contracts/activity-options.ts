@@ -89,8 +89,8 @@ export const admission = profile('60 seconds', {
 export const persistent = profile('60 seconds', { maximumInterval: '30 seconds', nonRetryableErrorTypes: [...refusedByStore] });
 
 /**
- * Activity options for background tasks of the cluster workflow, which can do nothing else meanwhile. After a few attempts it
- * shows the failure and starts again later (Failures).
+ * Activity options for background tasks, which block the cluster workflow while they run. After four attempts the workflow shows the
+ * failure to users and retries the task later (see `Failures`).
  */
 export const chore = profile('60 seconds', { maximumAttempts: 4 });
 
@@ -118,10 +118,10 @@ export const wait = profile('5 minutes', { maximumAttempts: 4 });
 /** Activity options for draining a Node. PodDisruptionBudgets may delay that for days. */
 export const patient = profile('30 days', { maximumAttempts: 20 });
 
-/** Activity options for messages that no workflow waits for. Retried for about 25 minutes. */
+/** Activity options for sending a notice to the webhook. The cluster workflow does not wait for it. Retried for about 25 minutes. */
 export const stubborn = profile('30 seconds', { initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 });
 
-/** Activity options for optional information. It gets one attempt of up to a minute and is otherwise left out. */
+/** Activity options for a single attempt of up to a minute, for callers that can do without the result or that retry themselves. */
 export const once = profile('60 seconds', { maximumAttempts: 1 });
 
 /** Activity options for answers to a user who waits at a terminal. */

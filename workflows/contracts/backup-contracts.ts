@@ -16,7 +16,7 @@ export type BackupInput = {
   readonly cluster: string;
   /** ID for the backup. Undefined: made from the time and random digits. */
   readonly id?: string;
-  /** UID of the cluster, if a schedule that was made for exactly this cluster starts the backup. */
+  /** UID of the cluster for which the backup schedule was created. Only set if such a schedule starts the backup. */
   readonly uid?: string;
   readonly origin: BackupOrigin;
   readonly actor: string;

@@ -82,7 +82,9 @@ export type StepInput = {
   readonly staysIfReady?: boolean;
   /** IDs of the etcd members when a removal was planned. If the list has changed since, the removal is refused. */
   readonly expectedMembers?: readonly string[];
-  /** Set for JoinControlPlane if PrepareControlPlane has already done the part that changes no membership. */
+  /**
+   * Set for the step JoinControlPlane if the step PrepareControlPlane has already run the join phases that do not change etcd's members.
+   */
   readonly prepared?: true;
   /** Names of the Machines from which the step's Machine gets images of add-ons when it is created. */
   readonly imagesFrom?: readonly string[];

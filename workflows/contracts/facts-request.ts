@@ -8,8 +8,8 @@ import { describeOwner, findDesired, ownersIn } from '../../domain/state/owner.t
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
- * Returns which facts to read from the running cluster for planning its steps. Certificates are read only if the manifest sets
- * certificatesExpiryDays, and free hosts are counted only if they decide between replacing Machines and upgrading them in place.
+ * Returns the request for observing a running cluster before its steps are planned. Certificates are read only if the manifest sets
+ * certificatesExpiryDays. Free hosts are counted only if their number decides between replacing Machines and upgrading them in place.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;

@@ -46,7 +46,7 @@ export const retriedSignal = defineSignal<[{ readonly attempt: number; readonly 
 export const skipSignal = defineSignal<[{ readonly phase: string }]>('skip');
 
 export const clusterQuery = defineQuery<ClusterState>('cluster');
-/** Sent by a scheduled backup to the cluster workflow, to say whether the newest backup is too old. Without an argument, it is not. */
+/** Sent by a scheduled backup to the cluster workflow. It has an argument only if the newest backup is too old. */
 export const backupStaleSignal = defineSignal<[BackupStale | undefined]>('backupStale');
 
 /** Sent by the worker's health check to a cluster workflow when the cluster's health has changed. Each report replaces the previous one. */

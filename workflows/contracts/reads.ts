@@ -3,7 +3,7 @@ import { workflowGeneration } from './contracts.ts';
 
 /** Messages with which a user who has only Temporal's read role, and so cannot start workflows, sends requests to a worker (ADR 30). */
 
-/** Requests that change nothing and return no credential. */
+/** Workflow types that a read-only user may request, because they change nothing and return no credential. */
 const reads = [
   'collectSupport',
   'describeBackup',
@@ -29,7 +29,7 @@ export function isRead(type: string): type is (typeof reads)[number] {
 export type Read = {
   /** Random text that makes the ID of the answering workflow unique. */
   readonly nonce: string;
-  /** Name of the request's workflow. */
+  /** Workflow type that the read-only user requests, for example "describeBackup". */
   readonly type: string;
   readonly input: unknown;
   readonly actor: string;

@@ -43,7 +43,9 @@ export type AdoptResult = { readonly identity: ClusterIdentity; readonly machine
 
 /** Input of `adoptKubeadm`, which examines an existing kubeadm cluster. It changes nothing unless `takeOver` is set. */
 export type AdoptKubeadmInput = {
-  /** Names or addresses of hosts in the inventory. The hosts of the other Nodes are found there automatically. */
+  /**
+   * Names or addresses of inventory hosts that run Nodes of the cluster. The worker finds the other Nodes' hosts in the inventory itself.
+   */
   readonly hosts: readonly string[];
   /** Name for the cluster in Slipway. Undefined: the name that kubeadm uses. */
   readonly name?: string;

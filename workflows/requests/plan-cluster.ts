@@ -20,10 +20,7 @@ import type { PlanInput } from '../contracts/request-contracts.ts';
 const { lookUpCluster, previewManifest, observePlanFacts, findNodeDrift } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
 
-/**
- * Returns what a command would do: the command's own decision, and the steps that would follow in the current state.
- * Changes nothing.
- */
+/** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
 export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
   const { cluster } = input;
   const { state } = await lookUpCluster({ name: cluster });
@@ -98,7 +95,7 @@ async function projectChange({
   if (against.length > 0) return { action: 'refuse', refusal: 'ChangeNotSupported', reasons: against, ...nothing };
   const projected = projectSteps(state, answer.operationId, facts);
   await requireImages(state, versionsOnTheWay(state.desired, projected.steps));
-  // A plan that does not reach its end has no complete order of steps, so an apply cannot be held to it.
+  // If the predicted steps stop at a wait, their order is incomplete. It is then left out, and the apply is not checked against it.
   return { ...projected, action: 'change', ...(projected.waiting.length > 0 ? {} : { order: orderOf(state.desired, projected.steps) }) };
 }
 

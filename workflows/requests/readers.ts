@@ -10,7 +10,7 @@ import * as requests from './requests.ts';
 const { readers } = proxySinks<ReaderSinks>();
 const { lookUpCluster } = proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
 
-/** Passes each query to the worker, which starts `answerReader` with its own credentials. Never ends. */
+/** Passes each query of a read-only user to the worker, which starts `answerReader` with its own credentials. This workflow never ends. */
 export async function acceptReaders(): Promise<void> {
   setHandler(readQuery, (read) => readers.start(read));
   await condition(() => false);

@@ -66,7 +66,7 @@ export async function cleanHosts({ names }: { readonly names: readonly string[] 
   await Promise.all(names.map((name) => surveying.cleanHost({ name })));
 }
 
-/** Input of an activity that runs on the cluster's provider host, as the cluster's autoscaler does. */
+/** Input of an activity, plus the name of the provider host on which the activity must run. */
 type OnHost<Name extends keyof HostActivities> = Parameters<HostActivities[Name]>[0] & { readonly host: string };
 
 export async function simulateAutoscaling({ host, ...request }: OnHost<'simulateAutoscaling'>) {

@@ -16,9 +16,9 @@ const sideBySide = 20;
 const repeated: readonly string[] = [workflowTypes.backup, workflowTypes.recoverLost, workflowTypes.recoverOnto, 'tellPeople'];
 
 /**
- * Continues the work of an older Slipway version with this one. Clusters continue from their last recorded state. Every
- * worker starts this workflow, but only one runs at a time. Steps are ended before their clusters continue. Requests
- * are ended too, because their callers are gone.
+ * Moves the workflows of an older Slipway version to this version. Clusters continue from their last recorded state, after their old steps
+ * have been ended. Old requests of the CLI are ended too, because their callers are gone. Every worker starts this workflow, but only one
+ * runs at a time.
  */
 export async function takeOverClusters(): Promise<TakeOverResult> {
   const older = await findOlderWorkflows();

@@ -19,7 +19,7 @@ export function remainingBackends(input: StepInput, leaving: Machine) {
   return backends(input, (machine) => machine.name !== leaving.name && hasJoined(machine));
 }
 
-/** Returns the request for the network, the load balancer and the keys, with the API servers that exist already. */
+/** Returns the input of the activity that creates a cluster's network, load balancer and keys. Joined control planes are the backends. */
 export function infrastructureOf(input: StepInput) {
   const { network, pki } = input.desired;
   return { ...backends(input, hasJoined), apiServerPort: network.apiServerPort, ...defined({ pki }) };

@@ -41,7 +41,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
     if (bootstrap === 'join-worker' && reset?.undone !== false) {
       await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
     }
-    // A retry continues at the manifest's command that failed before kubeadm. If it fails a second time, it may have left changes that a
+    // If one of the manifest's preKubeadmCommands fails, the retry continues at that command. A second failure may leave changes that a
     // reset does not remove, so the Machine is created again. A Machine being restored is kept, because the backup is on it.
     if (reset?.failed === 'before' && attempt > 1 && bootstrap !== 'restore') {
       await run.phase('remove what a command of the manifest left', ({ quick }) => quick.deleteMachine({ ...task, madeAgain: true }));
@@ -78,8 +78,8 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
 }
 
 /**
- * Starts the API server of a Machine whose etcd member votes. After a failure nothing is undone, because that would
- * change etcd's membership, and another Machine may be doing that now.
+ * Starts the API server of a Machine whose etcd member votes. A failure does not undo the join, because that would change etcd's membership
+ * while another Machine may be changing it.
  */
 export async function startApiServer(input: StepInput, run: StepRun): Promise<void> {
   await repeatKubeadm(input, ({ generation, suffix }) => runStage(input, run, { stage: 'serve', generation, suffix }));

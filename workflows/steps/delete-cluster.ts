@@ -3,8 +3,8 @@ import type { StepInput } from '../contracts/contracts.ts';
 import { runStep } from './step-run.ts';
 
 /**
- * Deletes a whole cluster. The tombstone is written first: after that, everything that a delayed worker does for this
- * UID is refused or undone.
+ * Deletes a whole cluster. First writes a tombstone for the cluster's UID, so that any late work of a worker for this cluster is refused or
+ * undone.
  */
 export async function deleteCluster(input: StepInput): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {

@@ -5,8 +5,8 @@ import { runStep } from './step-run.ts';
 import type { StepRun } from './perform-step.ts';
 
 /**
- * Creates the network, the load balancer and the keys. The cluster workflow tries this itself first; this workflow runs
- * if the provider did not answer then.
+ * Creates a cluster's network, load balancer and keys. The cluster workflow first tries that itself, and starts this child workflow only if
+ * the provider did not answer.
  */
 export async function ensureInfrastructure(input: StepInput): Promise<StepReport> {
   return runStep(input, (run) => makeInfrastructure(input, run));

@@ -12,8 +12,8 @@ export async function initControlPlane(input: StepInput): Promise<StepReport> {
     const task = machineTask(input);
     // Skips `kubeadm init` if an earlier run of this step has completed it.
     if (task.machine.phase !== 'Joined') {
-      // The backend is added first, because kubeadm already uses the API through the endpoint while it runs. HAProxy's
-      // health check sends no other traffic until /readyz answers.
+      // Adds the Machine to the load balancer first, because `kubeadm init` already uses the API through the endpoint. HAProxy's health
+      // check sends no other traffic until /readyz answers.
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
       await bootstrapMachine(input, run, 'init');
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));

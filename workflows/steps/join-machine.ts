@@ -20,8 +20,8 @@ async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
   // Skips `kubeadm join` if an earlier run of this step has completed it.
   if (machineTask(input).machine.phase === 'Joined') return;
   await bootstrapMachine(input, run, 'join-worker');
-  // Reports a worker's join only at the end of the step, because nothing waits for it. A MachineHealthCheck needs the report at
-  // once, to act on a Node that stays not Ready.
+  // Reports the join at once only if the cluster has a MachineHealthCheck, which must be able to act on a Node that stays not Ready.
+  // Otherwise nothing waits for a worker's join, and the report at the end of the step is enough.
   await run.joined(input.desired.remediation?.healthChecks === undefined ? 'at the end' : 'at once');
 }
 

@@ -36,7 +36,7 @@ export type StepRun = {
   readonly reached: (milestone: Milestone) => Promise<void>;
 };
 
-/** Additional results of a successful step. */
+/** The fields that a successful step adds to its report to the cluster workflow. */
 export type StepResult = Omit<Extract<StepOutcome, { kind: 'done' }>, 'kind'>;
 
 /**
@@ -73,8 +73,8 @@ type Surroundings = {
 };
 
 /**
- * Runs a step's body and converts its end into an outcome. A step never fails as a workflow, because a blocked step
- * tells people more than a failed child workflow.
+ * Runs a step's body and converts its result or error into the step's outcome. A step's workflow never fails, because a blocked step gives
+ * users more information than a failed child workflow.
  */
 export async function performStep(
   input: StepInput,
@@ -183,9 +183,9 @@ type RecordActivities = ReturnType<typeof createRecordActivities>;
 export type StepActivities = ReturnType<typeof onHost> & { readonly records: RecordActivities; readonly facts: PlanActivities };
 
 /**
- * Returns the activities for a phase: those of the step's host, grouped by profile, and those of the store. Temporal's
- * timeline shows them with the summary. If SSH fails, a step checks the Machine before it retries (outlastFailures). A
- * short step, recognized by its activity ID, leaves retries to the activity.
+ * Returns the activity proxies for a phase: those of the step's provider host, grouped by retry profile, and those of the store. Temporal
+ * does not retry SSH errors, because the step first checks the Machine (outlastFailures). The exception is a step inside the cluster
+ * workflow, which has an activity ID and leaves all retries to Temporal.
  */
 function stepActivities(host: string, named: ActivityName): StepActivities {
   const inStore = { taskQueue: controlTaskQueue, ...named };

@@ -10,10 +10,7 @@ export async function provisionMachine(input: StepInput): Promise<StepReport> {
   return runStep(input, (run) => provision(input, run));
 }
 
-/**
- * Runs a step that turns a Machine into a Node. If an earlier run has failed, it first creates missing infrastructure
- * again.
- */
+/** Runs a step that turns a Machine into a Node. If an earlier run of the step has failed, first recreates any missing infrastructure. */
 export async function runBootstrap(input: StepInput, body: (run: StepRun) => Promise<void>): Promise<StepReport> {
   return runStep(input, async (run) => {
     if (input.again === true && machineTask(input).machine.phase !== 'Joined') await provisionAgain(input, run);

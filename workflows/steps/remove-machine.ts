@@ -25,8 +25,8 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     if (await hasRecovered(input, run)) return recovered;
     const isEmpty = await emptyNode(input, run);
     if (await hasRecovered(input, run)) return recovered;
-    // A control plane is no etcd member if its removal was planned without a member list: kubeadm never ran on it, or it predates a
-    // recovery.
+    // Skips etcd if the removal was planned without a member list. The Machine is then no etcd member: kubeadm never ran on it, or it
+    // predates a recovery.
     if (task.machine.role === 'control-plane' && input.expectedMembers !== undefined) {
       const holdUps = await preflightAgain(input, run);
       if (holdUps.length > 0) return { putOff: holdUps };
@@ -79,7 +79,8 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
 }
 
 /**
- * Milliseconds after which a removal reports that it still waits for Pods or volumes. After the second, an unlimited wait needs a person.
+ * Milliseconds after which a removal reports that it still waits for Pods or volumes. The second report asks for a user's attention if the
+ * wait has no time limit.
  */
 const reportAfterMs = [60_000, 10 * 60_000] as const;
 
@@ -111,8 +112,8 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
 }
 
 /**
- * Checks again whether the control plane can lose this Machine, because the drain may have taken hours. Returns why it
- * cannot. Lost Machines are then replaced first.
+ * Checks again whether the control plane can spare this Machine, because the drain may have taken hours. Returns the reasons against the
+ * removal; empty if there are none. If there are reasons, the cluster workflow replaces lost Machines first.
  */
 async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
   const { view, machine } = await lookAtControlPlane(input, run);

@@ -50,8 +50,8 @@ async function restart(input: StepInput, run: StepRun): Promise<StepResult> {
 }
 
 /**
- * Starts the load balancer too, because the cause that stopped the machine may have stopped it, and Nodes are read
- * through it. If this fails, the next phase reports it.
+ * Starts the load balancer, because whatever stopped the machine may have stopped it too, and Slipway reads Nodes through it. If the start
+ * fails, the step's next phase reports the problem.
  */
 async function startEndpoint(input: StepInput, run: StepRun): Promise<void> {
   try {

@@ -40,8 +40,8 @@ function signalReport({ identity, stepId }: StepInput, report: StepReport): Prom
     try {
       await getExternalWorkflowHandle(clusterWorkflowId(identity.name)).signal(stepReportSignal, report);
     } catch (error) {
-      // The cluster workflow may be lost with Temporal's database. It finds the results of its steps when it is adopted
-      // again.
+      // A failed signal is only logged. The cluster workflow may have been lost with Temporal's database, and finds the results of its
+      // steps when the cluster is adopted again.
       log.warn("the cluster's workflow did not accept the step's report", { stepId, error: String(error) });
     }
   });

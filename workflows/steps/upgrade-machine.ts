@@ -11,8 +11,8 @@ import { machineTask, malformed } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
 /**
- * Upgrades a Machine in place. If the step stops before `kubeadm upgrade` starts, the Machine is unchanged and its Node
- * takes Pods again. From then on a cancel waits for the end, because kubeadm cannot go back.
+ * Upgrades a Machine in place. If the step stops before `kubeadm upgrade` starts, the Machine is unchanged and its Node is uncordoned. Once
+ * kubeadm has started, a cancel waits for the upgrade to finish, because kubeadm cannot go back.
  */
 export async function upgradeMachine(input: StepInput): Promise<StepReport> {
   return runStep(input, async (run): Promise<PutOff | undefined> => {
@@ -87,7 +87,10 @@ async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgra
   await run.phase('uncordon', ({ quick }) => quick.uncordonNode(task));
 }
 
-/** Waits for the pool's minReadySeconds. The planner cannot, because a Node stays Ready while its kubelet restarts. */
+/**
+ * Waits for the MachineDeployment's minReadySeconds. The planner cannot measure them, because a Node stays Ready while its kubelet
+ * restarts.
+ */
 async function waitMinReady(input: StepInput, run: StepRun): Promise<void> {
   const { role, owner } = machineTask(input).machine;
   const seconds = role === 'worker' ? (input.desired.machineDeployments.find(({ name }) => name === owner)?.minReadySeconds ?? 0) : 0;
