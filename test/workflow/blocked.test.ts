@@ -131,7 +131,7 @@ describe('transient failures', () => {
   });
 });
 
-describe('the error report of a Blocked operation', () => {
+describe('an operation that lacks addresses, hosts or a worker', () => {
   test('a failed allocation of addresses blocks the create before anything exists', async () => {
     await using world = await startWorld();
     world.failing.set('allocateCluster', () =>
@@ -192,7 +192,7 @@ describe('the error report of a Blocked operation', () => {
     expect(operationOf(await untilEnded(name))).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
   });
 
-  test('a rollout waits for a host that a running removal frees, and keeps its surge', async () => {
+  test('a rollout waits for the host that a running removal frees, instead of removing another Machine first', async () => {
     const name = 'one-spare';
     await using world = await startWithCluster(name, 3, 0, { world: createFakeWorld({ control: { findBackupSource } }) });
     const { revision, machines } = world.created;

@@ -94,7 +94,7 @@ test('a Blocked removal delays scale-downs for three minutes, also if it is resu
   expect([reasonOf(blocked), reasonOf({ memory: decide(blocked).memory })]).toEqual([delay, delay]);
 });
 
-test("the autoscaler's reason for keeping a Node says when it was found, until the Node is checked again", () => {
+test("the autoscaler repeats its reason for keeping a Node with the time of that check, until it checks the Node again", () => {
   const facts: Facts = { nodes: [node('n-1'), node('n-2', { cordoned: true })] };
   const first = decide(facts);
   expect(first.staying[0]).toEqual({ node: 'n-1', reason: { code: 'NoPlace', pod: 'default/pod-0-0-0' } });

@@ -198,7 +198,7 @@ describe('a host that does not come back during an OS patch', () => {
     expect(starts(after(blockedAt(phase), 'resume', { actor, how }))).toEqual(expected);
   });
 
-  test('an abort leaves nothing waiting, and a drain skipped in one patch is not skipped in the next', () => {
+  test('after an abort the cluster waits for nothing, and a new patch does not inherit the skipped drain of a cancelled one', () => {
     const skipped = after(blockedAt('drain'), 'resume', { actor, how: 'skip' });
     const cancelled = pass(after(skipped, 'cancel', { actor, operationId: id }));
     expect(cancelled.skipped).toHaveLength(1);
